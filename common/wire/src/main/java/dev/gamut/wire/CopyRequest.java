@@ -155,7 +155,13 @@ public sealed interface CopyRequest {
   /// answers with a hash of its items.
   ///
   /// @param attempt a later one counts anew, an earlier one not at all
-  record Open(Copier copier, long attempt) implements OfCopy {}
+  /// @param watchUntilMillis until when the copy serves [FindLatestWrite]; 0 before cluster version
+  ///   1
+  record Open(Copier copier, long attempt, long watchUntilMillis) implements OfCopy {
+    public Open(Copier copier, long attempt) {
+      this(copier, attempt, 0);
+    }
+  }
 
   /// Adds the current states of keys to the change feed of an opened copy, because the migration
   /// has removed some of their values. Requires cluster version 1.
@@ -226,9 +232,12 @@ public sealed interface CopyRequest {
         figures.write(out);
         out.bytes(progress);
       }
-      case Open(Copier copier, long attempt) -> {
-        copier.writeTo(out.u8(6));
+      case Open(Copier copier, long attempt, long watchUntilMillis) -> {
+        copier.writeTo(out.u8(watchUntilMillis == 0 ? 6 : 13));
         out.varint(attempt);
+        if (watchUntilMillis != 0) {
+          out.varint(watchUntilMillis);
+        }
       }
     }
   }
@@ -248,6 +257,7 @@ public sealed interface CopyRequest {
       case 10 -> new ReadOutcomes(in.varint(), in.natural(), WriteName.read(in));
       case 11 -> new ReadLosses();
       case 12 -> new Announce(Copier.read(in), in.list(1, ByteReader::bytes));
+      case 13 -> new Open(Copier.read(in), in.varint(), in.varint());
       default -> throw new MalformedException("unknown request of a copy: " + kind);
     };
   }

@@ -28,7 +28,7 @@ public sealed interface Operation
         Operation.OfCopy,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
-  int LAST_NUMBER = 70;
+  int LAST_NUMBER = 71;
 
   /// The number of the last operation of release 0.5.0. Later ones need a higher cluster version.
   int LAST_NUMBER_OF_0_5 = 64;
@@ -88,6 +88,7 @@ public sealed interface Operation
       case FindFormerWrite unused -> OperationKind.GET_STATUS;
       case GetStatus unused -> OperationKind.GET_STATUS;
       case GetConflicts unused -> OperationKind.GET_CONFLICTS;
+      case FindLatestWrite unused -> OperationKind.GET_CONFLICTS;
       case OfLocks unused -> OperationKind.LOCK;
       case OfTransaction(TransactionRequest request) -> OperationKind.of(request);
       case ChooseLeader unused -> OperationKind.CHOOSE_LEADER;
@@ -178,6 +179,7 @@ public sealed interface Operation
       permits ReadView,
           ReadViewChanges,
           FindFormerWrite,
+          FindLatestWrite,
           CloseView,
           GetCatalog,
           GetStatus,

@@ -50,6 +50,7 @@ final class OperationCodec {
       case Operation.ReadChanges changes -> writeChanges(changes, out.u8(41));
       case Operation.KeepChanges of -> out.u8(of.isKeysOnly() ? 60 : 42).varint(of.forMillis());
       case FindFormerWrite of -> of.writeTo(out);
+      case FindLatestWrite of -> of.writeTo(out);
       case ReadViewChanges of -> of.writeFields(out.u8(ReadViewChanges.NUMBER));
       case ReadChangedKeys of -> of.writeFields(out.u8(ReadChangedKeys.NUMBER));
       case BackupChange of -> of.writeFields(out.u8(BackupChange.NUMBER));

@@ -29,6 +29,7 @@ final class ViewCodec {
       case 47 -> readView(in);
       case 48 -> new Operation.CloseView(readPartition(in), in.i64());
       case FindFormerWrite.NUMBER -> FindFormerWrite.readFields(in);
+      case FindLatestWrite.NUMBER -> new FindLatestWrite(readPartition(in), in.bytes());
       case ReadViewChanges.NUMBER -> ReadViewChanges.readFields(in);
       case ReadChangedKeys.NUMBER -> ReadChangedKeys.readFields(in);
       case BackupChange.NUMBER -> BackupChange.readFields(in);

@@ -46,4 +46,9 @@ final class CatalogOperationsTest {
         new ReportSequences(
             3, new NodeId(2), ReportSequences.Page.LAST, new TreeMap<>(Map.of(5L, used))));
   }
+
+  @Test
+  void theLookupOfALatestWriteKeepsItsEncoding() throws MalformedException {
+    assertEncoding("4707016b", new FindLatestWrite(new PartitionId(7), Bytes.utf8("k")));
+  }
 }

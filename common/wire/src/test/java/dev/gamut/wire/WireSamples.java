@@ -248,7 +248,8 @@ final class WireSamples {
   }
 
   private static Operation ofItems(RandomSource entropy, Bytes encodedKey) {
-    return switch (entropy.below(17)) {
+    return switch (entropy.below(18)) {
+      case 17 -> new FindLatestWrite(new PartitionId(1), encodedKey);
       case 16 -> new FindFormerWrite("t", new TableId(1), OperationId.NONE, positive(entropy));
       case 15 ->
           new ReadChangedKeys(

@@ -35,6 +35,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.FindFormerWrite;
+import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.ReadChangedKeys;
@@ -91,6 +92,7 @@ final class Router {
       Shard shard =
           switch (read) {
             case Operation.GetConflicts of -> shards.of(of.partition());
+            case FindLatestWrite of -> shards.of(of.partition());
             case Operation.ChooseLeader of -> shards.of(of.partition());
             case Operation.ReadView of -> shards.of(of.partition());
             case ReadViewChanges of -> shards.of(of.partition());
@@ -159,6 +161,7 @@ final class Router {
                       new Result.StatusResult(StatusBuilder.of(now, replicaLimit.replicasMax())),
                       null));
       case Operation.GetConflicts conflicts -> conflicts(call, conflicts.partition());
+      case FindLatestWrite of -> conflicts(call, of.partition());
       case Operation.ChooseLeader(var partition, var leader) ->
           chooseLeader(call, partition, leader);
       case Operation.ReadView of -> view(call, of.partition());
@@ -187,10 +190,8 @@ final class Router {
     Replica replica = shards.of(partition).replicas().get(partition);
     if (replica == null) {
       shards.first().run(() -> call.answer(absent(partition), null));
-    } else if (!replica.keepsLostWrites()) {
-      call.refuse(Result.Reason.BAD_REQUEST, "this table cannot lose acknowledged writes");
     } else {
-      replica.handle(call);
+      replica.readLostWrites(call, shards.of(partition).store());
     }
   }
 

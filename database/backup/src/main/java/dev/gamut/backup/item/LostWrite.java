@@ -33,14 +33,15 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
   /// Returns a lost write of a table or of one of its predecessors. A loss report records deletes
   /// only until its table is replaced by a conversion, and the successor keeps no trace of them.
   public static LostWrite of(Ledger ledger, Reply.Conflict loss, Table table) {
-    long origin = (ledger == Ledger.LOSSES ? loss.lost().version() : loss.winner()).dot().origin();
+    if (ledger == Ledger.CONFLICTS) {
+      return new LostWrite(ledger, loss, Absence.of(loss.lost()) != Absence.UNKNOWN);
+    }
+    long origin = loss.lost().dot().origin();
     boolean isOfReplacedTable =
         TableCopy.isReplaced(table.spec())
             || (TableCopy.replaced(table.spec()) != null
-                && table.partitions().stream()
-                    .noneMatch(each -> each.origin() == origin || each.isOrigin(origin)));
-    return new LostWrite(
-        ledger, loss, !isOfReplacedTable && Absence.of(loss.lost()) != Absence.UNKNOWN);
+                && table.partitions().stream().noneMatch(each -> each.origin() == origin));
+    return new LostWrite(ledger, loss, !isOfReplacedTable);
   }
 
   /// Returns the terms of the read before a restore: the strategy's default level, even if the

@@ -114,7 +114,6 @@ final class LostWriteTest {
     for (Table each : List.of(current, replaced)) {
       LostWrite lost = LostWrite.of(Ledger.LOSSES, loss, each);
       assertEquals(new Restoration.PossiblyDeleted(), lost.restoration(null, false, 9));
-      assertFalse(LostWrite.of(Ledger.CONFLICTS, loss, each).areDeletesKnown());
       assertEquals(LostWrite.State.UNKNOWN, lost.state(new Reply.Read(null, null), 9));
       assertInstanceOf(Restoration.Write.class, lost.restoration(item(at(4, OLD)), false, 9));
       assertInstanceOf(Restoration.Write.class, lost.restoration(null, true, 9));

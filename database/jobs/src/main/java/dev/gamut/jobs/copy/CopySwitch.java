@@ -288,7 +288,8 @@ final class CopySwitch {
   /// an item there, or that it had expired, sees nothing older here.
   private void open() {
     enter(Step.OPEN);
-    CopyRequest open = new CopyRequest.Open(copying.writer.nextStep(), attempt);
+    CopyRequest open =
+        new CopyRequest.Open(copying.writer.nextStep(), attempt, copying.watchUntilMillis(latest));
     requests.ask(
         CopyPart.of(copy),
         _ -> open,

@@ -3,6 +3,7 @@ package dev.gamut.jobs.copy;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
@@ -48,6 +49,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The items come with their versions, and the last change of each counts.
 final class CopyTurn implements Backfill.Target {
+  /// Exceeds the retention of a conflict log.
+  private static final long WATCH_MILLIS = 25 * 3_600_000L;
+
   private static final int PAGE_COUNT = 1_000;
   private static final int PAGE_SIZE = 256 << 10;
   private static final int WHOLE_PERMILLE = 1_000;
@@ -88,6 +92,9 @@ final class CopyTurn implements Backfill.Target {
   private List<Member> members = List.of();
 
   private ClusterVersion clusterVersion = ClusterVersion.V0_5;
+
+  /// Whether the conflict log of the table, or of one that it has replaced, may have entries.
+  private boolean hasConflicts;
 
   /// The result of the [CutoverPreparation] for the next attempt; null if there is none yet.
   private @Nullable Map<PartitionId, Long> transferred;
@@ -131,6 +138,9 @@ final class CopyTurn implements Backfill.Target {
           } else {
             members = catalog.members();
             clusterVersion = catalog.clusterVersion();
+            hasConflicts |=
+                LossReports.ofConflicts(catalog, now).stream()
+                    .anyMatch(each -> TableCopy.isReplaced(each.spec()));
             done.accept(catalog, now);
           }
         });
@@ -370,6 +380,7 @@ final class CopyTurn implements Backfill.Target {
   void checkLosses(Cutover cutover, List<Answer> answers, Runnable then, Runnable otherwise) {
     List<LossSummary> losses = answers.stream().map(Answer::losses).toList();
     long keepMillis = losses.stream().mapToLong(LossSummary::keepMillis).max().orElse(0);
+    hasConflicts |= keepMillis > 0 && worker.original.spec().strategy().hasQuorums();
     boolean isAwaited =
         losses.stream()
             .flatMap(each -> each.unreported().stream())
@@ -393,6 +404,13 @@ final class CopyTurn implements Backfill.Target {
   List<Key> keysToAnnounce() {
     boolean hasFeed = TableCopy.forNew(worker.copy.spec()).changesMillis() > 0;
     return hasFeed && clusterVersion.isAtLeast(ClusterVersion.V0_6) ? leftOver.keys() : List.of();
+  }
+
+  /// Returns until when the copy records removed writes, for restores from a conflict log.
+  long watchUntilMillis(HybridTime locked) {
+    return hasConflicts && clusterVersion.isAtLeast(ClusterVersion.V0_6)
+        ? locked.millis() + WATCH_MILLIS
+        : 0;
   }
 
   boolean hasLeftOver() {

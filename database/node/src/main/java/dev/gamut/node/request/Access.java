@@ -26,6 +26,7 @@ import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FindFormerWrite;
+import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
@@ -280,6 +281,7 @@ public final class Access {
       case Operation.OfCut step -> ofCut(user, partition, step);
       case Operation.ReadView of -> of(user, Right.READ, of.partition());
       case FindFormerWrite of -> of(user, Right.READ, of.name());
+      case FindLatestWrite of -> of(user, Right.READ, of.partition());
       case ReadViewChanges of -> of(user, Right.READ, of.partition());
       case Operation.CloseView of -> of(user, Right.READ, of.partition());
       case Operation.OfCopy(CopyRequest step) -> ofLoad(user, partition, step);

@@ -3,8 +3,11 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.LostValue;
@@ -14,7 +17,9 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// survive exactly when that does, and what is applied again writes them again and not twice.
 ///
 /// Values are numbered as they are lost, newest first in the store. Only stretches of them are
-/// known in memory, and go as a whole: when the last of a stretch is older than the window, or the
-/// oldest early when the ledger has no room. Nothing is done for a write that loses nothing.
+/// known in memory, and go as a whole: when the last of a stretch is older than the window. Only
+/// disk space limits their number. Nothing is done for a write that loses nothing.
 ///
 /// The window begins when this replica applies the loss, by its own clock, which no other replica
 /// has to come to: the stamp of the winner may be older than the window when a split has lasted.
@@ -39,11 +44,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The rest, format 1: `format u8 = 1 · next number varint · dropped varint · dropped last at
 /// millis varint · stretches varint · (values varint · bytes varint · first at millis varint · last
-/// at millis varint)*`, the oldest stretch first and the last value before the next number.
+/// at millis varint)*`, the oldest stretch first and the last value before the next number. Only
+/// releases up to 0.5.0 dropped values early.
 public final class ConflictLedger {
   private static final int FORMAT = 1;
   private static final int STRETCHES = 64;
   private static final String STATE = "conflicts";
+
+  /// Reached only if restarts keep a process from holding any stretch for a window. The wall clock
+  /// alone then decides.
+  private static final int STRETCHES_MAX = 4 * STRETCHES;
 
   /// Values looked at for one page, so that a key with few of them cannot hold the loop.
   private static final int EXAMINED_MAX = 2_000;
@@ -55,13 +65,11 @@ public final class ConflictLedger {
   private final ArrayDeque<Stretch> stretches = new ArrayDeque<>();
   private long next = 1;
 
-  /// Null in a replicated ledger, whose state machine records later deletes itself.
-  private final @Nullable ConflictWatches watches;
+  private final ConflictWatches watches;
 
   /// The number of the first value that was not loaded from the store.
   private long firstAdded = 1;
 
-  private long bytes;
   private long dropped;
   private long droppedMillis;
   private boolean changed;
@@ -69,13 +77,13 @@ public final class ConflictLedger {
   /// How much is kept.
   ///
   /// @param windowMillis after which a value may go
-  /// @param bytesMax of keys and values, beyond which the oldest go earlier
-  public record Bounds(long windowMillis, long bytesMax) {
-    public static final Bounds DEFAULT = new Bounds(24 * 3_600_000L, 16 << 20);
+  /// @param filterBytes the size of each filter of [ConflictWatches]
+  public record Bounds(long windowMillis, long filterBytes) {
+    public static final Bounds DEFAULT = new Bounds(24 * 3_600_000L, 32 << 10);
 
     public Bounds {
       Invariant.require(windowMillis > 0, "a window of %d ms", windowMillis);
-      Invariant.require(bytesMax > 0, "a ledger of %d bytes", bytesMax);
+      Invariant.require(filterBytes >= Long.BYTES, "a filter of %d bytes", filterBytes);
     }
   }
 
@@ -106,7 +114,11 @@ public final class ConflictLedger {
     this.descriptor = descriptor;
     this.bounds = bounds;
     this.witness = witness;
-    this.watches = witness.monotonicNanos() == null ? null : new ConflictWatches(descriptor);
+    this.watches = new ConflictWatches(store, descriptor, bounds.filterBytes());
+  }
+
+  private boolean isReplicated() {
+    return witness.monotonicNanos() == null;
   }
 
   /// Adds what an entry of the log lost to its batch.
@@ -122,30 +134,36 @@ public final class ConflictLedger {
       Bytes key = StoreKeys.conflict(descriptor, next);
       Bytes record = encode(millis, value);
       batch.put(key, record);
-      if (watches != null) {
-        watches.add(next, value, batch);
-      }
+      watches.add(next, value);
       note(key.length() + record.length(), millis);
       if (isNew) {
         witness.lost().run();
       }
     }
-    while (bytes > bounds.bytesMax()) {
-      Stretch oldest = stretches.getFirst();
-      dropped = (isOver(droppedMillis, millis) ? 0 : dropped) + oldest.count();
-      droppedMillis = oldest.lastMillis();
-      drop(batch);
-    }
     changed = true;
   }
 
-  /// Records a change of an item. An entry from another replica can arrive after the write, so the
-  /// previous state counts too.
+  /// Records a change of a leaderless item.
   public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
-    if (watches != null) {
-      watches.observe(encodedKey, before, batch);
-      watches.observe(encodedKey, after, batch);
+    if (watches.isWatched(encodedKey)) {
+      watches.writes().changed(encodedKey, before, after, batch);
     }
+  }
+
+  /// Records a delete in a single-leader partition.
+  ///
+  /// @param isIncomplete whether earlier writes of any key may still be reported as lost
+  void deleted(Bytes encodedKey, HybridTime time, boolean isIncomplete, Store.Batch batch) {
+    if (isIncomplete || watches.isWatched(encodedKey)) {
+      watches.writes().add(encodedKey, new Version(time, Dot.NONE), batch);
+      // The watches are loaded only with the state record.
+      changed |= next == 1;
+    }
+  }
+
+  /// Deletes the records of later writes that no present entry needs.
+  void trimWatches(Store.Batch batch) {
+    watches.dropBelow(isEmpty() ? next : stretches.getFirst().first(), batch);
   }
 
   public boolean isEmpty() {
@@ -161,7 +179,6 @@ public final class ConflictLedger {
     Stretch open = stretches.peekLast();
     boolean isFull =
         open == null
-            || open.bytes() + size > bounds.bytesMax() / STRETCHES
             || millis - open.firstMillis() > bounds.windowMillis() / STRETCHES
             || heldMillis(open) > bounds.windowMillis() / STRETCHES;
     if (!isFull) {
@@ -169,7 +186,6 @@ public final class ConflictLedger {
     }
     Stretch before = isFull ? new Stretch(next, 0, 0, millis, millis, nowNanos()) : open;
     stretches.addLast(before.with(size, millis));
-    bytes += size;
     next++;
   }
 
@@ -188,7 +204,7 @@ public final class ConflictLedger {
 
   /// Whether monotonic time shows that a stretch's window may not be over.
   private boolean isRecent(Stretch stretch) {
-    return witness.monotonicNanos() != null && heldMillis(stretch) <= bounds.windowMillis();
+    return !isReplicated() && heldMillis(stretch) <= bounds.windowMillis();
   }
 
   /// Returns the number from which values are listed whatever the wall clock shows.
@@ -201,10 +217,6 @@ public final class ConflictLedger {
   /// The oldest stretch goes.
   private void drop(Store.Batch batch) {
     Stretch oldest = stretches.removeFirst();
-    bytes -= oldest.bytes();
-    if (watches != null) {
-      watches.dropBelow(oldest.first() + oldest.count(), batch);
-    }
     // The newest of them lies first.
     batch.deleteRange(
         StoreKeys.conflict(descriptor, oldest.first() + oldest.count() - 1),
@@ -218,10 +230,14 @@ public final class ConflictLedger {
       long now = witness.wallMillis().getAsLong();
       while (!stretches.isEmpty()
           && isOver(stretches.getFirst().lastMillis(), now)
-          && !isRecent(stretches.getFirst())) {
+          && (!isRecent(stretches.getFirst()) || stretches.size() > STRETCHES_MAX)) {
         drop(batch);
       }
+      if (!isReplicated()) {
+        trimWatches(batch);
+      }
     }
+    watches.save(batch);
     if (changed) {
       batch.put(stateKey(descriptor), encode());
       changed = false;
@@ -238,12 +254,30 @@ public final class ConflictLedger {
             throw new IllegalStateException("a conflict ledger cannot be read", e);
           }
           firstAdded = next;
-          if (watches == null || isEmpty()) {
+          if (found == null) {
+            watches.reset(null);
             done.run();
           } else {
-            watches.load(store, done);
+            watches.load(() -> watchOlderEntries(done));
           }
         });
+  }
+
+  /// Watches the keys of the entries that release 0.5.0 has added.
+  private void watchOlderEntries(Runnable done) {
+    if (watches.nextEntry() >= next) {
+      done.run();
+      return;
+    }
+    Bytes from = StoreKeys.conflict(descriptor, next - 1);
+    Bytes to = StoreKeys.conflict(descriptor, watches.nextEntry() - 1);
+    StateLoader.page(
+        store,
+        new Store.Range(from, to, Integer.MAX_VALUE, Limits.PAGE_SIZE_MAX),
+        page ->
+            page.forEach(
+                each -> watches.add(StoreKeys.conflictNumber(each.key()), decode(each).value())),
+        done);
   }
 
   private Bytes encode() {
@@ -259,7 +293,6 @@ public final class ConflictLedger {
   private void decode(Bytes state) throws MalformedException {
     stretches.clear();
     next = 1;
-    bytes = 0;
     dropped = 0;
     droppedMillis = 0;
     changed = false;
@@ -280,7 +313,6 @@ public final class ConflictLedger {
     long first = next;
     for (Stretch each : read.reversed()) {
       first -= each.count();
-      bytes += each.bytes();
       stretches.addFirst(
           new Stretch(
               first,
@@ -293,22 +325,8 @@ public final class ConflictLedger {
   }
 
   /// Where a replica's store has what is known in memory.
-  public static Bytes stateKey(PartitionDescriptor partition) {
+  private static Bytes stateKey(PartitionDescriptor partition) {
     return StoreKeys.state(partition, STATE);
-  }
-
-  /// Whether values went early, for want of room.
-  ///
-  /// @param state what lies under [#stateKey]
-  public static boolean hasDropped(Bytes state) {
-    ByteReader in = new ByteReader(state);
-    try {
-      checkFormat(in.u8());
-      in.varint();
-      return in.varint() > 0;
-    } catch (MalformedException e) {
-      throw new IllegalStateException("a conflict ledger cannot be read", e);
-    }
   }
 
   private static Bytes encode(long millis, LostValue value) {
@@ -358,10 +376,10 @@ public final class ConflictLedger {
             StoreKeys.conflict(descriptor, 0),
             Math.min(ofAll ? asked.countMax() : EXAMINED_MAX, Limits.PAGE_COUNT_MAX),
             Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
-        page -> answer.accept(page(asked, page)));
+        page -> addLaterWrites(page(asked, page), answer));
   }
 
-  private Result page(Operation.GetConflicts asked, Store.Page page) {
+  private Result.ConflictsResult page(Operation.GetConflicts asked, Store.Page page) {
     long now = witness.wallMillis().getAsLong();
     List<Result.ConflictEntry> found = new ArrayList<>();
     long firstRecent = firstRecent();
@@ -378,7 +396,7 @@ public final class ConflictLedger {
         break;
       }
       if (asked.encodedKey() == null || noted.value().place().equals(asked.encodedKey())) {
-        found.add(withAbsence(StoreKeys.conflictNumber(entry.key()), noted));
+        found.add(noted);
       }
     }
     boolean isLately = dropped > 0 && !isOver(droppedMillis, now);
@@ -386,10 +404,53 @@ public final class ConflictLedger {
         found, below, isLately ? dropped : 0, isLately ? droppedMillis : 0);
   }
 
-  private Result.ConflictEntry withAbsence(long number, Result.ConflictEntry entry) {
-    return watches == null
-        ? entry
-        : new Result.ConflictEntry(
-            entry.millis(), entry.value().with(watches.absence(number, entry.value())));
+  private void addLaterWrites(Result.ConflictsResult page, Consumer<Result> answer) {
+    List<Bytes> keys =
+        page.conflicts().stream()
+            .map(Result.ConflictEntry::value)
+            .filter(ConflictWatches::isNeededBy)
+            .map(LostValue::place)
+            .distinct()
+            .toList();
+    if (keys.isEmpty()) {
+      answer.accept(page);
+    }
+    Map<Bytes, Version> latest = new HashMap<>();
+    for (Bytes key : keys) {
+      findLatestWrite(
+          key,
+          version -> {
+            latest.put(key, version);
+            if (latest.size() == keys.size()) {
+              answer.accept(withLaterWrites(page, latest));
+            }
+          });
+    }
+  }
+
+  private void findLatestWrite(Bytes key, Consumer<Version> done) {
+    if (isReplicated()) {
+      watches.find(key, Version.NONE, done);
+    } else {
+      RemovedWrites.findStored(
+          store, descriptor.table(), key, stored -> watches.find(key, stored, done));
+    }
+  }
+
+  /// Marks the entries whose keys were written later. In a loss report, the delete replaces the
+  /// winner.
+  Result withLaterWrites(Result.ConflictsResult page, Map<Bytes, Version> latest) {
+    List<Result.ConflictEntry> entries = new ArrayList<>();
+    for (Result.ConflictEntry entry : page.conflicts()) {
+      LostValue value = entry.value();
+      Version write = latest.getOrDefault(value.place(), Version.NONE);
+      if (isReplicated() && write.time().compareTo(value.lost().version().time()) >= 0) {
+        value = new LostValue(value.place(), value.lost(), write);
+      } else if (!isReplicated() && write.compareTo(value.winner()) > 0) {
+        value = value.with(LostValue.Absence.LATER_WRITE);
+      }
+      entries.add(new Result.ConflictEntry(entry.millis(), value));
+    }
+    return new Result.ConflictsResult(entries, page.below(), page.dropped(), page.droppedMillis());
   }
 }

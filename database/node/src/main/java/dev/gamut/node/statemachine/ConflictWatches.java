@@ -1,109 +1,143 @@
 package dev.gamut.node.statemachine;
 
-import static java.util.Objects.requireNonNullElse;
-
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
-import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
-import dev.gamut.model.LostValue.Absence;
-import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.Token;
 import dev.gamut.storage.Store;
-import java.util.TreeMap;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Records the latest write of each key whose value lost to a delete, or to a value that expires
-/// earlier. Once tombstones are collected, nothing else shows that such a key was written again.
+/// Records the [RemovedWrites] of the keys in a [ConflictLedger]. Nothing else shows that an absent
+/// key was written after it lost a value. A false positive of the filter costs only a record.
+///
+/// Keys and records go to the current one of two generations. The other one is deleted, and becomes
+/// the current one, when all entries from before the last exchange have expired.
+///
+/// All keys start with that of an entry number that is never used or read. Release 0.5.0 therefore
+/// accepts them in a snapshot, and ignores them.
 final class ConflictWatches {
-  private static final int COUNT_MAX = 10_000;
+  private final Store store;
+  private final Bytes stateKey;
+  private final List<Generation> generations;
+  private int current;
 
-  /// By a hash of the key.
-  private final LatestRecords records;
+  /// One bit for each generation that is not empty.
+  private int used;
 
-  /// @param first the number of the first conflict log entry that it covers
-  /// @param last the number of the last one
-  private record Watch(long first, long last, Version latest) {
-    Bytes encode() {
-      ByteWriter out = new ByteWriter(48).varint(first).varint(last);
-      latest.write(out);
-      return out.take();
+  /// The number of the first entry of the current generation.
+  private long firstEntry;
+
+  /// The entries with lower numbers have been added.
+  private long nextEntry = 1;
+
+  private boolean isChanged;
+
+  private record Generation(KeyFilter keys, RemovedWrites writes) {}
+
+  ConflictWatches(Store store, PartitionDescriptor descriptor, long filterBytes) {
+    this.store = store;
+    this.stateKey = StoreKeys.conflict(descriptor, Long.MAX_VALUE);
+    this.generations = List.of(generation(0, filterBytes), generation(1, filterBytes));
+  }
+
+  private Generation generation(int number, long filterBytes) {
+    return new Generation(
+        new KeyFilter(new ByteWriter().raw(stateKey).u8(number).u8(0).take(), filterBytes),
+        new RemovedWrites(store, new ByteWriter().raw(stateKey).u8(number).u8(1).take()));
+  }
+
+  private Generation useCurrent() {
+    used |= 1 << current;
+    isChanged = true;
+    return generations.get(current);
+  }
+
+  /// Returns whether an entry does not show by itself what the absence of its key implies.
+  static boolean isNeededBy(LostValue value) {
+    return LostValue.Absence.of(value.lost()) == LostValue.Absence.UNCHANGED;
+  }
+
+  void add(long number, LostValue value) {
+    if (isNeededBy(value)) {
+      useCurrent().keys().add(value.place());
     }
-
-    static Watch decode(Bytes record) {
-      try {
-        ByteReader in = new ByteReader(record);
-        return new Watch(in.varint(), in.varint(), Version.read(in));
-      } catch (MalformedException e) {
-        throw new IllegalStateException("a watched key of the conflict log cannot be read", e);
-      }
-    }
+    nextEntry = Math.max(nextEntry, number + 1);
+    isChanged = true;
   }
 
-  ConflictWatches(PartitionDescriptor descriptor) {
-    records = new LatestRecords(descriptor, "watched", COUNT_MAX);
+  long nextEntry() {
+    return nextEntry;
   }
 
-  private static long hash(Bytes encodedKey) {
-    return Token.of(encodedKey) >>> 1;
+  boolean isWatched(Bytes encodedKey) {
+    return generations.getFirst().keys().mayContain(encodedKey)
+        || generations.getLast().keys().mayContain(encodedKey);
   }
 
-  private @Nullable Watch find(Bytes encodedKey) {
-    Bytes record = records.last() == 0 ? null : records.all().get(hash(encodedKey));
-    return record == null ? null : Watch.decode(record);
+  /// Returns the destination of new records.
+  RemovedWrites writes() {
+    return useCurrent().writes();
   }
 
-  /// Watches the key of a new entry, if the entry needs that.
-  void add(long number, LostValue value, Store.Batch batch) {
-    if (Absence.of(value.lost()) == Absence.UNCHANGED) {
-      Watch before =
-          requireNonNullElse(find(value.place()), new Watch(number, number, value.winner()));
-      records.put(
-          hash(value.place()), new Watch(before.first(), number, before.latest()).encode(), batch);
-    }
+  /// See [RemovedWrites#find].
+  void find(Bytes encodedKey, Version floor, Consumer<Version> done) {
+    RemovedWrites first = generations.getFirst().writes();
+    RemovedWrites second = generations.getLast().writes();
+    first.find(encodedKey, floor, latest -> second.find(encodedKey, latest, done));
   }
 
-  /// Records the writes in an item.
-  void observe(Bytes encodedKey, Item item, Store.Batch batch) {
-    Watch watch = find(encodedKey);
-    if (watch == null) {
-      return;
-    }
-    for (Item.Sibling latest : Markers.removeAll(item).latest().siblings()) {
-      if (latest.version().compareTo(watch.latest()) > 0) {
-        records.put(
-            hash(encodedKey),
-            new Watch(watch.first(), watch.last(), latest.version()).encode(),
-            batch);
-      }
-    }
-  }
-
-  /// Returns what the absence of an entry's key implies.
-  Absence absence(long number, LostValue value) {
-    Watch watch = find(value.place());
-    if (watch == null || number < watch.first()) {
-      return Absence.UNKNOWN;
-    }
-    return watch.latest().compareTo(value.winner()) > 0 ? Absence.LATER_WRITE : Absence.UNCHANGED;
-  }
-
-  /// Stops watching the keys whose entries all have lower numbers.
+  /// Deletes the generations that only entries with lower numbers need.
   void dropBelow(long number, Store.Batch batch) {
-    new TreeMap<>(records.all())
-        .forEach(
-            (hash, record) -> {
-              if (Watch.decode(record).last() < number) {
-                var _ = records.remove(hash, batch);
-              }
-            });
+    while (used != 0 && number >= firstEntry) {
+      current = 1 - current;
+      generations.get(current).keys().clear(batch);
+      generations.get(current).writes().clear(batch);
+      used &= ~(1 << current);
+      firstEntry = nextEntry;
+      isChanged = true;
+    }
   }
 
-  void load(Store store, Runnable done) {
-    records.load(store, done);
+  void save(Store.Batch batch) {
+    if (isChanged) {
+      generations.forEach(each -> each.keys().save(batch));
+      ByteWriter out = new ByteWriter(24).u8(current).u8(used);
+      batch.put(stateKey, out.varint(firstEntry).varint(nextEntry).take());
+      isChanged = false;
+    }
+  }
+
+  void load(Runnable done) {
+    store.get(
+        stateKey,
+        state -> {
+          reset(state);
+          if (used == 0) {
+            done.run();
+          } else {
+            KeyFilter second = generations.getLast().keys();
+            generations.getFirst().keys().load(store, () -> second.load(store, done));
+          }
+        });
+  }
+
+  /// Empties the filters in memory, and adopts a state record.
+  void reset(@Nullable Bytes state) {
+    generations.forEach(each -> each.keys().reset());
+    isChanged = false;
+    ByteReader in = new ByteReader(state == null ? Bytes.wrap(new byte[] {0, 0, 0, 1}) : state);
+    try {
+      current = in.u8();
+      used = in.u8();
+      firstEntry = in.varint();
+      nextEntry = in.varint();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the watched keys of a conflict log cannot be read", e);
+    }
   }
 }

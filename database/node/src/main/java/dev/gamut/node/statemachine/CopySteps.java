@@ -166,7 +166,8 @@ public final class CopySteps {
           done.result(new Result.CopyState(losses.apply(entry.time()).encode(), version));
       case CopyRequest.NoteProgress noted ->
           done.result(new Result.CopyState(marks.note(noted), version));
-      case CopyRequest.Open(_, long attempt) -> {
+      case CopyRequest.Open(_, long attempt, long watchUntilMillis) -> {
+        writer.watch().recordUntil(watchUntilMillis, batch);
         marks.open(attempt, entry.index());
         done.result(new Result.CopyState(Bytes.EMPTY, version));
       }
@@ -253,7 +254,11 @@ public final class CopySteps {
           if (isLocked()) {
             transactions.locks().lockAll(id(marks.lockedFor()));
           }
-          done.run();
+          if (marks.openedFor() == 0) {
+            done.run();
+          } else {
+            writer.watch().load(done);
+          }
         });
   }
 }

@@ -13,12 +13,19 @@ public final class ItemWriter {
   private final TableId table;
   private final LocalIndexes indexes;
   private final @Nullable ChangeFeed changes;
+  private final MigrationWatch watch;
 
   /// @param changes null where nobody follows them
-  public ItemWriter(TableId table, LocalIndexes indexes, @Nullable ChangeFeed changes) {
+  public ItemWriter(
+      TableId table, LocalIndexes indexes, @Nullable ChangeFeed changes, MigrationWatch watch) {
     this.table = table;
     this.indexes = indexes;
     this.changes = changes;
+    this.watch = watch;
+  }
+
+  MigrationWatch watch() {
+    return watch;
   }
 
   public LocalIndexes indexes() {

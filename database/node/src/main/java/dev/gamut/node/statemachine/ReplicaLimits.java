@@ -33,7 +33,7 @@ public record ReplicaLimits(
           DeduplicationTable.PER_CLIENT_MAX,
           Fences.COUNT_MAX,
           ConflictLedger.Bounds.DEFAULT,
-          new ConflictLedger.Bounds(30 * 24 * 3_600_000L, 64 << 20),
+          new ConflictLedger.Bounds(30 * 24 * 3_600_000L, 32 << 10),
           1L << 30,
           Limits.TRANSACTION_SIZE_MAX,
           8L * Limits.TRANSACTION_SIZE_MAX,

@@ -47,8 +47,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private static final int DELETES_MAX = 10_000;
   private static final int NOTED_MAX = 100_000;
 
-  /// Stands for the keys of deletes that are not recorded individually.
-  private static final Bytes ANY_KEY = Bytes.EMPTY;
+  /// The number of log entries between attempts to delete obsolete records of deletes.
+  private static final int TRIM_INTERVAL = 1_024;
 
   private final TableStateMachine table;
   private final Acknowledgement acknowledgement;
@@ -63,8 +63,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
   /// index of the entry.
   private final LatestRecords repeated;
 
-  /// Time and key of deletes that came after writes which are noted as lost, or may be yet, by the
-  /// index of the entry.
+  /// The time and key of each delete that a release up to 0.5.0 has recorded.
   private final LatestRecords deletes;
 
   /// Index and term of what was noted as lost, by the index of the entry that said so.
@@ -129,38 +128,17 @@ public final class SingleLeaderStateMachine implements StateMachine {
     if (!(result instanceof Result.ConflictsResult page) || deletes.all().isEmpty()) {
       return result;
     }
-    Map<Bytes, HybridTime> latest = new HashMap<>();
+    Map<Bytes, Version> latest = new HashMap<>();
     for (Bytes record : deletes.all().values()) {
       ByteReader in = new ByteReader(record);
       try {
         HybridTime time = new HybridTime(in.i64());
-        if (latest.isEmpty() && deletes.isFullFrom(0)) {
-          // Earlier deletes have been evicted.
-          latest.put(ANY_KEY, time);
-        }
-        latest.put(in.rest(), time);
+        latest.put(in.rest(), new Version(time, Dot.NONE));
       } catch (MalformedException e) {
         throw new IllegalStateException("a delete cannot be read", e);
       }
     }
-    return new Result.ConflictsResult(
-        page.conflicts().stream().map(entry -> withDelete(entry, latest)).toList(),
-        page.below(),
-        page.dropped(),
-        page.droppedMillis());
-  }
-
-  private static Result.ConflictEntry withDelete(
-      Result.ConflictEntry entry, Map<Bytes, HybridTime> deletes) {
-    LostValue loss = entry.value();
-    HybridTime lost = loss.lost().version().time();
-    HybridTime deleted = deletes.getOrDefault(loss.place(), HybridTime.ZERO);
-    if (deleted.compareTo(lost) >= 0) {
-      loss = new LostValue(loss.place(), loss.lost(), new Version(deleted, Dot.NONE));
-    } else if (deletes.getOrDefault(ANY_KEY, HybridTime.ZERO).compareTo(lost) >= 0) {
-      loss = loss.with(LostValue.Absence.UNKNOWN);
-    }
-    return new Result.ConflictEntry(entry.millis(), loss);
+    return ledger.withLaterWrites(page, latest);
   }
 
   /// The writes that may be lost, and who knows.
@@ -207,6 +185,9 @@ public final class SingleLeaderStateMachine implements StateMachine {
     if (entry.term() != lastTerm) {
       lastTerm = entry.term();
       terms.put(entry.index(), new ByteWriter(10).varint(entry.term()).take(), batch);
+    }
+    if (lastIndex % TRIM_INTERVAL == 0 && lossRanges(logTime.millis()).isEmpty()) {
+      ledger.trimWatches(batch);
     }
     LogEntry.Joined joined = joinedWith(entry);
     LogEntry lost = lostBy(entry);
@@ -257,17 +238,13 @@ public final class SingleLeaderStateMachine implements StateMachine {
         || (isInDoubt && command.id().client() != 0 && !repeated.isFullFrom(terms.last()))) {
       repeated.put(entry.index(), name(command.id()), batch);
     }
-    Bytes deleted =
-        switch (command.operation()) {
-          case Operation.Delete delete -> delete.encodedKey();
-          case Operation.OfTransaction(TransactionRequest.Batch(var steps))
-              when steps.stream().anyMatch(step -> step.write() instanceof Operation.Delete) ->
-              ANY_KEY;
-          default -> null;
-        };
-    if (deleted != null) {
-      ByteWriter out = new ByteWriter(8 + deleted.length()).i64(entry.time().value());
-      deletes.put(entry.index(), out.raw(deleted).take(), batch);
+    if (command.operation() instanceof Operation.Delete delete) {
+      ledger.deleted(delete.encodedKey(), entry.time(), isInDoubt, batch);
+    } else if (command.operation()
+        instanceof Operation.OfTransaction(TransactionRequest.Decide(var steps, _, _, _))) {
+      steps.stream()
+          .filter(step -> step.write() instanceof Operation.Delete)
+          .forEach(step -> ledger.deleted(step.encodedKey(), entry.time(), isInDoubt, batch));
     }
   }
 

@@ -54,7 +54,8 @@ public final class TableStateMachine implements StateMachine {
       Store store, PartitionDescriptor descriptor, LocalIndexes indexes, ReplicaLimits limits) {
     this.store = store;
     this.changes = new ChangeFeed(store, descriptor, limits.changesBytes());
-    this.writer = new ItemWriter(descriptor.table(), indexes, changes);
+    this.writer =
+        new ItemWriter(descriptor.table(), indexes, changes, new MigrationWatch(store, descriptor));
     this.items = new AppliedItems(store, descriptor.table());
     this.descriptor = descriptor;
     this.limits = limits;
@@ -80,6 +81,7 @@ public final class TableStateMachine implements StateMachine {
 
   private void carryOut(LogEntry entry, Store.Batch batch, Done done) {
     outcomes.timeIs(entry.time());
+    writer.watch().advance(entry.time(), batch);
     if (entry.payload().isEmpty()) {
       done.result(new Result.Missing());
       return;
@@ -173,6 +175,12 @@ public final class TableStateMachine implements StateMachine {
     JudgedWrite judged = JudgedWrite.of(write, held, millis, version, command.comparesJson());
     if (judged.isStored()) {
       writer.write(write.encodedKey(), held, judged.next(), millis, batch);
+      if (judged.next() == null) {
+        // A rejected write removes only an expired value.
+        Version last =
+            held != null && judged.outcome().written() == null ? held.single().version() : version;
+        writer.watch().removed(write.encodedKey(), last, batch);
+      }
     }
     outcomes.remember(command.id(), judged.outcome(), retries.fingerprint(command, entry));
     done.result(new Result.Written(judged.outcome()));

@@ -174,6 +174,9 @@ final class TransactionSteps {
           Version stamp =
               next != null && next.expires() ? new Version(ttlStart, version.dot()) : version;
           writer.write(step.encodedKey(), old, step.item(stamp), judged.millis(), batch);
+          if (next == null) {
+            writer.watch().removed(step.encodedKey(), version, batch);
+          }
         },
         done);
   }

@@ -32,6 +32,7 @@ import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CutStep;
 import dev.gamut.wire.FindFormerWrite;
+import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
@@ -88,6 +89,7 @@ final class AccessSamples {
     return List.of(
         new Sample(new ReadChangedKeys(Bytes.EMPTY, 1, 1, true), Need.READ),
         new Sample(new FindFormerWrite("carts", CARTS, OperationId.NONE, 1), Need.READ),
+        new Sample(new FindLatestWrite(PARTITION, Bytes.EMPTY), Need.READ),
         new Sample(new ReadViewChanges(PARTITION, 1, Bytes.EMPTY, Bytes.EMPTY, 1, 1), Need.READ),
         new Sample(
             new Operation.NewestCatalog(Operation.NewestCatalog.WITH_BACKUPS, true), Need.BACKUP),

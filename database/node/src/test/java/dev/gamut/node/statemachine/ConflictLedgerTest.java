@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
@@ -23,6 +22,7 @@ import dev.gamut.wire.Result;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +32,7 @@ final class ConflictLedgerTest {
   private static final PartitionDescriptor DESCRIPTOR =
       new PartitionDescriptor(
           new PartitionId(7), new TableId(1), 1, 1, Bytes.EMPTY, null, List.of(new NodeId(1)));
+  private static final Bytes WATCHES = StoreKeys.conflict(DESCRIPTOR, Long.MAX_VALUE);
 
   private final StepLoop loop = new StepLoop();
   private MemoryStore store =
@@ -42,12 +43,12 @@ final class ConflictLedgerTest {
   /// The part of [#nowMillis] that did not really pass.
   private long clockErrorMillis;
 
-  private ConflictLedger ledger(long bytesMax) {
+  private ConflictLedger ledger() {
     ConflictLedger ledger =
         new ConflictLedger(
             store,
             DESCRIPTOR,
-            new ConflictLedger.Bounds(WINDOW, bytesMax),
+            new ConflictLedger.Bounds(WINDOW, 64),
             new ConflictLedger.Witness(
                 () -> nowMillis,
                 () -> (nowMillis - clockErrorMillis) * 1_000_000,
@@ -95,7 +96,7 @@ final class ConflictLedgerTest {
     return store
         .look(
             new Store.Range(
-                StoreKeys.conflict(DESCRIPTOR, Long.MAX_VALUE),
+                StoreKeys.conflict(DESCRIPTOR, Long.MAX_VALUE - 1),
                 StoreKeys.conflict(DESCRIPTOR, 0),
                 1_000_000,
                 Integer.MAX_VALUE))
@@ -105,7 +106,7 @@ final class ConflictLedgerTest {
 
   @Test
   void theLatestLossComesFirstPageByPage() {
-    ConflictLedger ledger = ledger(1 << 20);
+    ConflictLedger ledger = ledger();
     lose(ledger, value("a", 1), value("b", 2));
     nowMillis++;
     lose(ledger, value("a", 3));
@@ -121,7 +122,7 @@ final class ConflictLedgerTest {
 
   @Test
   void oneKeyIsAskedFor() {
-    ConflictLedger ledger = ledger(1 << 20);
+    ConflictLedger ledger = ledger();
     lose(ledger, value("a", 1), value("b", 2), value("a", 3), value("b", 4));
     assertEquals(List.of(3L, 1L), sequences(page(ledger, "a", Long.MAX_VALUE, 10)));
     Result.ConflictsResult first = page(ledger, "a", Long.MAX_VALUE, 1);
@@ -131,7 +132,7 @@ final class ConflictLedgerTest {
 
   @Test
   void aValueIsShownUntilTheWindowIsOver() {
-    ConflictLedger ledger = ledger(1 << 20);
+    ConflictLedger ledger = ledger();
     lose(ledger, value("a", 1));
     nowMillis += WINDOW;
     assertEquals(List.of(1L), all(ledger));
@@ -151,9 +152,9 @@ final class ConflictLedgerTest {
 
   @Test
   void aClockThatIsAheadAfterARestartDeletesNothing() {
-    lose(ledger(1 << 20), value("a", 1));
+    lose(ledger(), value("a", 1));
     stepClock(2 * WINDOW);
-    ConflictLedger restarted = ledger(1 << 20);
+    ConflictLedger restarted = ledger();
     lose(restarted);
     stepClock(-2 * WINDOW);
     assertEquals(List.of(1L), all(restarted));
@@ -165,7 +166,7 @@ final class ConflictLedgerTest {
   @Test
   void valuesRecordedWhileTheClockWasBehindAreListedForAWindow() {
     stepClock(-2 * WINDOW);
-    ConflictLedger ledger = ledger(1 << 20);
+    ConflictLedger ledger = ledger();
     lose(ledger, value("a", 1));
     stepClock(2 * WINDOW);
     nowMillis += WINDOW;
@@ -177,14 +178,14 @@ final class ConflictLedgerTest {
 
   @Test
   void aRestartDoesNotListExpiredValuesAgain() {
-    lose(ledger(1 << 20), value("a", 1));
+    lose(ledger(), value("a", 1));
     nowMillis += WINDOW + 1;
-    assertEquals(List.of(), all(ledger(1 << 20)));
+    assertEquals(List.of(), all(ledger()));
   }
 
   @Test
   void aClockThatStepsBackDoesNotDisturbTheOrder() {
-    ConflictLedger ledger = ledger(1 << 20);
+    ConflictLedger ledger = ledger();
     lose(ledger, value("a", 1));
     nowMillis -= 10;
     lose(ledger, value("a", 2));
@@ -196,40 +197,32 @@ final class ConflictLedgerTest {
   }
 
   @Test
-  void theOldestGoWhenThereIsNoRoomAndAreCounted() {
-    long each = sizeOf(value("a", 10));
-    ConflictLedger ledger = ledger(3 * each);
-    lose(ledger, value("a", 11), value("a", 12), value("a", 13));
-    assertEquals(List.of(13L, 12L, 11L), all(ledger));
-    assertEquals(0, page(ledger, null, Long.MAX_VALUE, 1).dropped());
-    nowMillis++;
-    lose(ledger, value("a", 14));
-    assertEquals(List.of(14L, 13L, 12L), all(ledger));
-    assertEquals(3, stored());
-    Result.ConflictsResult page = page(ledger, null, Long.MAX_VALUE, 1);
-    assertEquals(1, page.dropped());
-    assertEquals(nowMillis - 1, page.droppedMillis());
-    nowMillis += WINDOW;
-    assertEquals(0, page(ledger, null, Long.MAX_VALUE, 1).dropped(), "it would be over by now");
+  void noValueIsEvictedWithinTheWindow() {
+    ConflictLedger ledger = ledger();
+    Value large = Value.bytes(Bytes.wrap(new byte[1 << 20]));
+    for (int i = 1; i <= 17; i++) {
+      LostValue small = value("a", i);
+      lose(
+          ledger,
+          new LostValue(
+              small.place(), new Item.Sibling(small.lost().version(), large), small.winner()));
+    }
+    assertEquals(17, stored());
   }
 
-  private long sizeOf(LostValue value) {
-    MemoryStore aside =
-        new MemoryStore(loop, MemoryStore.Options.of(MemoryStore.Flushing.WHEN_TOLD));
-    Store.Batch batch = new Store.Batch();
-    new ConflictLedger(
-            aside,
-            DESCRIPTOR,
-            new ConflictLedger.Bounds(WINDOW, 1 << 20),
-            new ConflictLedger.Witness(() -> nowMillis, () -> {}))
-        .add(List.of(value), true, batch);
-    return batch.sizeBytes();
+  @Test
+  void frequentRestartsDoNotRetainValuesIndefinitely() {
+    for (int i = 1; i <= 300; i++) {
+      nowMillis += WINDOW / 2;
+      lose(ledger(), value("a", i));
+    }
+    assertEquals(256, stored());
   }
 
   /// What was flushed is there again, and what was not is applied again: once.
   @Test
   void aCrashNeitherLosesNorRepeats() {
-    ConflictLedger before = ledger(1 << 20);
+    ConflictLedger before = ledger();
     lose(before, value("a", 1), value("a", 2));
     store.flush();
     assertTrue(store.completeFlush());
@@ -237,7 +230,7 @@ final class ConflictLedgerTest {
     assertEquals(List.of(3L, 2L, 1L), all(before));
     store.crashKeeping(0);
     store = store.reopen(loop);
-    ConflictLedger after = ledger(1 << 20);
+    ConflictLedger after = ledger();
     assertEquals(List.of(2L, 1L), all(after));
     lose(after, value("a", 3));
     lose(after, value("a", 4));
@@ -245,41 +238,76 @@ final class ConflictLedgerTest {
   }
 
   @Test
-  void whatIsKnownInMemoryComesBack() {
-    long each = sizeOf(value("a", 10));
-    ConflictLedger before = ledger(3 * each);
-    lose(before, value("a", 11), value("a", 12), value("a", 13), value("a", 14));
-    ConflictLedger after = ledger(3 * each);
-    assertEquals(1, page(after, null, Long.MAX_VALUE, 1).dropped());
-    lose(after, value("a", 15));
-    assertEquals(List.of(15L, 14L, 13L), all(after));
-    assertEquals(3, stored());
-    assertEquals(2, page(after, null, Long.MAX_VALUE, 1).dropped());
+  void laterWritesAreRecordedForAnyNumberOfKeys() {
+    lose(
+        ledger(),
+        LongStream.rangeClosed(1, 11_000)
+            .mapToObj(i -> value("k" + i, i))
+            .toArray(LostValue[]::new));
+    collect(ledger(), "k10999", 20_000);
+    collect(ledger(), "k11000", 11_000);
+    assertEquals(List.of(10_999L), notRestorable(ledger()));
   }
 
   @Test
-  void aLaterWriteOfTheKeyIsRememberedAcrossARestart() {
-    ConflictLedger ledger = ledger(1 << 20);
-    lose(ledger, value("a", 1), value("b", 5));
-    Store.Batch batch = new Store.Batch();
-    Item delete = Item.of(value("b", 5).winner(), Value.TOMBSTONE);
-    ledger.changed(Bytes.utf8("a"), Item.NOTHING, delete, batch);
-    ledger.changed(Bytes.utf8("b"), Item.NOTHING, delete, batch);
-    store.write(batch);
-    assertEquals(
-        List.of(value("b", 5), value("a", 1).with(LostValue.Absence.LATER_WRITE)),
-        page(ledger(1 << 20), null, Long.MAX_VALUE, 9).conflicts().stream()
-            .map(Result.ConflictEntry::value)
-            .toList());
-    Store.Range watches = new LatestRecords(DESCRIPTOR, "watched", 1).range();
-    ByteWriter version = new ByteWriter();
-    delete.single().version().write(version);
-    String latest = version.take().toHex();
-    assertEquals(
-        List.of("0101" + latest, "0202" + latest),
-        store.look(watches).entries().stream().map(each -> each.value().toHex()).sorted().toList());
-    nowMillis += WINDOW + 1;
+  void laterWritesAreRetainedAsLongAsTheirEntries() {
+    ConflictLedger ledger = ledger();
+    for (long i = 1; i <= 9; i++) {
+      lose(ledger, value("k" + i, i));
+      collect(ledger, "k" + i, 99);
+      assertEquals(all(ledger), notRestorable(ledger));
+      nowMillis += WINDOW / 2;
+    }
+    nowMillis += WINDOW;
     lose(ledger);
-    assertEquals(List.of(), store.look(watches).entries());
+    assertEquals(1, watchRecords().size());
+  }
+
+  @Test
+  void theEntriesOfEarlierReleasesAreWatched() {
+    lose(ledger(), value("a", 1), value("b", 2));
+    store.write(new Store.Batch().deleteRange(WATCHES, StoreKeys.behind(WATCHES)));
+    collect(ledger(), "a", 9);
+    assertEquals(List.of(1L), notRestorable(ledger()));
+  }
+
+  @Test
+  void onlyWatchedKeysAreRecordedInAStableFormat() {
+    lose(ledger(), value("a", 1));
+    collect(ledger(), "a", 9);
+    collect(ledger(), "b", 9);
+    assertEquals(
+        List.of(
+            "=01030202",
+            "000003=4000000800000002",
+            "01010161=00000a000000000002000000000000000900000000000000"),
+        watchRecords());
+  }
+
+  /// Removes the tombstone of the write that beats the value with the given sequence number.
+  private void collect(ConflictLedger ledger, String key, long sequence) {
+    Store.Batch batch = new Store.Batch();
+    Item delete = Item.of(value(key, sequence).winner(), Value.TOMBSTONE);
+    ledger.changed(Bytes.utf8(key), delete, Item.NOTHING, batch);
+    ledger.save(batch);
+    store.write(batch);
+  }
+
+  private static List<Long> notRestorable(ConflictLedger ledger) {
+    return page(ledger, null, Long.MAX_VALUE, 1_000).conflicts().stream()
+        .map(each -> each.value().lost())
+        .filter(lost -> LostValue.Absence.of(lost) != LostValue.Absence.UNCHANGED)
+        .map(lost -> lost.dot().sequence())
+        .toList();
+  }
+
+  private List<String> watchRecords() {
+    return store
+        .look(new Store.Range(WATCHES, StoreKeys.behind(WATCHES), 99, 1 << 20))
+        .entries()
+        .stream()
+        .map(
+            each -> each.key().toHex().substring(2 * WATCHES.length()) + "=" + each.value().toHex())
+        .toList();
   }
 }

@@ -31,6 +31,7 @@ import dev.gamut.storage.SnapshotReader;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
@@ -352,19 +353,30 @@ final class SingleLeaderStateMachineTest {
   }
 
   @Test
-  void aLossReportsThatDeletesWereEvicted() {
+  void deletesAreRecordedExactlyInBatchesAndInAnyNumber() {
     failOver(1);
     failOver(2);
-    apply(2, had(4, put(id(1), "a")).asLost());
-    assertEquals(LostValue.Absence.UNCHANGED, LostValue.Absence.of(losses().getFirst().lost()));
+    Condition always = new Condition.Always();
+    var step =
+        new TransactionRequest.Step(
+            0, DESCRIPTOR.table(), place("b"), always, new Operation.Delete(place("b"), always));
+    write(
+        2,
+        new Command(
+            1,
+            id(4),
+            new Operation.OfTransaction(
+                new TransactionRequest.Decide(List.of(step), List.of(), 0, List.of()))));
     for (int i = 0; i <= 10_000; i++) {
-      write(
-          2,
-          new Command(
-              1,
-              id(2 + i),
-              new Operation.Delete(place(i == 0 ? "a" : "b"), new Condition.Always())));
+      write(2, new Command(1, id(5 + i), new Operation.Delete(place(i == 0 ? "a" : "x"), always)));
     }
-    assertEquals(LostValue.Absence.UNKNOWN, LostValue.Absence.of(losses().getFirst().lost()));
+    restart();
+    apply(2, had(4, put(id(1), "a")).asLost());
+    apply(2, had(5, put(id(2), "b")).asLost());
+    apply(2, had(6, put(id(3), "c")).asLost());
+    assertEquals(
+        List.of(false, true, true),
+        losses().stream().map(each -> each.winner().dot().equals(Dot.NONE)).toList());
+    assertEquals(LostValue.Absence.UNCHANGED, LostValue.Absence.of(losses().getFirst().lost()));
   }
 }

@@ -363,7 +363,6 @@ public final class ClusterRun {
     if (both != null) {
       return both;
     }
-    load.acknowledged().revoke(cluster.unlistedLosses());
     String torn = load.besideFault();
     if (torn != null) {
       return torn;

@@ -56,6 +56,6 @@ record RandomLimits(
 
   private static ConflictLedger.Bounds bounds(RandomSource entropy, ConflictLedger.Bounds usual) {
     return new ConflictLedger.Bounds(
-        usual.windowMillis(), draw(entropy, 200, 4 << 10, usual.bytesMax()));
+        usual.windowMillis(), draw(entropy, 200, 4 << 10, usual.filterBytes()));
   }
 }

@@ -418,17 +418,6 @@ public final class SimulatedCluster implements RunRecords.Machines {
     return invariants.losses().contains(write);
   }
 
-  /// Those that they do not list any more, because a ledger is full and says so.
-  Set<Version> unlistedLosses() {
-    boolean isFull =
-        tables().stream()
-            .anyMatch(
-                table ->
-                    table.spec().strategy() == StrategyKind.SINGLE_LEADER
-                        && convergence.hasFullLedger(table));
-    return isFull ? invariants.losses() : Set.of();
-  }
-
   /// Those of them that no status had said may be lost.
   Set<Version> unexpectedLosses() {
     return invariants.unexpectedLosses();

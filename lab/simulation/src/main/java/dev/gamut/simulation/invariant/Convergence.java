@@ -131,7 +131,7 @@ public record Convergence(StoredReplicas replicas, boolean lossy) {
   public Set<Item.Sibling> noted(Table table) {
     Set<Item.Sibling> noted = new HashSet<>();
     for (PartitionDescriptor partition : table.partitions()) {
-      Bytes from = StoreKeys.conflict(partition, Long.MAX_VALUE);
+      Bytes from = StoreKeys.conflict(partition, Long.MAX_VALUE - 1);
       Bytes to = StoreKeys.conflict(partition, 0);
       for (NodeId node : partition.participants()) {
         entries(node, partition, from, to)
@@ -139,20 +139,6 @@ public record Convergence(StoredReplicas replicas, boolean lossy) {
       }
     }
     return noted;
-  }
-
-  /// Whether a replica has dropped values from its ledger early, for want of room.
-  public boolean hasFullLedger(Table table) {
-    for (PartitionDescriptor partition : table.partitions()) {
-      Bytes key = ConflictLedger.stateKey(partition);
-      for (NodeId node : partition.participants()) {
-        if (entries(node, partition, key, key.prefixEnd()).stream()
-            .anyMatch(entry -> ConflictLedger.hasDropped(entry.value()))) {
-          return true;
-        }
-      }
-    }
-    return false;
   }
 
   private static @Nullable String unsettled(Home home, PartitionDescriptor partition) {

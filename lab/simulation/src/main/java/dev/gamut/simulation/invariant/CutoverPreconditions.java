@@ -77,7 +77,7 @@ final class CutoverPreconditions {
     } else if (request instanceof CopyRequest.UnlockAll(long attempt)
         && locked.getOrDefault(partition, Mark.NONE).attempt() <= attempt) {
       locked.remove(partition);
-    } else if (request instanceof CopyRequest.Open(_, long attempt)) {
+    } else if (request instanceof CopyRequest.Open(_, long attempt, _)) {
       opened.merge(partition, attempt, Math::max);
       openedTimes.put(partition, step.entry().time());
     } else if (request instanceof CopyRequest.OfCopy) {

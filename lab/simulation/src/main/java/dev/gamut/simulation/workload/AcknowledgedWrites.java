@@ -30,16 +30,6 @@ public final class AcknowledgedWrites {
     }
   }
 
-  /// The same of those that a table has lost and does not list any more.
-  public void revoke(Set<Version> unlisted) {
-    for (Version each : unlisted) {
-      History.Pending write = writes.remove(each);
-      if (write != null) {
-        write.revoke("lost");
-      }
-    }
-  }
-
   /// The table says that it has lost these: the rest must be as if they had never been.
   ///
   /// @param unexpected of which the table had not said before that they may be lost

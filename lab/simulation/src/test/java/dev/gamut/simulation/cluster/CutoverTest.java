@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.item.LostWrite;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
@@ -21,15 +22,19 @@ import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// When a copy takes over from its table, and what remains of that table afterwards.
 final class CutoverTest {
@@ -206,8 +211,8 @@ final class CutoverTest {
     assertNotNull(cluster.catalog().replacedBy(cluster.table("t").id()), "it keeps the warning");
   }
 
-  @Test
-  void theConflictLogRemainsReadable() {
+  /// Makes a value of each key lose to a concurrent write.
+  private void loseTo(Function<String, Call> winner, List<String> keys) {
     cluster.create(LEADERLESS.with(LEADERLESS.quorums().with(1, 1)));
     List<SimulatedMachine> nodes = cluster.cluster.machines();
     NodeClient isolated =
@@ -218,10 +223,53 @@ final class CutoverTest {
     other.leaveWithItsNode(nodes);
     NetworkPartition cut =
         cluster.world.network().partition(nodes.subList(0, 1), nodes.subList(1, 3));
-    isolated.await(ConvertingCluster.put("t", "k", "first", ALWAYS), NodeClient::isApplied);
-    other.await(ConvertingCluster.put("t", "k", "second", ALWAYS), NodeClient::isApplied);
+    for (String key : keys) {
+      isolated.await(ConvertingCluster.put("t", key, "first", ALWAYS), NodeClient::isApplied);
+      cluster.world.runFor(SECOND / 10);
+      other.await(winner.apply(key), NodeClient::isApplied);
+    }
     cluster.world.network().mend(cut);
-    assertTrue(cluster.holdsWithin(() -> lostValues(null).equals(List.of("k=first")), 60));
+    assertTrue(
+        cluster.holdsWithin(() -> lostValues(null).size() == keys.size(), 60),
+        () -> lostValues(null).toString());
+  }
+
+  private static Call delete(String key) {
+    return new Call.Delete("t", Key.of(key), ALWAYS, ConvertingCluster.TIMEOUT_NANOS);
+  }
+
+  private LostWrite.Restoration restorationIfAbsent(String key) {
+    Reply reply =
+        cluster.call(new Call.GetConflicts("t", Key.of(key), 1, ConvertingCluster.TIMEOUT_NANOS));
+    Reply.Conflict loss = assertInstanceOf(Reply.Conflicts.class, reply).conflicts().getFirst();
+    return LostWrite.of(LostWrite.Ledger.CONFLICTS, loss, cluster.table("t"))
+        .restoration(null, false, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aConflictIsRestorableAfterMigrationsUnlessItsKeyWasWritten(boolean doesWinnerExpire) {
+    Value expiring = Value.text("v").expiringAfter(Duration.ofSeconds(30));
+    Function<String, Call> vanishing =
+        key ->
+            doesWinnerExpire
+                ? new Call.Put("t", Key.of(key), expiring, ALWAYS, ConvertingCluster.TIMEOUT_NANOS)
+                : delete(key);
+    List<TableSpec> successors = List.of(CONSENSUS.byRange("m").forNodes(3), LEADERLESS);
+    loseTo(vanishing, List.of("untouched", "k0", "k1"));
+    for (int i = 0; i < successors.size(); i++) {
+      cluster.convert(successors.get(i));
+      assertTrue(NodeClient.isApplied(cluster.call(vanishing.apply("k" + i))));
+      cluster.world.runFor(45 * SECOND);
+      assertInstanceOf(LostWrite.Restoration.Write.class, restorationIfAbsent("untouched"));
+      assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("k0"));
+    }
+    assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("k1"));
+  }
+
+  @Test
+  void theConflictLogRemainsReadable() {
+    loseTo(key -> ConvertingCluster.put("t", key, "second", ALWAYS), List.of("k"));
     cluster.convert(CONSENSUS.withPartitions(1));
     cluster.world.runFor(70 * SECOND);
     assertEquals(List.of("k=first"), lostValues(null));

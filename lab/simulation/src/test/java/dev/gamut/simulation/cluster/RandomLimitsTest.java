@@ -14,8 +14,8 @@ final class RandomLimitsTest {
   void eachLimitIsReachedInSomeRunsAndUsualInMost() {
     assertSometimesSmall(ReplicaLimits::unfinishedWrites);
     assertSometimesSmall(ReplicaLimits::fencedLocks);
-    assertSometimesSmall(limits -> limits.conflicts().bytesMax());
-    assertSometimesSmall(limits -> limits.losses().bytesMax());
+    assertSometimesSmall(limits -> limits.conflicts().filterBytes());
+    assertSometimesSmall(limits -> limits.losses().filterBytes());
     assertSometimesSmall(ReplicaLimits::transactionBytes);
     assertSometimesSmall(ReplicaLimits::replacedBytes);
     assertSometimesSmall(ReplicaLimits::pageCount);

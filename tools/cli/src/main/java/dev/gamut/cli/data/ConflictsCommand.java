@@ -29,8 +29,7 @@ import picocli.CommandLine.Option;
       "",
       "In a last-writer-wins or add-wins table, the concurrent write with the later timestamp"
           + " wins. Each replica records the values that it discards in its conflict log for 24"
-          + " hours. Entries are dropped earlier if a partition exceeds 16 MiB of them, which"
-          + " this command reports. Each line shows when the value was overwritten, the key, the"
+          + " hours. Each line shows when the value was overwritten, the key, the"
           + " value, its version and the winning version, newest first. A value that the later"
           + " writer had already seen is not a conflict.",
       "",

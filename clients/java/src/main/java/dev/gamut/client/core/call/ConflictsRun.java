@@ -3,10 +3,12 @@ package dev.gamut.client.core.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.base.Version;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -16,7 +18,6 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.LossReports;
@@ -24,6 +25,8 @@ import dev.gamut.model.LostValue;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayDeque;
@@ -32,6 +35,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +55,7 @@ final class ConflictsRun {
   private static final int PATIENCE_PARTS = 4;
 
   private final OperationDispatcher dispatcher;
+  private final Catalog catalog;
   private final List<Table> tables;
   private final long deadlineNanos;
   private final @Nullable Key wanted;
@@ -59,6 +64,8 @@ final class ConflictsRun {
   private final Map<Loss, Reply.Conflict> found = new LinkedHashMap<>();
   private final TreeMap<NodeId, String> silent = new TreeMap<>();
   private final List<Reply.Shortage> shortages = new ArrayList<>();
+  private final Map<TableId, Optional<Version>> laterWrites =
+      new TreeMap<>(Comparator.comparingInt(TableId::value));
 
   /// Whether a node has let the caller read its ledger.
   private boolean isAllowed;
@@ -74,13 +81,15 @@ final class ConflictsRun {
     final NodeId node;
     final PartitionId partition;
     final PartitionBy order;
+    final Table table;
     final ArrayDeque<Result.ConflictEntry> page = new ArrayDeque<>();
 
     /// What the next page is asked with; 0 when there is none.
     long below = Long.MAX_VALUE;
 
-    Source(NodeId node, PartitionId partition, PartitionBy order) {
-      this.order = order;
+    Source(NodeId node, PartitionId partition, Table table) {
+      this.table = table;
+      this.order = table.spec().partitionBy();
       this.node = node;
       this.partition = partition;
     }
@@ -97,6 +106,7 @@ final class ConflictsRun {
       List<Table> tables) {
     this.dispatcher = dispatcher;
     this.deadlineNanos = asked.deadlineNanos();
+    this.catalog = requireNonNull(dispatcher.catalog().view()).catalog();
     this.tables = tables;
     this.countMax = call.countMax();
     this.wanted = call.key();
@@ -122,7 +132,7 @@ final class ConflictsRun {
     PartitionBy order = table.spec().partitionBy();
     for (PartitionDescriptor partition : table.partitions()) {
       if (wanted == null || partition.holds(wanted.place(order))) {
-        partition.participants().forEach(n -> sources.add(new Source(n, partition.id(), order)));
+        partition.participants().forEach(n -> sources.add(new Source(n, partition.id(), table)));
       }
     }
   }
@@ -155,14 +165,6 @@ final class ConflictsRun {
   }
 
   private void ask(Source source, Consumer<Reply> answer) {
-    CatalogView view = dispatcher.catalog().view();
-    RequestChannel peer = view == null ? null : view.nodeOrNull(source.node);
-    if (peer == null) {
-      answer.accept(
-          Reply.Failed.of(
-              Failure.Reason.UNAVAILABLE, "the node is no longer a member of the cluster"));
-      return;
-    }
     int room = PAGES_BYTES_MAX / sources.size();
     Operation.GetConflicts question =
         new Operation.GetConflicts(
@@ -171,6 +173,18 @@ final class ConflictsRun {
             source.below,
             Math.min(countMax, Limits.PAGE_COUNT_MAX),
             Math.clamp(room, PAGE_BYTES_MIN, PAGE_BYTES_MAX));
+    askNode(source.node, question, answer);
+  }
+
+  private void askNode(NodeId node, Operation.NodeRead question, Consumer<Reply> answer) {
+    CatalogView view = dispatcher.catalog().view();
+    RequestChannel peer = view == null ? null : view.nodeOrNull(node);
+    if (peer == null) {
+      answer.accept(
+          Reply.Failed.of(
+              Failure.Reason.UNAVAILABLE, "the node is no longer a member of the cluster"));
+      return;
+    }
     long now = dispatcher.now();
     long share = Math.max(1, (deadlineNanos - now) / PATIENCE_PARTS);
     // A new TLS connection and its first response take four round trips.
@@ -216,17 +230,49 @@ final class ConflictsRun {
     try {
       Key key = Key.atPlace(source.order, at);
       Reply.Conflict conflict =
-          new Reply.Conflict(key, noted.value().lost(), noted.value().winner(), noted.millis());
+          new Reply.Conflict(
+              key,
+              withLaterWrites(source.table, noted.value()).lost(),
+              noted.value().winner(),
+              noted.millis());
       // A replica that is behind has not heard of the delete yet.
       if (known == null || conflict.wasDeletedSince()) {
         found.put(loss, conflict);
-      } else {
-        Item.Sibling lost = LostValue.Absence.of(conflict.lost()).recordIn(known.lost());
-        found.put(loss, new Reply.Conflict(key, lost, known.winner(), known.foundMillis()));
+      } else if (isMoreExact(conflict, known)) {
+        found.put(
+            loss, new Reply.Conflict(key, conflict.lost(), known.winner(), known.foundMillis()));
       }
     } catch (MalformedException e) {
       fail(source, "the node sent an invalid key: " + e.getMessage());
     }
+  }
+
+  /// A replica knows the later writes of a key, which a handoff node does not.
+  private static boolean isMoreExact(Reply.Conflict one, Reply.Conflict other) {
+    return LostValue.Absence.of(one.lost()) == LostValue.Absence.LATER_WRITE
+        || LostValue.Absence.of(other.lost()) == LostValue.Absence.UNKNOWN;
+  }
+
+  /// Completes a conflict of a replaced table. A restore lists one key, so other lists skip the
+  /// lookup.
+  private LostValue withLaterWrites(Table table, LostValue value) {
+    if (!TableCopy.isReplaced(table.spec())
+        || table.spec().strategy().ordersWrites()
+        || LostValue.Absence.of(value.lost()) == LostValue.Absence.LATER_WRITE
+        || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return value;
+    }
+    Version latest =
+        laterWrites.computeIfAbsent(table.id(), unused -> findLaterWrite(table)).orElse(null);
+    if (latest == null) {
+      return value.with(LostValue.Absence.UNKNOWN);
+    }
+    return latest.compareTo(value.winner()) > 0 ? value.with(LostValue.Absence.LATER_WRITE) : value;
+  }
+
+  private Optional<Version> findLaterWrite(Table table) {
+    return Optional.ofNullable(wanted)
+        .map(key -> new LaterWrites(dispatcher, catalog, key, this::askNode).after(table));
   }
 
   private Reply answer() {

@@ -311,6 +311,7 @@ final class ReplicaMoveTask {
         if (in.varint() == asked && notesBelow > 0) {
           asked = 0;
           notesBelow = notesNext;
+          var _ = hasHandedNotes();
         }
       }
       default -> throw new MalformedException("nothing that one who moves says");

@@ -1,13 +1,18 @@
 package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
+import dev.gamut.node.statemachine.MigrationWatch;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.Result;
 import java.util.Map;
 
 /// A node's copy of one partition, run by the table's strategy: the seam between a node and its
@@ -125,6 +130,17 @@ public interface Replica {
   /// Whether it has a ledger of writes that it acknowledged and lost.
   default boolean keepsLostWrites() {
     return descriptor().isLeaderless();
+  }
+
+  /// Responds to a request for lost writes, or for the write that followed one.
+  default void readLostWrites(NodeCall call, Store store) {
+    if (call.request().operation() instanceof FindLatestWrite(_, Bytes key)) {
+      new MigrationWatch(store, descriptor()).find(key, result -> call.answer(result, null));
+    } else if (keepsLostWrites()) {
+      handle(call);
+    } else {
+      call.refuse(Result.Reason.BAD_REQUEST, "this table cannot lose acknowledged writes");
+    }
   }
 
   /// Stops: unfinished calls are answered, nothing is sent any more.

@@ -16,6 +16,7 @@ import dev.gamut.node.statemachine.DeduplicationTable;
 import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.statemachine.EarlierWrites.Rule;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.protocol.leaderless.merkle.MerkleTree;
@@ -45,6 +46,7 @@ public final class CopyRecords {
   private final MerkleTree tree;
   private final ShownChanges changes;
   private final CopyMarks marks;
+  private final MigrationWatch watch;
 
   /// Of writes to the table whose place this one has taken.
   private final DeduplicationTable inherited;
@@ -54,7 +56,9 @@ public final class CopyRecords {
       PartitionDescriptor descriptor,
       ItemStore held,
       MerkleTree tree,
-      ShownChanges changes) {
+      ShownChanges changes,
+      MigrationWatch watch) {
+    this.watch = watch;
     this.changes = changes;
     this.store = store;
     this.descriptor = descriptor;
@@ -115,11 +119,11 @@ public final class CopyRecords {
             done.accept(new Result.CopyState(Bytes.EMPTY, Version.NONE), Frontier.EMPTY);
           });
     } else {
-      done.accept(new Result.CopyState(note(request, entry), Version.NONE), Frontier.EMPTY);
+      done.accept(new Result.CopyState(note(request, entry, batch), Version.NONE), Frontier.EMPTY);
     }
   }
 
-  private Bytes note(CopyRequest request, LogEntry entry) {
+  private Bytes note(CopyRequest request, LogEntry entry, Store.Batch batch) {
     switch (request) {
       case CopyRequest.LockAll lock -> marks.lock(lock.attempt());
       // Leaderless tables take no fencing tokens.
@@ -130,7 +134,8 @@ public final class CopyRecords {
       case CopyRequest.NoteProgress noted -> {
         return marks.note(noted);
       }
-      case CopyRequest.Open(_, long attempt) -> {
+      case CopyRequest.Open(_, long attempt, long watchUntilMillis) -> {
+        watch.recordUntil(watchUntilMillis, batch);
         marks.open(attempt, entry.index());
         return new ByteWriter(Long.BYTES).i64(marks.hash()).take();
       }
@@ -176,6 +181,14 @@ public final class CopyRecords {
 
   void load(Runnable done) {
     inherited.clear();
-    StateLoader.load(store, inherited, descriptor, () -> marks.load(store, done));
+    Runnable last =
+        () -> {
+          if (marks.openedFor() == 0) {
+            done.run();
+          } else {
+            watch.load(done);
+          }
+        };
+    StateLoader.load(store, inherited, descriptor, () -> marks.load(store, last));
   }
 }

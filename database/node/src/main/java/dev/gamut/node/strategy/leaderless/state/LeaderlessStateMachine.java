@@ -18,6 +18,7 @@ import dev.gamut.node.statemachine.ConflictLedger;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.protocol.leaderless.merkle.MerkleBuckets;
@@ -62,6 +63,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final ReplicaIdentity identity;
   private final LogRecordCache records;
   private final CopyRecords copying;
+  private final MigrationWatch migration;
 
   /// By log index: what minted records became, until the replica takes it.
   private final Map<Long, Coordinated> coordinated = new HashMap<>();
@@ -99,7 +101,8 @@ public final class LeaderlessStateMachine implements StateMachine {
         new MerkleTree(new MerkleBuckets(table.partitionBy(), descriptor.from(), descriptor.to()));
     this.seenKey = seenKey(descriptor);
     this.syncKey = StoreKeys.state(descriptor, SYNC);
-    ItemWriter writer = new ItemWriter(descriptor.table(), indexes, null);
+    this.migration = new MigrationWatch(store, descriptor);
+    ItemWriter writer = new ItemWriter(descriptor.table(), indexes, null, migration);
     this.held = new ItemStore(store, descriptor.table(), writer);
     this.acceptor = new Acceptor(store, descriptor);
     this.refused = new RefusedDots(store, descriptor);
@@ -109,7 +112,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.feed = feed;
     this.changes = new ShownChanges(feed, rules, table);
     this.records = new LogRecordCache(descriptor.id());
-    this.copying = new CopyRecords(store, descriptor, held, tree, changes);
+    this.copying = new CopyRecords(store, descriptor, held, tree, changes, migration);
     feed.beginBehind(copying.marks()::openedAt);
   }
 
@@ -266,6 +269,7 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   private void apply(
       LogEntry entry, LogRecord record, Map<Bytes, Item> items, Store.Batch batch, Done done) {
+    migration.advance(entry.time(), batch);
     Frontier before = seen;
     ApplyResult applied =
         ApplyResult.of(
@@ -358,6 +362,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     }
     held.put(encodedKey, old, item, batch);
     ledger.changed(encodedKey, old, item, batch);
+    migration.changed(encodedKey, old, item, batch);
     sequences.applied(old, item);
     hasStoredMarkers |= Markers.areIn(old) || Markers.areIn(item);
   }

@@ -60,5 +60,6 @@ final class CopyRecordsTest {
   @Test
   void opening() throws MalformedException {
     assertStored("03061104ac02ad02", new CopyRequest.Open(COPIER, 301));
+    assertStored("030d1104ac02ad0209", new CopyRequest.Open(COPIER, 301, 9));
   }
 }

@@ -1,0 +1,70 @@
+package dev.gamut.client.core.call;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Version;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
+import dev.gamut.wire.FindLatestWrite;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the writes of a key that migrations have hidden from a conflict log, because they went to
+/// the successors of its table.
+record LaterWrites(OperationDispatcher dispatcher, Catalog catalog, Key key, Nodes nodes) {
+  /// Sends a request to one node.
+  interface Nodes {
+    void ask(NodeId node, Operation.NodeRead request, Consumer<Reply> done);
+  }
+
+  /// Returns the version of the latest write in a table's successors, or null if it is unknown.
+  @Nullable Version after(Table table) {
+    TableId id = TableCopy.replacedBy(table.spec());
+    if (id == null) {
+      return Version.NONE;
+    }
+    Table successor = catalog.table(id);
+    if (successor == null) {
+      return null;
+    }
+    Version own = in(successor);
+    Version later = after(successor);
+    return own == null || later == null ? null : Collections.max(List.of(own, later));
+  }
+
+  private @Nullable Version in(Table table) {
+    Bytes encodedKey = key.place(table.spec().partitionBy());
+    PartitionDescriptor partition =
+        table.partitions().stream()
+            .filter(each -> each.holds(encodedKey))
+            .findFirst()
+            .orElseThrow();
+    FindLatestWrite request = new FindLatestWrite(partition.id(), encodedKey);
+    List<Reply> replies =
+        dispatcher
+            .steps()
+            .sequence()
+            .awaitAll(partition.replicas(), (node, done) -> nodes.ask(node, request, done));
+    List<Version> versions = new ArrayList<>();
+    for (Reply reply : replies) {
+      if (reply instanceof Reply.Part(Result.CopyState state)) {
+        versions.add(state.at());
+      } else if (reply instanceof Reply.Failed && !partition.isLeaderless()) {
+        // The others may lag. A leaderless table would then still have the tombstone.
+        return null;
+      }
+    }
+    return versions.isEmpty() ? null : Collections.max(versions);
+  }
+}

@@ -1,0 +1,94 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
+import dev.gamut.model.Item;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableId;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.Result;
+import java.util.function.Consumer;
+
+/// Records the [RemovedWrites] of all keys of a migrated table, while the conflict log of a table
+/// that it has replaced can have entries.
+public final class MigrationWatch {
+  private final Store store;
+  private final TableId table;
+  private final Bytes untilKey;
+  private final RemovedWrites writes;
+
+  /// The log time at which the records are deleted; 0 if there are none.
+  private long untilMillis;
+
+  public MigrationWatch(Store store, PartitionDescriptor descriptor) {
+    this.store = store;
+    this.table = descriptor.table();
+    // Snapshots contain these records as part of CopyMarks.range().
+    this.untilKey = StoreKeys.state(descriptor, "copy/until");
+    this.writes = new RemovedWrites(store, StoreKeys.state(descriptor, "copy/removed/"));
+  }
+
+  /// Starts or extends the recording.
+  public void recordUntil(long millis, Store.Batch batch) {
+    if (millis > untilMillis) {
+      untilMillis = millis;
+      batch.put(untilKey, new ByteWriter(10).varint(millis).take());
+    }
+  }
+
+  /// Ends the recording if a log entry is late enough.
+  public void advance(HybridTime time, Store.Batch batch) {
+    if (untilMillis != 0 && time.millis() > untilMillis) {
+      untilMillis = 0;
+      writes.clear(batch.delete(untilKey));
+    }
+  }
+
+  /// See [RemovedWrites#add].
+  void removed(Bytes encodedKey, Version write, Store.Batch batch) {
+    if (untilMillis != 0) {
+      writes.add(encodedKey, write, batch);
+    }
+  }
+
+  /// See [RemovedWrites#changed].
+  public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
+    if (untilMillis != 0) {
+      writes.changed(encodedKey, before, after, batch);
+    }
+  }
+
+  /// Responds to a [dev.gamut.wire.FindLatestWrite] from the store alone, without [#load].
+  public void find(Bytes encodedKey, Consumer<Result> answer) {
+    RemovedWrites.findStored(
+        store,
+        table,
+        encodedKey,
+        stored -> writes.find(encodedKey, stored, latest -> respond(latest, answer)));
+  }
+
+  private void respond(Version latest, Consumer<Result> answer) {
+    store.get(
+        untilKey,
+        until ->
+            answer.accept(
+                until == null ? new Result.Missing() : new Result.CopyState(Bytes.EMPTY, latest)));
+  }
+
+  public void load(Runnable done) {
+    store.get(
+        untilKey,
+        found -> {
+          try {
+            untilMillis = found == null ? 0 : new ByteReader(found).varint();
+          } catch (MalformedException e) {
+            throw new IllegalStateException("the state of a migrated table cannot be read", e);
+          }
+          done.run();
+        });
+  }
+}
