@@ -10,19 +10,12 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
-import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.Quorums;
-import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableId;
-import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.Asked;
@@ -39,37 +32,17 @@ import org.junit.jupiter.api.Test;
 
 /// The requests that a handoff node serves.
 final class HandoffRequestsTest {
-  private static final NodeId HOME = new NodeId(1);
   private static final NodeId OTHER = new NodeId(2);
-  private static final NodeId FALLBACK = new NodeId(3);
-  private static final PartitionId ID = new PartitionId(7);
   private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
 
-  private static final PartitionDescriptor DESCRIPTOR =
-      new PartitionDescriptor(
-          ID,
-          new TableId(1),
-          PartitionDescriptor.FIRST_EPOCH,
-          1,
-          Bytes.EMPTY,
-          null,
-          List.of(HOME, OTHER),
-          new PartitionDescriptor.Peers(List.of(FALLBACK), List.of(1L, 2L, 3L)));
-
-  private static final TableSpec TABLE =
-      new TableSpec(
-          "t",
-          StrategyKind.LEADERLESS,
-          PartitionBy.RANGE,
-          1,
-          2,
-          List.of(),
-          new Quorums(1, 1, true, ConflictPolicy.SIBLINGS));
+  private final LoneHome fallback =
+      new LoneHome(
+          HandoffTransferTest.HANDOFF, HandoffTransferTest.PARTITION, HandoffTransferTest.TABLE);
 
   private final List<Result> answers = new ArrayList<>();
 
   private void ask(LoneHome lone, Operation operation) {
-    Request request = Requests.to(ID).asks(operation, Level.OF_TABLE);
+    Request request = Requests.to(LoneHome.ID).asks(operation, Level.OF_TABLE);
     lone.replica().handle(new Asked(request, answers));
     lone.pass();
   }
@@ -97,8 +70,6 @@ final class HandoffRequestsTest {
 
   @Test
   void itReadsAloneOnlyIfItReachesNoReplica() {
-    LoneHome fallback = new LoneHome(FALLBACK, DESCRIPTOR, TABLE);
-
     ask(fallback, new Operation.Get(PLACE));
     assertInstanceOf(Result.Refused.class, answers.getLast(), "a reachable replica must respond");
     fallback.host.isIsolated = true;
@@ -108,7 +79,6 @@ final class HandoffRequestsTest {
 
   @Test
   void itAcceptsWrites() throws MalformedException {
-    LoneHome fallback = new LoneHome(FALLBACK, DESCRIPTOR, TABLE);
     assertTrue(takes(fallback));
     ask(fallback, put());
     fallback.pass(); // It waits for homes first.

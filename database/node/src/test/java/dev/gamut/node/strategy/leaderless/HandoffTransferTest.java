@@ -33,10 +33,10 @@ import org.junit.jupiter.api.Test;
 final class HandoffTransferTest {
   private static final Bytes A = Bytes.utf8("a");
   private static final Bytes B = Bytes.utf8("b");
-  private static final NodeId HANDOFF = new NodeId(3);
-  private static final TableSpec TABLE =
+  static final NodeId HANDOFF = new NodeId(3);
+  static final TableSpec TABLE =
       LoneHome.table(2, 1).with(new Quorums(1, 1, true, ConflictPolicy.SIBLINGS));
-  private static final PartitionDescriptor PARTITION =
+  static final PartitionDescriptor PARTITION =
       partition(1, new PartitionDescriptor.Peers(List.of(HANDOFF), List.of(1L, 2L, 3L)));
 
   private LoneHome node = new LoneHome(HANDOFF, PARTITION, TABLE);
