@@ -12,17 +12,12 @@ import java.util.LinkedHashMap;
 final class FirstLookups {
   private static final int COUNT_MAX = 8_192;
 
-  private final long keptNanos;
   private final LinkedHashMap<WriteName, Lookup> lookups = new LinkedHashMap<>();
 
   private record Lookup(NodeId node, long untilNanos) {}
 
   /// @param keptNanos the time after which a node ignores the response to its lookup
-  FirstLookups(long keptNanos) {
-    this.keptNanos = keptNanos;
-  }
-
-  void record(WriteName name, NodeId node, long nowNanos) {
+  void record(WriteName name, NodeId node, long nowNanos, long keptNanos) {
     while (!lookups.isEmpty()
         && (lookups.size() >= COUNT_MAX
             || lookups.firstEntry().getValue().untilNanos() <= nowNanos)) {

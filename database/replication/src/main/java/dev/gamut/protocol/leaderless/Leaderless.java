@@ -37,6 +37,7 @@ import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import dev.gamut.protocol.leaderless.state.WritePermits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -85,6 +86,11 @@ public final class Leaderless {
   /// Sets which operation IDs may have been used, if the replica has forgotten later ones.
   public void setUsedNumbers(Predicate<WriteName> mayBeUsed) {
     deduplication.mayBeUsed = mayBeUsed;
+  }
+
+  /// Sets the source of the round trip to the most distant node. By default, it is negligible.
+  public void setRoundTrip(LongSupplier nanos) {
+    deduplication.lookups().roundTripNanos = nanos;
   }
 
   /// To be called once, before any event.

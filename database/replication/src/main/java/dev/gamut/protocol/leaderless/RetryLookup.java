@@ -27,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +61,7 @@ final class RetryLookup {
   private final MergeRules rules;
   private final DuplicateWrites duplicates;
   private final SloppyRetries sloppy;
-  private final FirstLookups firstLookups = new FirstLookups(MARGIN_NANOS);
+  private final FirstLookups firstLookups = new FirstLookups();
 
   /// For writes that count again if they are carried out twice; null where that is mended.
   private final @Nullable RetryPromises promises;
@@ -69,6 +70,8 @@ final class RetryLookup {
 
   /// For the pending writes whose duplicates no marker removes.
   private final Map<WriteName, RivalLookups> rivals = new HashMap<>();
+
+  LongSupplier roundTripNanos = () -> 0;
 
   private static final class Pending {
     final LeaderlessEvent.LookUpRetry of;
@@ -79,6 +82,9 @@ final class RetryLookup {
 
     /// Since when its questions have this number.
     long numberedNanos;
+
+    /// How long the responses to that number count.
+    long validNanos;
 
     /// Whether another replica has shown what it has of that name, as far as it still can.
     boolean isShown;
@@ -134,7 +140,7 @@ final class RetryLookup {
       pending.remove(begun.id);
     } else {
       if (!rules.keepsSiblings() || of.value().isTombstone()) {
-        rivals.computeIfAbsent(of.name(), _ -> new RivalLookups());
+        rivals.computeIfAbsent(of.name(), _ -> new RivalLookups(begun.validNanos));
       }
       state.ensure(LeaderlessTimer.RECALLS, Math.min(begun.resendNanos, of.deadlineNanos()));
     }
@@ -143,16 +149,22 @@ final class RetryLookup {
   private void number(Pending one) {
     one.id = state.nextId();
     one.numberedNanos = state.nowNanos();
+    one.validNanos = validNanos();
     pending.put(one.id, one);
+  }
+
+  private long validNanos() {
+    return Math.max(MARGIN_NANOS, 2 * roundTripNanos.getAsLong());
   }
 
   private void ask(Pending one, Frontier seen) {
     long intervals = 1L + pending.size() / LOOKUPS_PER_INTERVAL;
     one.resendNanos =
         state.nowNanos() + Math.min(intervals * config.resendNanos(), RESEND_NANOS_MAX);
+    // The receiver allows only for the margin, so the age includes any longer transit.
+    long ageNanos = age(one, state.nowNanos()) + one.validNanos - MARGIN_NANOS;
     RetryLookupRequest question =
-        new RetryLookupRequest(
-            one.id, one.of.encodedKey(), one.of.name(), age(one, state.nowNanos()));
+        new RetryLookupRequest(one.id, one.of.encodedKey(), one.of.name(), ageNanos);
     one.answers.put(replicaSet.self(), answer(question, seen));
     Version known = one.stored();
     if (countsByDot(one, replicaSet.self()) && seen.covers(known.dot())) {
@@ -204,7 +216,7 @@ final class RetryLookup {
       promises.give(question.name(), question.encodedKey(), now - question.ageNanos(), now);
     }
     if (!rules.keepsSiblings() && answer.kind() == Kind.NEVER_CAME) {
-      firstLookups.record(question.name(), from, state.nowNanos());
+      firstLookups.record(question.name(), from, state.nowNanos(), validNanos());
       if (state.isUpgraded()
           && firstLookups.isContested(question.name(), List.of(from), state.nowNanos())) {
         return new RetryLookupResponse(question.id(), Kind.CONTESTED, Version.NONE);
@@ -228,7 +240,7 @@ final class RetryLookup {
 
   void answered(NodeId from, RetryLookupResponse answer) {
     Pending one = pending.get(answer.id());
-    if (one != null && state.nowNanos() - one.numberedNanos <= MARGIN_NANOS) {
+    if (one != null && state.nowNanos() - one.numberedNanos <= one.validNanos) {
       one.answers.put(from, answer);
       if (finishIfDone(one)) {
         pending.remove(answer.id());
@@ -447,7 +459,7 @@ final class RetryLookup {
         continue;
       }
       if (state.nowNanos() >= one.resendNanos) {
-        if (state.nowNanos() - one.numberedNanos >= MARGIN_NANOS) {
+        if (state.nowNanos() - one.numberedNanos >= one.validNanos) {
           pending.remove(one.id);
           number(one);
         }

@@ -11,20 +11,23 @@ import java.util.TreeSet;
 /// have responded, which shows that they know of it, and until those with lower node IDs have
 /// finished.
 final class RivalLookups {
-  /// Limits the wait for a rival that has failed, or cannot complete its own lookup.
-  private static final long WAIT_NANOS_MAX = 2_000_000_000L;
-
   /// A rival has finished if it has not repeated its request for this many resend intervals.
   private static final int SILENT_INTERVALS = 3;
 
+  private final long waitNanosMax;
   private final Set<NodeId> rivals = new TreeSet<>();
   private long yieldUntilNanos = Long.MIN_VALUE;
   private long limitNanos = Long.MIN_VALUE;
 
+  /// @param waitNanosMax limits the wait for a rival that has failed, or cannot complete its lookup
+  RivalLookups(long waitNanosMax) {
+    this.waitNanosMax = waitNanosMax;
+  }
+
   /// Records a lookup request of another node.
   void requested(NodeId rival, NodeId self, long nowNanos, long resendNanos) {
     if (rivals.add(rival)) {
-      limitNanos = nowNanos + WAIT_NANOS_MAX;
+      limitNanos = nowNanos + waitNanosMax;
     }
     if (rival.compareTo(self) < 0) {
       yieldUntilNanos = nowNanos + SILENT_INTERVALS * resendNanos;

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// the abandoned one could follow the acknowledgment and replace a later write.
 final class CrossingLookupsTest {
   private static final long MILLI = 1_000_000;
-  private static final long ONE_WAY_MILLIS = 200;
   private static final Bytes KEY = Bytes.utf8("k");
   private static final WriteName NAME = new WriteName(7, 1);
 
@@ -36,6 +35,7 @@ final class CrossingLookupsTest {
   private final ArrayDeque<Delivery> messages = new ArrayDeque<>();
   private final List<HomeReplica> replicas = new ArrayList<>();
   private Value value = Value.text("v");
+  private long oneWayMillis = 200;
   private long millis = 1;
   private int executed;
   private int acknowledged;
@@ -84,6 +84,20 @@ final class CrossingLookupsTest {
     assertEquals(1, executed);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lookupsCompleteWithARoundTripOfSeveralSeconds(boolean isDelete) {
+    value = isDelete ? Value.TOMBSTONE : value;
+    oneWayMillis = 1_500;
+    start(ConflictPolicy.LAST_WRITER_WINS);
+    lookUp(0, 60_000);
+    runFor(30);
+    lookUp(1, 60_000);
+    runFor(15_000);
+    assertEquals(1, executed);
+    assertEquals(2, acknowledged);
+  }
+
   private void start(ConflictPolicy policy) {
     for (NodeId id : nodes) {
       replicas.add(
@@ -96,6 +110,7 @@ final class CrossingLookupsTest {
     }
     replicas.forEach(replica -> replica.writesMarkers = true);
     replicas.forEach(replica -> replica.start(now()));
+    replicas.forEach(replica -> replica.core.setRoundTrip(() -> 2 * oneWayMillis * MILLI));
   }
 
   private void lookUp(int replica, long timeoutMillis) {
@@ -113,7 +128,7 @@ final class CrossingLookupsTest {
         && Math.abs(to.value() - from.id.value()) == 1) {
       HomeReplica receiver = replicas.get(nodes.indexOf(to));
       LeaderlessEvent event = new LeaderlessEvent.Received(from.id, message);
-      messages.add(new Delivery(millis + ONE_WAY_MILLIS, () -> receiver.step(event, now())));
+      messages.add(new Delivery(millis + oneWayMillis, () -> receiver.step(event, now())));
     } else if (effect instanceof LeaderlessEffect.NotFound) {
       executed++;
       from.step(new LeaderlessEvent.Put(2, KEY, value, NAME, null, 1, Long.MAX_VALUE), now());

@@ -68,7 +68,7 @@ final class HomeReplica {
 
   Frontier seen = Frontier.EMPTY;
   private SyncState sync = SyncState.NONE;
-  private Leaderless core;
+  Leaderless core;
   private ReplicaTree hashes = new ReplicaTree();
 
   boolean up = true;

@@ -41,6 +41,7 @@ final class CallPreparation {
     this.polls = new PartitionPolls(host);
     this.undated = new UndatedWrites(polls, core, machine.sequences(), machine.copyRecords());
     this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
+    core.setRoundTrip(() -> host.withRoundTrips(0, 1));
     core.setUsedNumbers(
         name ->
             !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
