@@ -7,6 +7,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
+import dev.gamut.node.statemachine.EarlierWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -34,10 +35,9 @@ public record NameDeparture(
     return clients.getOrDefault(client, SequenceWindow.EMPTY);
   }
 
-  /// Returns whether the numbers of a client ID may be incomplete. Replicas that evict clients
-  /// report the affected grant times as the numbers of client 0.
+  /// Returns whether the numbers of a client ID may be incomplete.
   boolean mayLack(long grantedMillis) {
-    return isLost || usedBy(0).contains(grantedMillis);
+    return isLost || usedBy(EarlierWrites.EVICTED_IDS).contains(grantedMillis);
   }
 
   int sizeBytes() {

@@ -7,6 +7,7 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
@@ -100,6 +101,11 @@ public final class CopySteps {
   /// node may not say so yet.
   public boolean hasDroppedItems() {
     return marks.isDropped();
+  }
+
+  /// Returns whether a replaced leaderless table may have applied a write and evicted its client.
+  public boolean mayBeEvicted(OperationId id) {
+    return outcomes.adopted(EarlierWrites.evictionOf(id)) != null && outcomes.stored(id) == null;
   }
 
   /// Whether all keys are locked.

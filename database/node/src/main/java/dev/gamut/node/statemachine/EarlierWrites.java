@@ -9,6 +9,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.CallerWrites;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Cutover;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
@@ -23,7 +24,17 @@ public final class EarlierWrites {
   /// Longer than a client id is good: leaderless replicas do not know when one expires.
   private static final long KEPT_MILLIS = 2 * 86_400_000L;
 
+  /// The client whose write numbers are the grant times of the IDs that a leaderless table has
+  /// evicted. They are thus stored, exchanged and migrated like any other numbers.
+  public static final long EVICTED_IDS = WriteName.OWN_CLIENT_MIN - 1;
+
   private EarlierWrites() {}
+
+  /// Returns the write that counts as forgotten if the client of an operation may have been
+  /// evicted.
+  public static WriteName evictionOf(OperationId id) {
+    return new WriteName(EVICTED_IDS, OperationId.grantedMillis(id.expires()));
+  }
 
   /// Takes the fencing tokens of a page.
   public interface FenceReader {

@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -360,6 +361,33 @@ final class NumberedRetriesTest {
     assertInstanceOf(Reply.Written.class, send(put, 1, AttemptAge.UNKNOWN));
     assertNull(cluster.read("c", "k"));
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 2, AttemptAge.UNKNOWN)));
+  }
+
+  @Test
+  @Tag("slow")
+  void theRetryOfAnEvictedClientIsNotAppliedAfterMigrations() {
+    TableSpec table =
+        TableOptions.create(
+                "c",
+                Map.of("strategy", "leaderless", "partitions", "1", "conflict", "last-writer-wins"))
+            .forNodes(1);
+    cluster.create(table);
+    Call put = ConvertingCluster.put("c", "k", "first", new Condition.Always());
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
+    Call later = ConvertingCluster.put("c", "k", "later", new Condition.Always());
+    for (int i = 1; i <= 16_400; i++) {
+      OperationId id = new OperationId(client.client() + 1_000 + i, 1, 1, client.expires());
+      assertTrue(
+          NodeClient.isApplied(cluster.call(new Call.Named(later, id, AttemptAge.first(0)))));
+    }
+    restartNodes();
+    for (TableSpec next : List.of(spec("c"), table)) {
+      cluster.convert(next);
+      assertEquals(
+          new Outcome.Unknown(Outcome.Cause.EXPIRED), outcome(send(put, 1, AttemptAge.UNKNOWN)));
+      assertEquals("later", cluster.read("c", "k"));
+    }
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 2)));
   }
 
   private void move(PartitionDescriptor partition) {

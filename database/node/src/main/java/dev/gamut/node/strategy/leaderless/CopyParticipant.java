@@ -15,6 +15,7 @@ import dev.gamut.node.statemachine.CopySteps;
 import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
@@ -125,11 +126,28 @@ final class CopyParticipant {
             stamp,
             result -> {
               replica.seenMore().run();
+              if (request instanceof CopyRequest.Open) {
+                inheritEvictions();
+              }
               call.answer(
                   result instanceof Result.CopyState noted
                       ? new Result.CopyState(noted.state(), version(now()))
                       : result,
                   null);
+            });
+  }
+
+  /// The partition's other nodes receive them with the write numbers. A restart repeats this.
+  private void inheritEvictions() {
+    LeaderlessStateMachine machine = replica.machine();
+    machine
+        .copyRecords()
+        .inherited()
+        .listSequences(
+            (client, used) -> {
+              if (client == EarlierWrites.EVICTED_IDS) {
+                machine.sequences().addRemote(client, new UsedNumbers(used, Long.MAX_VALUE));
+              }
             });
   }
 

@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.model.Condition;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.Marking;
@@ -10,7 +11,6 @@ import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.wire.TableUse;
 
 /// Determines whether a write that arrives as a first attempt may have been executed before.
 final class WriteAttempts {
@@ -36,10 +36,7 @@ final class WriteAttempts {
 
   /// Returns whether a write has the application's own operation ID, but no age.
   static boolean isUndated(NodeCall call) {
-    Envelope envelope = call.request().envelope();
-    TableUse use =
-        WriteName.of(envelope.operation()).isOfCaller() ? TableUse.decode(envelope.use()) : null;
-    return use != null && use.shape().isUndated();
+    return Refusals.isUndated(call);
   }
 
   /// Returns whether this replica has applied a write, or may have forgotten it. The condition of

@@ -3,9 +3,14 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.CopySteps;
 import dev.gamut.node.statemachine.StateMachine;
+import dev.gamut.wire.Envelope;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TableUse;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -45,6 +50,17 @@ public final class Refusals {
       return null;
     }
     OperationId id = write.request().envelope().operation();
+    CopySteps copying = machine.copying();
+    if (copying != null
+        && write.request().operation() instanceof Operation.Write
+        && isUndated(write)) {
+      if (copying.mayBeEvicted(id)) {
+        return new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED));
+      }
+      if (inheritedCount > 0 && !copying.isWhole()) {
+        return APPLYING_INHERITED;
+      }
+    }
     IntSupplier own =
         () -> (int) unapplied.get().filter(each -> clientOf(each) == id.client()).count();
     Outcome refusal = machine.refusal(id, unappliedCount, own);
@@ -57,6 +73,14 @@ public final class Refusals {
                     id, unappliedCount + inheritedCount, () -> own.getAsInt() + inheritedCount)
                 != null;
     return mayExceedLimit ? APPLYING_INHERITED : null;
+  }
+
+  /// Returns whether a write has the application's own operation ID, but no age.
+  public static boolean isUndated(NodeCall call) {
+    Envelope envelope = call.request().envelope();
+    TableUse use =
+        WriteName.of(envelope.operation()).isOfCaller() ? TableUse.decode(envelope.use()) : null;
+    return use != null && use.shape().isUndated();
   }
 
   private static long clientOf(NodeCall write) {

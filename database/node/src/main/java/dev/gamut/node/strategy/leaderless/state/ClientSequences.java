@@ -10,6 +10,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
@@ -39,9 +40,7 @@ public final class ClientSequences {
   private static final int EVICTED_COUNT = 1_024;
   private static final long CLOCK_MARGIN_MILLIS = 2_000;
 
-  /// The client whose numbers are the grant times of the expired IDs, so that those are stored and
-  /// exchanged like any other numbers.
-  private static final long EXPIRED = 0;
+  private static final long EXPIRED = EarlierWrites.EVICTED_IDS;
 
   private static final int PAGE_COUNT = 1_024;
   private static final int PAGE_BYTES = 1 << 16;
@@ -101,7 +100,7 @@ public final class ClientSequences {
 
   /// Returns whether the numbers of a client may have been evicted.
   public boolean hasExpired(OperationId id) {
-    return mayBeUsed(new WriteName(EXPIRED, OperationId.grantedMillis(id.expires())));
+    return mayBeUsed(EarlierWrites.evictionOf(id));
   }
 
   /// Returns whether another node may have applied a write that this one has not received.
@@ -118,7 +117,7 @@ public final class ClientSequences {
   /// Returns the forgotten writes, for the table that replaces this one in a migration.
   public List<CallerWrites> forgotten() {
     return clients.entrySet().stream()
-        .filter(each -> each.getKey() != EXPIRED && each.getValue().forgotten.highest() > 0)
+        .filter(each -> each.getValue().forgotten.highest() > 0)
         .map(
             each ->
                 new CallerWrites(
@@ -169,6 +168,9 @@ public final class ClientSequences {
   private Numbers add(long client, SequenceWindow used, long millis) {
     Numbers numbers = clients.computeIfAbsent(client, _ -> new Numbers());
     numbers.all = numbers.all.union(used);
+    if (client == EXPIRED) {
+      numbers.forgotten = numbers.all;
+    }
     numbers.millis = Math.max(numbers.millis, millis);
     numbers.change = ++lastChange;
     clients.putLast(client, numbers);
