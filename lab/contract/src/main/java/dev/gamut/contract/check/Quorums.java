@@ -51,7 +51,9 @@ final class Quorums {
     }
     // Guarantee 30 does without the catalog only on convergent and local tables.
     boolean needsCatalog =
-        timeline.mayBe(call, each -> each.isOrdered() && !each.isLocal()) || mayBeLocked();
+        timeline.mayBe(call, each -> each.isOrdered() && !each.isLocal())
+            || mayBeLocked()
+            || mayNeedIdDuringUpgrade();
     if (needsCatalog && !reachesCatalog(call.node())) {
       return false;
     }
@@ -79,6 +81,15 @@ final class Quorums {
         environment.faults(Fault.Kind.MAINTENANCE).stream()
             .anyMatch(each -> !each.nodes().isEmpty());
     return links.reaches(node, nodes, isScaled ? nodes.size() - 1 : nodes.size() / 2 + 1);
+  }
+
+  /// Until the cluster version rises, only the catalog grants client IDs, as in 0.5.0. A client
+  /// needs one to write to an ordered table.
+  private boolean mayNeedIdDuringUpgrade() {
+    return (call.request() instanceof Request.NewClient
+            || (call.request() instanceof Request.Write
+                && timeline.mayBe(call, Settings::isOrdered)))
+        && environment.isUpgrading(call);
   }
 
   /// Trade-off 12: a replica that is isolated during a cutover waits for its result.

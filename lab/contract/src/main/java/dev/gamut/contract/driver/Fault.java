@@ -14,7 +14,8 @@ public record Fault(
     NETWORK,
     /// The disks of the `nodes` were emptied or reverted.
     DISK_LOSS,
-    /// The cluster was scaled or upgraded. This excuses nothing, but the `nodes` join or leave.
+    /// The `nodes` join or leave, which excuses nothing. Without any, the cluster is being
+    /// upgraded.
     MAINTENANCE,
     /// Any request can fail, but disks keep their contents.
     OTHER

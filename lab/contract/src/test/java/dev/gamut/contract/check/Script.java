@@ -131,6 +131,13 @@ final class Script {
         new Fault(Fault.Kind.MAINTENANCE, time * MILLI, ++time * MILLI, List.of("n2"), List.of()));
   }
 
+  /// Upgrades the cluster for a second.
+  void upgrade() {
+    faults.add(
+        new Fault(
+            Fault.Kind.MAINTENANCE, time * MILLI, (time + 1_000) * MILLI, List.of(), List.of()));
+  }
+
   /// Empties the disk of n2.
   void loseDisk() {
     faults.add(

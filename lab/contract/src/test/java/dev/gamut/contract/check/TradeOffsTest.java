@@ -273,7 +273,33 @@ final class TradeOffsTest {
   }
 
   @Test
-  void aRebuildDoesNotEndASession() {
+  void aClientIdNeedsTheCatalogOnlyDuringAnUpgrade() {
+    Script script = new Script("strategy=leaderless", "writeQuorum=1");
+    Runnable failedGrant =
+        () -> script.add(new Request.NewClient(), Result.of(Status.UNAVAILABLE, ""), null);
+    script.describe("n1", "n2", "n3");
+    script.upgrade();
+    script.cutFrom("n2", "n3");
+    failedGrant.run();
+    script.time += 1_000;
+    script.assertViolatedBy(Guarantee.AVAILABILITY, failedGrant);
+  }
+
+  @Test
+void onlyAPutDuringBothAFaultAndAnUpgradeMayReturn() {
+for (String deleted : List.of("before", "after")) {
+Script script = new Script("strategy=leaderless");
+script.upgrade();
+script.put("before");
+script.cutFrom("n2");
+script.put("during");
+script.time += 1_000;
+script.put("after");
+script.delete();
+script.get("", "during");
+script.assertViolatedBy(Guarantee.SIBLINGS, () -> script.get("", "during", deleted)); } }
+
+@Test void aRebuildDoesNotEndASession() {
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
     siblings.session = 1;
     siblings.put("a");

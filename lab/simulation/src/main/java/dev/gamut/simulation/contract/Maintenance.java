@@ -6,12 +6,14 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
 import dev.gamut.model.Member;
 import dev.gamut.simulation.cluster.ServerCluster;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,6 +36,7 @@ final class Maintenance {
   private final RandomSource random;
   private final Set<NodeId> outdated = new TreeSet<>();
   private boolean isUpgrading;
+  private Settings table = new Settings(Map.of());
   private boolean isOver;
 
   Maintenance(Kind kind, SimulatedTarget target, ServerCluster cluster, RandomSource random) {
@@ -51,6 +54,13 @@ final class Maintenance {
     return outdated.contains(node) ? ClusterVersion.V0_5 : ClusterVersion.LATEST;
   }
 
+  /// Learns the table's options, which cannot change before the upgrade has ended.
+  void beforeCall(Request request) {
+    if (request instanceof Request.Command command && command.verb() == Request.Verb.CREATE) {
+      table = new Settings(command.options());
+    }
+  }
+
   /// Returns whether a request must wait for the upgrade, because 0.5.0 violates its guarantees.
   /// Guarantee 25 cannot preserve what the former release did not provide.
   boolean defers(Request request) {
@@ -60,6 +70,11 @@ final class Maintenance {
               !List.of(Request.Verb.CREATE, Request.Verb.CREATE_INDEX, Request.Verb.DESCRIBE)
                   .contains(command.verb());
           case Request.Read read -> read.path() == Request.Path.SNAPSHOT;
+          // In the log format of 0.5.0, a failover can extend the TTL that a transaction sets.
+          case Request.Write write when table.isOrdered() ->
+              write.form() == Request.Form.TRANSACTION
+                  && (table.ttlMillis() > 0
+                      || write.mutations().stream().anyMatch(each -> each.ttlMillis() > 0));
           case Request.Write write ->
               write.attempt() != null
                   || write.mutations().stream()
@@ -73,15 +88,25 @@ final class Maintenance {
     return needsUpgrade && isUpgrading;
   }
 
-  void end() {
+  void end(FaultSchedule faults) {
     isOver = true;
+    if (isUpgrading) {
+      recordUpgrade(faults);
+    }
   }
 
-  /// Returns when every node has learned of the new cluster version.
+  private void recordUpgrade(FaultSchedule faults) {
+    faults.record(new Fault(Fault.Kind.MAINTENANCE, 0, target.nanoTime(), List.of(), List.of()));
+  }
+
+  /// Returns when every node has the new cluster version. Starts the faults before or after that.
   void upgrade(FaultSchedule faults) {
-    long fromNanos = target.nanoTime();
+    boolean hasEarlyFaults = random.chance(0.7);
+    if (hasEarlyFaults) {
+      faults.start();
+    }
     for (SimulatedMachine node : cluster.machines()) {
-      target.sleep(random.between(SECOND, 3 * SECOND));
+      target.sleep(random.between(SECOND, (hasEarlyFaults ? 6 : 3) * SECOND));
       outdated.remove(Objects.requireNonNull(node.id()));
       faults.restart(node);
     }
@@ -89,8 +114,12 @@ final class Maintenance {
       target.sleep(SECOND / 10);
     }
     isUpgrading = false;
-    faults.record(
-        new Fault(Fault.Kind.MAINTENANCE, fromNanos, target.nanoTime(), List.of(), List.of()));
+    if (!isOver) {
+      recordUpgrade(faults);
+    }
+    if (!hasEarlyFaults) {
+      faults.start();
+    }
   }
 
   private boolean isUpgraded(SimulatedMachine machine) {

@@ -165,6 +165,7 @@ final class SimulatedTarget implements Target {
   /// Announces a request, and returns whether it may be sent.
   boolean admits(String node, Request request) {
     faults.beforeCall(node, request);
+    maintenance.beforeCall(request);
     return !maintenance.defers(request);
   }
 
@@ -266,8 +267,9 @@ final class SimulatedTarget implements Target {
         () -> {
           if (maintenance.kind == Maintenance.Kind.UPGRADE) {
             maintenance.upgrade(faults);
+          } else {
+            faults.start();
           }
-          faults.start();
           places.stream()
               .filter(place -> place.nodes().size() > 1)
               .forEach(place -> maintenance.replace(place.node(), place.nodes().getLast(), faults));
@@ -285,7 +287,7 @@ final class SimulatedTarget implements Target {
                 world.after(
                     0,
                     () -> {
-                      maintenance.end();
+                      maintenance.end(faults);
                       List<Fault> injected = faults.end();
                       long endNanos =
                           injected.stream()
