@@ -175,7 +175,8 @@ final class Accesses {
         return all.uncertain();
       }
       if (retried.isOk() && !retried.item.values().equals(all.item.values())) {
-        return retried;
+        // During a migration, the other version can also be that of a convergent attempt (2).
+        return timeline.mustBe(all.call, Settings::isOrdered) ? retried : all.uncertain();
       }
     }
     if (!all.isListedAsLost || remaining.isEmpty() || all.isConditional()) {

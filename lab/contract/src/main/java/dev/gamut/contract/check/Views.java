@@ -276,12 +276,21 @@ final class Views {
 
   /// Under last-writer-wins, a write can have the time of any of its attempts (2).
   private boolean mayWinAgain(Access write, long time) {
-    return policies(write).contains(Policy.LAST_WRITER_WINS) ? write.lastAttempt > time : mayHaveUnlinkedAttempts(write); }
+    return policies(write).contains(Policy.LAST_WRITER_WINS)
+        ? write.lastAttempt > time
+        : mayHaveUnlinkedAttempts(write);
+  }
 
-/// The item format of 0.5.0 does not link the attempts of a put that a fault made its client retry.
-private boolean mayHaveUnlinkedAttempts(Access write) {
-return environment.isUpgrading(write.call) && write.kind == Access.Kind.PUT && !write.isConditional() && !timeline.mustBe(write.call, Settings::isOrdered)
-&& environment.affecting(write.call).stream().anyMatch(fault -> fault.overlaps(write.start, write.call.end())); }
+  /// The item format of 0.5.0 does not link the attempts of a put that a fault made its client
+  /// retry.
+  private boolean mayHaveUnlinkedAttempts(Access write) {
+    return environment.isUpgrading(write.call)
+        && write.kind == Access.Kind.PUT
+        && !write.isConditional()
+        && !timeline.mustBe(write.call, Settings::isOrdered)
+        && environment.affecting(write.call).stream()
+            .anyMatch(fault -> fault.overlaps(write.start, write.call.end()));
+  }
 
   /// Returns the guarantee by which a write replaces another one, or null if it need not.
   @Nullable Guarantee certainlyReplaces(Access write, Access older) {

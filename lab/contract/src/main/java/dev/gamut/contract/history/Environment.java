@@ -58,9 +58,12 @@ public record Environment(SortedMap<String, String> sites, List<Fault> faults, l
   }
 
   /// Returns whether nodes may use the formats of 0.5.0 during a call.
-public boolean isUpgrading(Exchange call) { return faults(Fault.Kind.MAINTENANCE).stream().anyMatch(each -> each.nodes().isEmpty() && each.overlaps(call.start(), call.end())); }
+  public boolean isUpgrading(Exchange call) {
+    return faults(Fault.Kind.MAINTENANCE).stream()
+        .anyMatch(each -> each.nodes().isEmpty() && each.overlaps(call.start(), call.end()));
+  }
 
-/// Returns the faults of one kind.
+  /// Returns the faults of one kind.
   public List<Fault> faults(Fault.Kind kind) {
     return faults.stream().filter(fault -> fault.kind() == kind).toList();
   }

@@ -286,20 +286,43 @@ final class TradeOffsTest {
   }
 
   @Test
-void onlyAPutDuringBothAFaultAndAnUpgradeMayReturn() {
-for (String deleted : List.of("before", "after")) {
-Script script = new Script("strategy=leaderless");
-script.upgrade();
-script.put("before");
-script.cutFrom("n2");
-script.put("during");
-script.time += 1_000;
-script.put("after");
-script.delete();
-script.get("", "during");
-script.assertViolatedBy(Guarantee.SIBLINGS, () -> script.get("", "during", deleted)); } }
+  void onlyAPutDuringBothAFaultAndAnUpgradeMayReturn() {
+    for (String deleted : List.of("before", "after")) {
+      Script script = new Script("strategy=leaderless");
+      script.upgrade();
+      script.put("before");
+      script.cutFrom("n2");
+      script.put("during");
+      script.time += 1_000;
+      script.put("after");
+      script.delete();
+      script.get("", "during");
+      script.assertViolatedBy(Guarantee.SIBLINGS, () -> script.get("", "during", deleted));
+    }
+  }
 
-@Test void aRebuildDoesNotEndASession() {
+  @Test
+  void anotherVersionProvesALossOnlyOnAnOrderedTable() {
+    siblings.status = Status.UNKNOWN;
+    siblings.cutFrom("n2");
+    siblings.command(Verb.MIGRATE, Map.of("strategy", "single-leader", "acknowledge", "async"));
+    async.cutFrom("n2");
+    for (Script script : List.of(siblings, async)) {
+      for (String version : List.of("1", "2")) {
+        script.delete();
+        script.time += 2_000;
+        script.version = version;
+        script.attempt = new Request.Attempt("x", 1, -1);
+        script.put("a");
+      }
+    }
+    siblings.get("");
+    assertEquals(List.of(), siblings.check().violations());
+    async.assertViolatedBy(Guarantee.STRONG_READS, () -> async.get(""));
+  }
+
+  @Test
+  void aRebuildDoesNotEndASession() {
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
     siblings.session = 1;
     siblings.put("a");

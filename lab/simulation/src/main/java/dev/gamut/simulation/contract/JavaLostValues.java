@@ -54,10 +54,12 @@ record JavaLostValues(Gamut gamut, Duration deadline) {
     if (!(reply instanceof Reply.Read read)) {
       return Replies.failure(reply);
     }
-    return gamut.conflicts(name, COUNT_MAX).conflicts().stream()
-        .filter(
-            each ->
-                each.key().equals(key) && each.lost().version().token().equals(mutation.token()))
+    Reply listed = gamut.call(new Call.GetConflicts(name, key, COUNT_MAX, deadline.toNanos()));
+    if (!(listed instanceof Reply.Conflicts lost)) {
+      return Replies.failure(listed);
+    }
+    return lost.conflicts().stream()
+        .filter(each -> each.lost().version().token().equals(mutation.token()))
         .findFirst()
         .map(
             each ->
