@@ -4,6 +4,7 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
 import java.util.Map;
@@ -20,6 +21,17 @@ record SessionPair(SessionView session, SessionView other) implements Delegating
   public void sawTable(Table table) {
     session.sawTable(table);
     other.sawTable(table);
+  }
+
+  @Override
+  public CausalPast causalPast() {
+    return session.causalPast().and(other.causalPast());
+  }
+
+  @Override
+  public void updateCausalPast(CausalPast removed, CausalPast added) {
+    session.updateCausalPast(removed, added);
+    other.updateCausalPast(removed, added);
   }
 
   @Override

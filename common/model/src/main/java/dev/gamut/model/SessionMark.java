@@ -6,6 +6,7 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// How much of a partition a session has seen: of each origin the highest sequence. A replica that
 /// has all writes up to there shows the session nothing older than it has seen. Where one log keeps
@@ -67,6 +68,11 @@ public record SessionMark(List<Dot> dots) {
       joined = joined.and(dot);
     }
     return joined;
+  }
+
+  /// Returns the dots that satisfy a condition.
+  public SessionMark filter(Predicate<Dot> condition) {
+    return new SessionMark(dots.stream().filter(condition).toList());
   }
 
   /// `count varint · (origin varint · sequence varint)…`.

@@ -9,7 +9,7 @@ import dev.gamut.base.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a request says of its session: `stamp i64 · known bool · mark`.
+/// What a request says of its session: `stamp i64 · known bool · mark`. A [CausalPast] can follow.
 ///
 /// @param stamp the latest that the session has seen, in any table: what it writes is stamped later
 /// @param mark what it has seen of the request's partition; null when that is not known any more
@@ -27,8 +27,19 @@ public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {
 
   /// Returns the holders in a need that [#decode] has accepted.
   public static List<NodeId> holders(Bytes encoded) {
+    return accepted(encoded).holders();
+  }
+
+  /// Returns the past in a need that [#decode] has accepted, or null if the client tracks none.
+  public static @Nullable CausalPast causalPast(Bytes encoded) {
+    return accepted(encoded).past();
+  }
+
+  private record Fields(SessionNeed need, List<NodeId> holders, @Nullable CausalPast past) {}
+
+  private static Fields accepted(Bytes encoded) {
     try {
-      return hasHolders(encoded) ? readHolders(encoded) : List.of();
+      return read(encoded);
     } catch (MalformedException e) {
       throw new IllegalArgumentException("invalid session state", e);
     }
@@ -42,31 +53,26 @@ public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {
     return new NodeId(node);
   }
 
-  private static boolean hasHolders(Bytes encoded) {
-    return encoded.length() > Long.BYTES && encoded.get(Long.BYTES) == WITH_HOLDERS;
-  }
-
-  private static List<NodeId> readHolders(Bytes encoded) throws MalformedException {
-    ByteReader in = new ByteReader(encoded.slice(Long.BYTES + 1, encoded.length()));
-    List<NodeId> holders = in.list(1, SessionNeed::readNode);
-    in.finish();
-    return holders;
-  }
-
   public Bytes encode() {
     ByteWriter out = new ByteWriter(32);
     return out.i64(stamp.value()).optional(mark, seen -> seen.write(out)).take();
   }
 
   public static SessionNeed decode(Bytes bytes) throws MalformedException {
+    return read(bytes).need();
+  }
+
+  private static Fields read(Bytes bytes) throws MalformedException {
     ByteReader in = new ByteReader(bytes);
     HybridTime stamp = new HybridTime(in.i64());
-    if (hasHolders(bytes)) {
-      readHolders(bytes);
-      return new SessionNeed(stamp, null);
+    int form = in.u8();
+    if (form > WITH_HOLDERS) {
+      throw new MalformedException("unknown form " + form);
     }
-    SessionNeed need = new SessionNeed(stamp, in.bool() ? SessionMark.read(in) : null);
+    SessionMark mark = form == 1 ? SessionMark.read(in) : null;
+    List<NodeId> holders = form == WITH_HOLDERS ? in.list(1, SessionNeed::readNode) : List.of();
+    CausalPast past = in.remaining() > 0 ? CausalPast.read(in) : null;
     in.finish();
-    return need;
+    return new Fields(new SessionNeed(stamp, mark), holders, past);
   }
 }

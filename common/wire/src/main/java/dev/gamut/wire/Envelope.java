@@ -174,6 +174,15 @@ public record Envelope(
 
   /// The same request for another level.
   public Envelope at(Level other, boolean withReceipt) {
+    return reading(other, session, withReceipt);
+  }
+
+  /// Returns the same request with another session state.
+  public Envelope withSession(Bytes other) {
+    return reading(level, other, receiptWanted);
+  }
+
+  private Envelope reading(Level other, Bytes newSession, boolean withReceipt) {
     return new Envelope(
         requestId,
         principal,
@@ -182,7 +191,7 @@ public record Envelope(
         operation,
         use,
         other,
-        session,
+        newSession,
         partition,
         epoch,
         withReceipt,

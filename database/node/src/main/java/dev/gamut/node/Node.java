@@ -11,6 +11,8 @@ import dev.gamut.model.Member;
 import dev.gamut.node.admission.LoopLoad;
 import dev.gamut.node.admission.StorePressure;
 import dev.gamut.node.catalog.ClientGrants;
+import dev.gamut.node.causal.CausalRequests;
+import dev.gamut.node.causal.DependencyNetwork;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.forwarding.RequestForwarder;
@@ -49,6 +51,7 @@ import java.util.function.Consumer;
 ///
 ///     ClientConnection   decodes the request on the loop that owns the connection
 ///     RequestChain       authorizes, validates and admits it, or rejects it
+///     CausalRequests     passes a session's unconfirmed past from its writes to their readers
 ///     Router             passes it to its partition's replica, forwards it, or rejects it;
 ///                        delays a write while the replicas' stores are under pressure
 ///     Replica            executes it according to the table's replication strategy
@@ -74,7 +77,7 @@ public final class Node {
   private final RequestForwarder forwarder;
   private final PeerBreakers breakers;
   private final PeerRelay relay;
-  private final Router router;
+  private final CausalRequests causal;
   private final ClockMonitor clocks;
   private final FailureDetector detector;
   private final MemberLiveness liveness;
@@ -87,7 +90,8 @@ public final class Node {
     this.self = settings.self();
     this.catalog = new AppliedCatalog(settings.firstCatalog(), settings.isOpen());
     this.relay = new PeerRelay(self, outside, catalog, this::detourStarted);
-    this.world = outside.with(relay);
+    DependencyNetwork network = new DependencyNetwork(relay);
+    this.world = outside.with(network);
     this.journal = world.recovered().journal();
     this.startedNanos = world.clock().monotonicNanos();
     this.mode = new NodeMode(world.events(), this::modeChanged, this::isCatalogQuarantined);
@@ -112,7 +116,8 @@ public final class Node {
             settings.requestBudgetBytes() / RequestForwarder.BUDGET_PARTS,
             shards.first().requests());
     forwarder.expectRoundTrip(() -> shards.first().time().withRoundTrips(0, 1));
-    this.router = new Router(context, registry, forwarder, this::metrics);
+    Router router = new Router(context, registry, forwarder, this::metrics);
+    this.causal = new CausalRequests(context, network, proposals::checkNewest, router::route);
     this.clocks = new ClockMonitor(self, world.clock(), shards, catalog);
     this.housekeeping = new Housekeeping(settings, journal, shards, this::runMaintenance);
     this.gateways = new GatewayChannel(world.network(), shards, mode);
@@ -127,7 +132,7 @@ public final class Node {
       boolean mayGrant =
           call.request().operation() instanceof CatalogChange.GrantClient
               && from.clusterVersion().isAtLeast(ClusterVersion.V0_6);
-      router.route(
+      causal.route(
           mayGrant
               ? ClientGrants.withFallback(call, from.time().wallMillis(), world.entropy())
               : call,
@@ -232,6 +237,7 @@ public final class Node {
   private void runMaintenance() {
     mode.enterWhatIsDue();
     clocks.runMaintenance();
+    causal.runMaintenance();
     registry.runMaintenance(mode.current() == Mode.NORMAL);
     if (mode.current() == Mode.LOST) {
       // Its replicas vote until they are replaced, but as leaders they would reject requests.
@@ -243,6 +249,7 @@ public final class Node {
 
   /// Begins to recover and then to serve; on the first loop.
   public void start() {
+    causal.start();
     registry.start();
     housekeeping.start();
     shards.forEach(shard -> shard.load().start());
@@ -294,6 +301,7 @@ public final class Node {
     catalogLatch.close();
     detector.close();
     relay.close();
+    causal.close();
     registry.close();
     forwarder.close();
     shards.forEach(
@@ -307,7 +315,7 @@ public final class Node {
   /// The receiver of other nodes' frames; on the first loop.
   public Network.Receiver peers() {
     return relay.receiver(
-        new PeerMessageDispatcher(shards, detector, clocks, proposals, registry, gateways));
+        new PeerMessageDispatcher(shards, detector, clocks, proposals, registry, gateways, causal));
   }
 
   /// Returns the channel between the Redis services of the nodes; from any thread.

@@ -7,6 +7,8 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.admission.StorePressure;
+import dev.gamut.node.causal.CausalRequests;
+import dev.gamut.node.causal.DependencyNetwork;
 import dev.gamut.node.peer.FailureDetector;
 import dev.gamut.node.recovery.CatalogRecovery;
 import dev.gamut.node.recovery.OlderCopyMonitor;
@@ -28,6 +30,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
   private final CatalogRecovery memory;
   private final MemberCheck members;
   private final GatewayChannel gateways;
+  private final CausalRequests causal;
 
   PeerMessageDispatcher(
       Shards shards,
@@ -35,7 +38,9 @@ final class PeerMessageDispatcher implements Network.Receiver {
       ClockMonitor clocks,
       CatalogProposals proposals,
       ReplicaRegistry registry,
-      GatewayChannel gateways) {
+      GatewayChannel gateways,
+      CausalRequests causal) {
+    this.causal = causal;
     this.gateways = gateways;
     this.shards = shards;
     this.detector = detector;
@@ -60,6 +65,10 @@ final class PeerMessageDispatcher implements Network.Receiver {
         PartitionId partition = new PartitionId(Math.max(0, message.varint()));
         long epoch = message.varint();
         Bytes body = message.rest();
+        if (partition.equals(DependencyNetwork.CHANNEL)) {
+          causal.receive(from, new ByteReader(body));
+          continue;
+        }
         if (partition.equals(CatalogProposals.CHANNEL)) {
           shards.first().run(() -> proposals.receive(from, body));
           continue;

@@ -3,6 +3,7 @@ package dev.gamut.client.core;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
 import java.util.Map;
@@ -68,6 +69,20 @@ public interface DelegatingSessionView extends SessionView {
   default boolean dependsOn(long origin) {
     SessionView session = session();
     return session != null && session.dependsOn(origin);
+  }
+
+  @Override
+  default CausalPast causalPast() {
+    SessionView session = session();
+    return session != null ? session.causalPast() : CausalPast.EMPTY;
+  }
+
+  @Override
+  default void updateCausalPast(CausalPast removed, CausalPast added) {
+    SessionView session = session();
+    if (session != null) {
+      session.updateCausalPast(removed, added);
+    }
   }
 
   @Override

@@ -17,11 +17,7 @@ record OriginFilter(SessionMark words) {
 
   static OriginFilter decode(SessionMark ofCatalog) {
     return new OriginFilter(
-        new SessionMark(
-            ofCatalog.dots().stream()
-                .filter(dot -> dot.origin() >= FIRST_WORD)
-                .limit(WORDS)
-                .toList()));
+        ofCatalog.filter(dot -> dot.origin() >= FIRST_WORD && dot.origin() < FIRST_WORD + WORDS));
   }
 
   OriginFilter with(long origin) {

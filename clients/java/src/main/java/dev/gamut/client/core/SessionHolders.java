@@ -2,13 +2,11 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
-import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,43 +19,38 @@ public final class SessionHolders {
   private SessionHolders() {}
 
   /// Records the holders of a response. Call it before the session records the receipt.
-  public static void record(
+  ///
+  /// @param hasEarlierWrite see [dev.gamut.model.CausalPast#HAS_EARLIER_WRITE]
+  /// @return the writes in the response that may have fewer copies than the write quorum
+  public static SessionMark record(
       SessionView session,
       PartitionDescriptor partition,
       int writeQuorum,
       Operation operation,
       Receipt receipt,
-      Result result) {
+      boolean hasEarlierWrite) {
     if (receipt.level() == Level.Kind.ATOMIC || receipt.level() == Level.Kind.LINEARIZABLE) {
-      return;
+      return SessionMark.NONE;
     }
     SessionMark known = session.markOf(partition.id());
     boolean hasQuorum = receipt.answered().size() >= writeQuorum;
     if (hasQuorum && known == null && operation instanceof Operation.Get) {
       // The coordinator has stored the result on the replicas that responded.
-      return;
+      return SessionMark.NONE;
     }
     List<Dot> unconfirmed = new ArrayList<>(receipt.seen().dots());
-    if (known != null && !(operation instanceof Operation.PagedRead)) {
-      unconfirmed.removeIf(dot -> known.dots().contains(dot) && !hasEarlierSibling(result, dot));
+    if (known != null && !hasEarlierWrite && !(operation instanceof Operation.PagedRead)) {
+      unconfirmed.removeAll(known.dots());
     }
     boolean isWrite = operation instanceof Operation.Write;
-    if (hasQuorum && isWrite) {
+    if (hasQuorum && isWrite && !hasEarlierWrite) {
       unconfirmed.remove(receipt.version().dot());
     }
     if (!unconfirmed.isEmpty()) {
       List<NodeId> holders = isWrite ? List.of(receipt.servedBy()) : receipt.answered();
       holders.forEach(node -> session.dependOn(partition.originOf(node)));
     }
-  }
-
-  /// A mark lists only the last dot of an origin, which can have more copies than earlier ones. Any
-  /// page can reflect such writes.
-  private static boolean hasEarlierSibling(Result result, Dot last) {
-    return result instanceof Result.Found(Item item)
-        && item.siblings().stream()
-            .map(Item.Sibling::dot)
-            .anyMatch(dot -> dot.origin() == last.origin() && dot.sequence() < last.sequence());
+    return new SessionMark(unconfirmed);
   }
 
   /// Returns the holders in a partition. If one has left, any replica may have its writes.

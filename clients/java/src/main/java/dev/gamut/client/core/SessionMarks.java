@@ -5,6 +5,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
@@ -32,6 +33,7 @@ public final class SessionMarks implements SessionView {
 
   private SessionTables tables = SessionTables.NONE;
   private OriginFilter holders = OriginFilter.EMPTY;
+  private CausalPast past = CausalPast.EMPTY;
   private boolean isCut;
   private boolean hasTransacted;
   private HybridTime stamp;
@@ -44,6 +46,7 @@ public final class SessionMarks implements SessionView {
       cluster = ofCatalog.sequenceOf(CLUSTER_ORIGIN);
       tables = SessionTables.decode(ofCatalog);
       holders = OriginFilter.decode(ofCatalog);
+      past = CausalPastCodec.decode(ofCatalog, marks, token.isCut());
       visited(new PartitionId(ofCatalog.sequenceOf(CATALOG_ORIGIN)));
     }
     PartitionId recorded = latest;
@@ -67,6 +70,7 @@ public final class SessionMarks implements SessionView {
     }
     if (cluster != 0 && cluster != entered) {
       marks.clear();
+      past = CausalPast.EMPTY;
       holders = OriginFilter.EMPTY;
       tables = SessionTables.NONE;
       latest = PartitionId.CATALOG;
@@ -99,6 +103,16 @@ public final class SessionMarks implements SessionView {
   @Override
   public boolean dependsOn(long origin) {
     return holders.mayContain(origin);
+  }
+
+  @Override
+  public CausalPast causalPast() {
+    return past;
+  }
+
+  @Override
+  public void updateCausalPast(CausalPast removed, CausalPast added) {
+    past = (removed.isEmpty() ? past : past.without(removed)).and(added);
   }
 
   @Override
@@ -168,7 +182,13 @@ public final class SessionMarks implements SessionView {
           PartitionId.CATALOG,
           SessionMark.of(CATALOG_ORIGIN, latest.value())
               .and(SessionMark.of(CLUSTER_ORIGIN, cluster))
-              .and(cluster == 0 ? SessionMark.NONE : tables.encode().and(holders.words())));
+              .and(
+                  cluster == 0
+                      ? SessionMark.NONE
+                      : tables
+                          .encode()
+                          .and(holders.words())
+                          .and(CausalPastCodec.encode(past, marks))));
     }
     return new SessionToken(stamp, all, isCut, hasTransacted);
   }

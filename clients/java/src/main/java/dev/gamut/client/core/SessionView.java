@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
@@ -46,6 +47,14 @@ public interface SessionView {
   default boolean dependsOn(long origin) {
     return false;
   }
+
+  /// Returns the writes in the session's causal past that a read quorum may miss.
+  default CausalPast causalPast() {
+    return CausalPast.EMPTY;
+  }
+
+  /// Replaces a part of [#causalPast].
+  default void updateCausalPast(CausalPast removed, CausalPast added) {}
 
   /// What a request to a partition says of the session: a [dev.gamut.model.SessionNeed].
   Bytes needOf(PartitionId partition);

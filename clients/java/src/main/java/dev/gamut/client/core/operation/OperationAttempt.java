@@ -12,7 +12,9 @@ import dev.gamut.client.core.SessionHolders;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Receipt;
@@ -27,7 +29,6 @@ import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
-import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,8 @@ final class OperationAttempt extends ChannelRequest {
 
   /// Whether the request omits a mark that its session has; see [#need].
   private boolean omitsMark;
+
+  private CausalPast sentPast = CausalPast.EMPTY;
 
   OperationAttempt(
       PendingOperation pending, RequestChannel peer, @Nullable Route route, boolean passOn) {
@@ -121,7 +124,7 @@ final class OperationAttempt extends ChannelRequest {
         pending.operationId(this),
         statesFormat ? Catalog.LAST_FORMAT : pending.use().code(),
         pending.terms.level(),
-        session == null ? Bytes.EMPTY : need(session, partition),
+        session == null ? Bytes.EMPTY : withCausalPast(need(session, partition), session),
         partition,
         route == null ? 0 : route.epoch(),
         pending.terms.receiptWanted() || (session != null && session.wantsReceipts()),
@@ -150,6 +153,31 @@ final class OperationAttempt extends ChannelRequest {
     }
   }
 
+  /// Appends the past that a write passes on to its readers, or that a `causal` read must see.
+  private Bytes withCausalPast(Bytes need, SessionView session) {
+    CatalogView view = pending.dispatcher.catalog().view();
+    if (need.isEmpty()
+        || view == null
+        || !view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return need;
+    }
+    if (pending.operation.changes()) {
+      sentPast = session.causalPast();
+    } else if (pending.terms.level().rungs().getFirst().kind() == Level.Kind.CAUSAL) {
+      sentPast = new CausalPast(SessionMark.NONE, session.causalPast().inherited());
+    }
+    return sentPast.appendTo(need);
+  }
+
+  /// Records a response in its session, and returns the receipt for the caller.
+  Receipt record(Receipt received, SessionView session) {
+    Receipt receipt = CausalPast.removeFrom(received);
+    session.updateCausalPast(sentPast, CausalPast.of(received));
+    recordHolders(receipt, received.seen().dots().contains(CausalPast.HAS_EARLIER_WRITE));
+    session.saw(forSession(receipt));
+    return receipt;
+  }
+
   private List<NodeId> holders(SessionView session) {
     PartitionDescriptor partition = route == null ? null : route.descriptor();
     CatalogView view = pending.dispatcher.catalog().view();
@@ -161,7 +189,7 @@ final class OperationAttempt extends ChannelRequest {
         : List.of();
   }
 
-  private void recordHolders(Receipt receipt, Result result) {
+  private void recordHolders(Receipt receipt, boolean hasEarlierWrite) {
     SessionView session = pending.terms.session();
     PartitionDescriptor partition = route == null ? null : route.descriptor();
     CatalogView view = pending.dispatcher.catalog().view();
@@ -170,8 +198,13 @@ final class OperationAttempt extends ChannelRequest {
     }
     Table table = receipt.seen().isEmpty() ? null : view.catalog().table(partition.table());
     if (table != null) {
-      SessionHolders.record(
-          session, partition, table.spec().quorums().write(), pending.operation, receipt, result);
+      int quorum = table.spec().quorums().write();
+      SessionMark unconfirmed =
+          SessionHolders.record(
+              session, partition, quorum, pending.operation, receipt, hasEarlierWrite);
+      if (quorum > 1 && !unconfirmed.isEmpty() && CausalPast.appliesTo(table.spec())) {
+        session.updateCausalPast(CausalPast.EMPTY, new CausalPast(unconfirmed, SessionMark.NONE));
+      }
     }
   }
 
@@ -209,8 +242,7 @@ final class OperationAttempt extends ChannelRequest {
 
   /// Returns the receipt as the session must record it. A node returns no mark if the read of an
   /// untracked partition fell back to a weaker level, but this session does track the partition.
-  Receipt forSession(Receipt receipt, Result result) {
-    recordHolders(receipt, result);
+  private Receipt forSession(Receipt receipt) {
     if (staysUntracked()) {
       return receipt.seeing(SessionMark.NONE);
     }

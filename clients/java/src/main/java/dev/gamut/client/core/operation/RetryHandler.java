@@ -91,12 +91,10 @@ final class RetryHandler {
     SessionView session = pending.terms.session();
     Receipt receipt = answer.receipt();
     if (session != null && receipt != null) {
-      session.saw(attempt.forSession(receipt, answer.result()));
+      receipt = attempt.record(receipt, session);
     }
-    boolean isForCaller = pending.terms.receiptWanted() || receipt == null;
-    dispatcher.finish(
-        pending,
-        reply(isForCaller ? answer : new Response(answer.requestId(), answer.result(), null)));
+    Receipt forCaller = pending.terms.receiptWanted() ? receipt : null;
+    dispatcher.finish(pending, reply(new Response(answer.requestId(), answer.result(), forCaller)));
     if (route != null && pending.isForLeader()) {
       route.served(attempt.peer);
       for (PendingOperation searching : route.takeSearching()) {

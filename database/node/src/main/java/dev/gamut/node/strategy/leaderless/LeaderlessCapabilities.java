@@ -88,7 +88,7 @@ record LeaderlessCapabilities(
     return replicaCount() + 1 - copies;
   }
 
-  private int writeQuorum() {
+  int writeQuorum() {
     return Math.max(table.quorums().write(), heldWrite.getAsInt());
   }
 

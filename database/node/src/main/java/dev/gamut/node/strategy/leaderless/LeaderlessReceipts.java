@@ -4,6 +4,7 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Markers;
@@ -11,6 +12,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Result;
@@ -87,8 +89,19 @@ record LeaderlessReceipts(
         Dot dot = sibling.version().dot();
         seen = dot.sequence() <= everywhere.base(dot.origin()) ? seen : seen.and(dot);
       }
+      if (stored.siblings().size() > 1
+          && hasEarlierWrite(stored, seen, everywhere)
+          && SessionNeed.causalPast(call.request().envelope().session()) != null) {
+        seen = seen.and(CausalPast.HAS_EARLIER_WRITE);
+      }
     }
     return seen;
+  }
+
+  private static boolean hasEarlierWrite(Item stored, SessionMark seen, Frontier everywhere) {
+    return Markers.removeAll(stored).siblings().stream()
+        .map(Item.Sibling::dot)
+        .anyMatch(dot -> !everywhere.covers(dot) && dot.sequence() < seen.sequenceOf(dot.origin()));
   }
 
   /// Returns the receipt of an increment, whose result shows the totals of other replicas too.

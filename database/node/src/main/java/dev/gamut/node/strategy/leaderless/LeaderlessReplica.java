@@ -56,12 +56,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
-  private final LeaderlessStateMachine machine;
+  final LeaderlessStateMachine machine;
   private final Leaderless core;
   private final Incarnation incarnation;
   private final RebuildHandover handover;
   private final LeaderlessLog log;
-  private final LeaderlessCalls calls;
+  final LeaderlessCalls calls;
   private final ItemTransferReader transferReader;
   private final TombstoneCollector collector;
   private final MerkleTreeBuilder treeBuilder;

@@ -72,8 +72,7 @@ record SessionPastReads(
     if (key == null || need == Need.NONE || partition.isRebuilding(host.self())) {
       return false;
     }
-    // No mark records the past of other authors, which can have fewer copies than a quorum.
-    SessionMark mark = level(call) == Level.Kind.CAUSAL ? null : session.mark();
+    SessionMark mark = session.mark();
     Read read = new Read(call, key, mark, need, partition);
     boolean isOptional = need == Need.IF_REACHABLE || (mark == null && quorumSuffices(call));
     return polls.start(call, partition, !isOptional, read);
@@ -100,8 +99,8 @@ record SessionPastReads(
       return switch (level(call)) {
         case EVENTUAL -> Need.NONE;
         // With a mark, the client sends these reads to a replica that has it.
-        case SESSION -> hasOverflowed ? Need.REQUIRED : Need.NONE;
-        case CAUSAL, OF_TABLE, BOUNDED, REGULAR, ATOMIC, LINEARIZABLE -> Need.REQUIRED;
+        case SESSION, CAUSAL -> hasOverflowed ? Need.REQUIRED : Need.NONE;
+        case OF_TABLE, BOUNDED, REGULAR, ATOMIC, LINEARIZABLE -> Need.REQUIRED;
       };
     }
     if (operation instanceof Operation.Update || replica.terms().isDecided(call)) {

@@ -1,0 +1,277 @@
+package dev.gamut.node.causal;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.CausalPast;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
+import dev.gamut.node.shard.NodeContext;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.node.strategy.leaderless.StoredDots;
+import dev.gamut.node.strategy.replica.DelegatingCall;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.world.Loop;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Passes a session's [CausalPast] from its writes to their readers, ahead of the router:
+///
+/// - A write waits briefly for its past to be confirmed. The rest goes to the [DependencyRegistry].
+/// - A response returns that rest, and the dependencies of the keys that the request observed.
+/// - A `causal` get is served as if the session had seen the inherited writes itself.
+///
+/// See `docs/internals/protocols/causality.md`. Except for [#route], it runs on the first loop.
+public final class CausalRequests {
+  /// Suffices within a site. Recording a dependency is faster than waiting for a distant replica.
+  private static final long WAIT_NANOS_MAX = 20_000_000;
+
+  private static final long POLL_NANOS = 5_000_000;
+
+  private final Shard first;
+  private final BiConsumer<NodeCall, Shard> router;
+  private final Confirmations confirmations;
+  private final DependencyRegistry registry;
+  private List<Waiting> waiting = new ArrayList<>();
+  private Loop.@Nullable Timer timer;
+
+  private record Waiting(NodeCall call, CausalPast sent, SessionMark past, long sinceNanos) {}
+
+  /// @param checkCatalog finds out whether this node has the latest catalog
+  public CausalRequests(
+      NodeContext node,
+      DependencyNetwork network,
+      Consumer<Consumer<Boolean>> checkCatalog,
+      BiConsumer<NodeCall, Shard> router) {
+    this.first = node.shards().first();
+    this.router = router;
+    this.confirmations = new Confirmations(node, checkCatalog, this::release);
+    this.registry = new DependencyRegistry(node, network, confirmations);
+  }
+
+  public void start() {
+    registry.recover();
+  }
+
+  public void runMaintenance() {
+    confirmations.runMaintenance();
+    registry.runMaintenance();
+  }
+
+  /// Handles a message of [DependencyNetwork#CHANNEL].
+  public void receive(NodeId from, ByteReader in) throws MalformedException {
+    int kind = in.u8();
+    boolean isAdmitted = first.reachability().isAdmitted(from);
+    if (kind == DependencyNetwork.DEPENDENCIES) {
+      registry.receive(from, in.rest());
+    } else if (kind == DependencyNetwork.DOTS_REQUEST && isAdmitted) {
+      confirmations.requested(from, in.varint(), new PartitionId(Math.max(0, in.varint())));
+    } else if (kind == DependencyNetwork.DOTS_RESPONSE && isAdmitted) {
+      confirmations.responded(from, in.varint(), StoredDots.read(in));
+    }
+  }
+
+  /// Passes a call to the router; on the loop of `from`.
+  public void route(NodeCall call, Shard from) {
+    Request request = call.request();
+    Bytes session = request.envelope().session();
+    CausalPast sent = session.isEmpty() ? null : SessionNeed.causalPast(session);
+    if (sent == null) {
+      if (request.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare _)
+          && hasDependencies()) {
+        first.run(() -> prepare(call));
+      } else {
+        router.accept(call, from);
+      }
+    } else if (sent.isEmpty()) {
+      router.accept(new Tracked(call, request, sent), from);
+    } else if (request.operation().changes()) {
+      first.run(() -> write(call, sent));
+    } else {
+      first.run(() -> router.accept(new Tracked(call, seeingInherited(call, sent), sent), first));
+    }
+  }
+
+  private boolean hasDependencies() {
+    return !registry.current().entries().isEmpty();
+  }
+
+  /// A transaction reaches its other partitions in requests, which can overtake peer frames.
+  private void prepare(NodeCall call) {
+    CausalPast past = new CausalPast(SessionMark.NONE, dependenciesOf(call.request()));
+    Bytes need = past.appendTo(new SessionNeed(HybridTime.ZERO, SessionMark.NONE).encode());
+    router.accept(
+        past.isEmpty() ? call : new Tracked(call, withSession(call.request(), need), past), first);
+  }
+
+  private void write(NodeCall call, CausalPast sent) {
+    SessionMark past = confirmations.remainder(sent.own().and(sent.inherited()));
+    Waiting write = new Waiting(call, sent, past, first.monotonicNanos());
+    List<Dot> awaited = awaited(write);
+    if (awaited.isEmpty()) {
+      // An earlier write of the session may be waiting for the same dots.
+      release();
+      proceed(write);
+    } else {
+      waiting.add(write);
+      confirmations.poll(awaited);
+      schedulePoll();
+    }
+  }
+
+  /// Returns the dots that may be confirmed soon, unlike those that are already recorded.
+  private List<Dot> awaited(Waiting write) {
+    List<Dot> recorded = registry.current().dots();
+    return write.past().dots().stream()
+        .filter(
+            dot ->
+                dot.origin() != CausalPast.WILDCARD
+                    && !recorded.contains(dot)
+                    && !confirmations.isConfirmed(dot))
+        .toList();
+  }
+
+  private void schedulePoll() {
+    if (timer == null && !waiting.isEmpty()) {
+      timer = first.loop().schedule(first.monotonicNanos() + POLL_NANOS, this::poll);
+    }
+  }
+
+  private void poll() {
+    timer = null;
+    release();
+    confirmations.poll(
+        waiting.stream().flatMap(each -> awaited(each).stream()).distinct().toList());
+    schedulePoll();
+  }
+
+  private void release() {
+    List<Waiting> writes = waiting;
+    waiting = new ArrayList<>();
+    for (Waiting write : writes) {
+      if (first.monotonicNanos() - write.sinceNanos() >= WAIT_NANOS_MAX
+          || awaited(write).isEmpty()) {
+        proceed(write);
+      } else {
+        waiting.add(write);
+      }
+    }
+  }
+
+  private void proceed(Waiting write) {
+    Request request = write.call().request();
+    SessionMark remainder = confirmations.remainder(write.past());
+    if (!remainder.isEmpty()) {
+      registry.add(confirmations.index().scopesOf(request), remainder);
+    }
+    if (request.operation().isUnconditionalWrite()) {
+      // Another attempt may have been executed during the wait.
+      request = request.late(first.monotonicNanos() - write.call().arrivedNanos());
+    }
+    router.accept(new Tracked(write.call(), request, write.sent()), first);
+  }
+
+  /// Adds the inherited writes to a read's mark. If no mark can list them, it needs all replicas.
+  private Request seeingInherited(NodeCall call, CausalPast sent) {
+    Request request = call.request();
+    PartitionDescriptor partition =
+        confirmations.index().partitions.get(request.envelope().partition());
+    if (partition == null) {
+      return request;
+    }
+    SessionMark inherited =
+        confirmations
+            .remainder(sent.inherited())
+            .filter(dot -> dot.origin() == CausalPast.WILDCARD || partition.isOrigin(dot.origin()));
+    if (inherited.isEmpty()) {
+      return request;
+    }
+    confirmations.poll(inherited.dots());
+    SessionNeed need = requireNonNull(call.sessionNeed());
+    SessionMark mark = need.mark();
+    List<NodeId> all = new ArrayList<>(partition.participants());
+    all.removeIf(partition::isRebuilding);
+    Bytes raised =
+        mark == null || inherited.sequenceOf(CausalPast.WILDCARD) > 0
+            ? SessionNeed.encodeUntracked(need.stamp(), all)
+            : new SessionNeed(need.stamp(), mark.and(inherited)).encode();
+    return withSession(request, sent.appendTo(raised));
+  }
+
+  private static Request withSession(Request request, Bytes need) {
+    return new Request(request.envelope().withSession(need), request.operation());
+  }
+
+  private SessionMark dependenciesOf(Request request) {
+    return confirmations.index().scopesOf(request).stream()
+        .map(registry.current()::of)
+        .reduce(SessionMark.NONE, SessionMark::and)
+        .filter(dot -> !confirmations.isConfirmed(dot));
+  }
+
+  public void close() {
+    if (timer != null) {
+      timer.cancel();
+    }
+    waiting.forEach(
+        each -> each.call().refuse(Result.Reason.DRAINING, "the node is shutting down"));
+    waiting.clear();
+  }
+
+  /// A call whose receipt returns the session's past.
+  private final class Tracked implements DelegatingCall {
+    private final NodeCall call;
+    private final Request request;
+    private final CausalPast sent;
+
+    Tracked(NodeCall call, Request request, CausalPast sent) {
+      this.call = call;
+      this.request = request;
+      this.sent = sent;
+    }
+
+    @Override
+    public NodeCall call() {
+      return call;
+    }
+
+    @Override
+    public Request request() {
+      return request;
+    }
+
+    @Override
+    public void answer(Result result, @Nullable Receipt receipt) {
+      if (receipt == null || (sent.isEmpty() && !hasDependencies())) {
+        call.answer(result, receipt);
+      } else {
+        first.run(() -> call.answer(result, past().addTo(receipt)));
+      }
+    }
+
+    private CausalPast past() {
+      Operation operation = request.operation();
+      boolean observes = operation instanceof Operation.Update || !operation.isUnconditionalWrite();
+      return new CausalPast(
+          confirmations.remainder(sent.own()),
+          confirmations
+              .remainder(sent.inherited())
+              .and(observes ? dependenciesOf(request) : SessionMark.NONE));
+    }
+  }
+}

@@ -1,0 +1,281 @@
+package dev.gamut.node.causal;
+
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.CausalPast;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SessionMark;
+import dev.gamut.node.shard.NodeContext;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.node.strategy.leaderless.StoredDots;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
+import dev.gamut.protocol.leaderless.state.ReplicaSet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Asks replicas which writes they have stored. A dot is *confirmed* once W replicas have it and
+/// all earlier dots of its origin, except those that no replica has any more. Runs on the first
+/// loop.
+final class Confirmations {
+  private static final long POLL_LIFETIME_NANOS = 10_000_000_000L;
+  private static final int LOST_DOTS_MAX = 1024;
+
+  /// Covers the clock skew, and the rounding of a wildcard's time.
+  private static final long MARGIN_SECONDS = 2;
+
+  private final NodeContext node;
+  private final Shard first;
+  private final Consumer<Consumer<Boolean>> checkCatalog;
+  private final Runnable onProgress;
+
+  /// The highest confirmed sequence of each origin.
+  private final Map<Long, Long> confirmed = new HashMap<>();
+
+  /// Confirmed dots that imply nothing about others, because their origin may not have reached
+  /// them.
+  private final SequencedSet<Dot> lost = new LinkedHashSet<>();
+
+  private final Map<Long, Poll> polls = new LinkedHashMap<>();
+  private @Nullable CatalogIndex index;
+  private @Nullable Sweep sweep;
+  private boolean isCheckingCatalog;
+  private long lastId;
+
+  private record Poll(
+      PartitionDescriptor partition,
+      ReplicaSet replicas,
+      List<Dot> dots,
+      long startNanos,
+      Map<NodeId, StoredDots> responses) {}
+
+  /// Confirms the wildcards up to a time, by confirming what every partition has stored after it.
+  private record Sweep(long seconds, long firstPoll, Set<PartitionId> unread, List<Dot> dots) {}
+
+  Confirmations(NodeContext node, Consumer<Consumer<Boolean>> checkCatalog, Runnable onProgress) {
+    this.checkCatalog = checkCatalog;
+    this.node = node;
+    this.first = node.shards().first();
+    this.onProgress = onProgress;
+  }
+
+  CatalogIndex index() {
+    Catalog catalog = node.catalog().get();
+    if (index == null || index.catalog != catalog) {
+      index = new CatalogIndex(catalog);
+    }
+    return index;
+  }
+
+  /// Returns the dot that stands for all writes so far.
+  Dot wildcard() {
+    return new Dot(CausalPast.WILDCARD, Math.max(1, first.time().wallMillis() / 1000));
+  }
+
+  /// Replaces [CausalPast#UNKNOWN] by the current wildcard.
+  Dot dated(Dot dot) {
+    return dot.origin() == CausalPast.WILDCARD && dot.sequence() > wildcard().sequence()
+        ? wildcard()
+        : dot;
+  }
+
+  boolean isConfirmed(Dot dot) {
+    return confirmed.getOrDefault(dot.origin(), 0L) >= dot.sequence()
+        || lost.contains(dot)
+        || (dot.origin() != CausalPast.WILDCARD
+            && index().knows(dot)
+            && index().partitionOf(dot) == null);
+  }
+
+  /// Returns the unconfirmed part of what a client has sent. An origin that this node does not know
+  /// may never exist, so it becomes a wildcard.
+  SessionMark remainder(SessionMark sent) {
+    SessionMark remainder = SessionMark.NONE;
+    for (Dot dot : sent.dots()) {
+      if (!isConfirmed(dot)) {
+        remainder = remainder.and(index().knows(dot) ? dated(dot) : wildcard());
+      }
+    }
+    return remainder;
+  }
+
+  /// Asks the replicas of some dots once.
+  void poll(List<Dot> dots) {
+    Map<PartitionDescriptor, List<Dot>> byPartition = new LinkedHashMap<>();
+    long seconds = wildcard().sequence() - MARGIN_SECONDS;
+    for (Dot dot : dots) {
+      PartitionDescriptor partition = index().partitionOf(dot);
+      if (partition != null) {
+        byPartition.computeIfAbsent(partition, _ -> new ArrayList<>()).add(dot);
+      } else if (dot.origin() == CausalPast.WILDCARD && dot.sequence() <= seconds) {
+        startSweep(seconds);
+      }
+    }
+    byPartition.forEach(this::poll);
+  }
+
+  private void poll(PartitionDescriptor partition, List<Dot> dots) {
+    // Responses to the previous process can still arrive.
+    long id = lastId == 0 ? 1 + (node.world().entropy().nextLong() >>> 16) : lastId + 1;
+    lastId = id;
+    NodeId self = node.settings().self();
+    ReplicaSet replicas =
+        new ReplicaSet(self, LeaderlessRoles.members(index().specOf(partition), partition));
+    polls.put(id, new Poll(partition, replicas, dots, first.monotonicNanos(), new TreeMap<>()));
+    for (NodeId replica : partition.participants()) {
+      if (replica.equals(self)) {
+        read(partition.id(), stored -> responded(self, id, stored));
+      } else {
+        first.send(
+            replica,
+            DependencyNetwork.CHANNEL,
+            0,
+            out ->
+                out.u8(DependencyNetwork.DOTS_REQUEST).varint(id).varint(partition.id().value()));
+      }
+    }
+  }
+
+  void requested(NodeId from, long id, PartitionId partition) {
+    read(
+        partition,
+        stored ->
+            first.send(
+                from,
+                DependencyNetwork.CHANNEL,
+                0,
+                out -> stored.write(out.u8(DependencyNetwork.DOTS_RESPONSE).varint(id))));
+  }
+
+  private void read(PartitionId partition, Consumer<StoredDots> done) {
+    Shard shard = node.shards().of(partition);
+    shard.run(
+        () -> {
+          StoredDots stored = StoredDots.of(shard.replicas().get(partition));
+          if (stored != null) {
+            first.loop().post(() -> done.accept(stored));
+          }
+        });
+  }
+
+  void responded(NodeId from, long id, StoredDots stored) {
+    Poll poll = polls.get(id);
+    if (poll == null || stored.epoch() != poll.partition().epoch()) {
+      return;
+    }
+    poll.responses().put(from, stored);
+    for (Dot dot : poll.dots()) {
+      if (hasQuorum(poll, upTo(dot))) {
+        confirmed.merge(dot.origin(), dot.sequence(), Math::max);
+      }
+    }
+    if (poll.responses().keySet().containsAll(poll.partition().participants())) {
+      polls.remove(id);
+      if (poll.responses().values().stream().allMatch(StoredDots::isComplete)) {
+        completed(id, poll);
+      }
+    }
+    onProgress.run();
+  }
+
+  /// Evaluates responses that include every write that still exists.
+  private void completed(long id, Poll poll) {
+    Frontier all =
+        poll.responses().values().stream()
+            .map(StoredDots::dots)
+            .reduce(Frontier.EMPTY, Frontier::join);
+    for (Dot dot : poll.dots()) {
+      if (!isConfirmed(dot) && hasQuorum(poll, all.meet(upTo(dot)))) {
+        lost.add(dot);
+      }
+    }
+    while (lost.size() > LOST_DOTS_MAX) {
+      lost.removeFirst();
+    }
+    if (sweep != null && id >= sweep.firstPoll() && sweep.unread().remove(poll.partition().id())) {
+      for (int i = 0; i < all.originCount(); i++) {
+        if (poll.partition().isOrigin(all.origin(i))) {
+          sweep.dots().add(new Dot(all.origin(i), all.last(all.origin(i))));
+        }
+      }
+    }
+  }
+
+  private static Frontier upTo(Dot dot) {
+    return Frontier.ofRange(dot.origin(), 1, dot.sequence());
+  }
+
+  private static boolean hasQuorum(Poll poll, Frontier writes) {
+    int quorum = 1;
+    List<NodeId> holders = new ArrayList<>();
+    for (Map.Entry<NodeId, StoredDots> each : poll.responses().entrySet()) {
+      quorum = Math.max(quorum, each.getValue().writeQuorum());
+      if (each.getValue().dots().coversAll(writes)) {
+        holders.add(each.getKey());
+      }
+    }
+    return poll.replicas().isQuorum(holders, quorum, false);
+  }
+
+  void runMaintenance() {
+    long oldestNanos = first.monotonicNanos() - POLL_LIFETIME_NANOS;
+    polls.values().removeIf(poll -> poll.startNanos() < oldestNanos);
+    if (sweep != null) {
+      advance(sweep);
+    }
+  }
+
+  /// An outdated catalog would omit partitions.
+  private void startSweep(long seconds) {
+    if (sweep != null || isCheckingCatalog) {
+      return;
+    }
+    isCheckingCatalog = true;
+    checkCatalog.accept(
+        isCurrent -> {
+          isCheckingCatalog = false;
+          if (isCurrent) {
+            sweep =
+                new Sweep(
+                    seconds,
+                    lastId + 1,
+                    new TreeSet<>(index().partitions.keySet()),
+                    new ArrayList<>());
+          }
+        });
+  }
+
+  private void advance(Sweep running) {
+    running.unread().retainAll(index().partitions.keySet());
+    running.dots().removeIf(this::isConfirmed);
+    if (running.unread().isEmpty() && running.dots().isEmpty()) {
+      confirmed.merge(CausalPast.WILDCARD, running.seconds(), Math::max);
+      sweep = null;
+      return;
+    }
+    poll(running.dots());
+    for (PartitionDescriptor partition : index().partitions.values()) {
+      if (running.unread().contains(partition.id())
+          && partition.participants().stream().allMatch(this::isReachable)) {
+        poll(partition, List.of());
+      }
+    }
+  }
+
+  private boolean isReachable(NodeId peer) {
+    return peer.equals(node.settings().self())
+        || !first.reachability().isUnreachable(peer, Long.MAX_VALUE);
+  }
+}

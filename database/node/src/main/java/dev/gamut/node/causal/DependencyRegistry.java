@@ -1,0 +1,110 @@
+package dev.gamut.node.causal;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Member;
+import dev.gamut.model.SessionMark;
+import dev.gamut.node.shard.NodeContext;
+import dev.gamut.storage.journal.RecoveredGroup;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// A node's [Dependencies], which it stores and sends to its peers until they are confirmed. There
+/// usually are none. Runs on the first loop.
+final class DependencyRegistry {
+  private final NodeContext node;
+  private final DependencyNetwork network;
+  private final Confirmations confirmations;
+  private final List<DependencyJournal> journals;
+
+  /// Peers repeat their dependencies in every frame.
+  private final Map<NodeId, Bytes> lastReceived = new HashMap<>();
+
+  private volatile Dependencies current = Dependencies.NONE;
+  private boolean isRecovered;
+  private boolean wasUsed;
+
+  DependencyRegistry(NodeContext node, DependencyNetwork network, Confirmations confirmations) {
+    this.node = node;
+    this.network = network;
+    this.confirmations = confirmations;
+    this.journals = node.shards().all().stream().map(DependencyJournal::new).toList();
+  }
+
+  void recover() {
+    isRecovered = true;
+    List<RecoveredGroup> groups = DependencyJournal.groupsIn(node.world().recovered());
+    if (groups.isEmpty()) {
+      return;
+    }
+    Dependencies all =
+        current.and(
+            groups.stream()
+                .flatMap(group -> DependencyJournal.decode(group.state()).entries().stream())
+                .map(each -> new Dependencies.Entry(each.scope(), confirmations.dated(each.dot())))
+                .toList(),
+            confirmations.wildcard());
+    node.shards()
+        .forEach(shard -> journals.get(shard.index()).recover(groups, journals.size(), all));
+    update(all);
+  }
+
+  /// Thread-safe.
+  Dependencies current() {
+    return current;
+  }
+
+  /// Records the dependencies of a write. Call it before the write is passed to its loop.
+  void add(List<Dependencies.Scope> scopes, SessionMark past) {
+    boolean fits = scopes.size() * past.dots().size() <= Dependencies.ENTRIES_MAX;
+    List<Dependencies.Entry> added =
+        scopes.stream()
+            .map(scope -> fits ? scope : scope.wholeTable())
+            .distinct()
+            .flatMap(scope -> past.dots().stream().map(dot -> new Dependencies.Entry(scope, dot)))
+            .toList();
+    if (update(current.and(added, confirmations.wildcard()))) {
+      for (Member member : node.catalog().get().members()) {
+        if (!member.id().equals(node.settings().self())) {
+          network.send(member.id(), Bytes.EMPTY);
+        }
+      }
+    }
+  }
+
+  void receive(NodeId from, Bytes encoded) throws MalformedException {
+    if (isRecovered && !encoded.equals(lastReceived.get(from))) {
+      Dependencies received = Dependencies.read(new ByteReader(encoded));
+      lastReceived.put(from, Bytes.wrap(encoded.toByteArray()));
+      update(
+          current.and(
+              received.without(confirmations::isConfirmed).entries(), confirmations.wildcard()));
+    }
+  }
+
+  void runMaintenance() {
+    if (wasUsed) {
+      update(current.without(confirmations::isConfirmed));
+      save();
+      confirmations.poll(current.dots());
+    }
+  }
+
+  private boolean update(Dependencies next) {
+    if (next.equals(current)) {
+      return false;
+    }
+    current = next;
+    wasUsed = true;
+    network.publish(next);
+    save();
+    return true;
+  }
+
+  private void save() {
+    node.shards().forEach(shard -> journals.get(shard.index()).save(current));
+  }
+}

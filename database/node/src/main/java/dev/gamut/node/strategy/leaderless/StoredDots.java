@@ -1,0 +1,33 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
+import dev.gamut.node.strategy.replica.Replica;
+import org.jspecify.annotations.Nullable;
+
+/// The writes that a leaderless replica has stored durably.
+///
+/// @param writeQuorum the table's W, as the replica knows it
+/// @param isComplete false if its items can contain other writes too
+public record StoredDots(long epoch, int writeQuorum, boolean isComplete, Frontier dots) {
+  /// Returns null unless the replica is leaderless and has recovered. Runs on the replica's loop.
+  public static @Nullable StoredDots of(@Nullable Replica replica) {
+    return replica instanceof LeaderlessReplica open && open.calls.isOpen()
+        ? new StoredDots(
+            open.epoch(),
+            open.calls.terms().writeQuorum(),
+            !open.machine.hasUnlistedDots(),
+            open.machine.seen())
+        : null;
+  }
+
+  public void write(ByteWriter out) {
+    dots.write(out.varint(epoch).u8(writeQuorum).bool(isComplete));
+  }
+
+  public static StoredDots read(ByteReader in) throws MalformedException {
+    return new StoredDots(in.varint(), in.u8(), in.bool(), Frontier.read(in));
+  }
+}

@@ -1,0 +1,75 @@
+package dev.gamut.node.causal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.CausalPast;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
+import dev.gamut.node.causal.Dependencies.Entry;
+import dev.gamut.node.causal.Dependencies.Scope;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+final class DependenciesTest {
+  private static final Dot DOT = new Dot(5, 7);
+  private static final Dot WILDCARD = new Dot(CausalPast.WILDCARD, 99);
+
+  private static List<Entry> overflow(IntFunction<Entry> entry) {
+    return Dependencies.NONE
+        .and(
+            IntStream.rangeClosed(2, Dependencies.ENTRIES_MAX + 2).mapToObj(entry).toList(),
+            WILDCARD)
+        .entries();
+  }
+
+  @Test
+  void tooManyEntriesAreReplacedByOneThatImpliesThem() {
+    Scope table = new Scope(3, Scope.ANY);
+    assertEquals(List.of(new Entry(table, DOT)), overflow(i -> new Entry(new Scope(3, i), DOT)));
+    assertEquals(
+        List.of(new Entry(table, WILDCARD)), overflow(i -> new Entry(table, new Dot(i, 1))));
+    assertEquals(
+        List.of(new Entry(Scope.EVERYTHING, WILDCARD)),
+        overflow(i -> new Entry(new Scope(i, 1), DOT)));
+  }
+
+  @Test
+  void theJournalFormatIsStable() {
+    Dependencies sample = new Dependencies(List.of(new Entry(new Scope(3, 300), DOT)));
+    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103ac020507"));
+    assertEquals(golden, DependencyJournal.encode(sample));
+    assertEquals(sample, DependencyJournal.decode(golden));
+    for (int length = 1; length < golden.length(); length++) {
+      Bytes truncated = golden.slice(0, length);
+      assertThrows(IllegalStateException.class, () -> DependencyJournal.decode(truncated));
+    }
+  }
+
+  @Test
+  void aPastFollowsEveryFormOfSessionNeed() throws MalformedException {
+    CausalPast past = new CausalPast(SessionMark.of(5, 7), SessionMark.of(6, 8));
+    Bytes need = SessionNeed.encodeUntracked(HybridTime.ZERO, List.of(new NodeId(4)));
+    assertEquals(
+        "0000000000000000020104010507010608",
+        HexFormat.of().formatHex(past.appendTo(need).toByteArray()));
+    for (Bytes form :
+        List.of(
+            need,
+            new SessionNeed(HybridTime.ZERO, null).encode(),
+            new SessionNeed(HybridTime.ZERO, past.own()).encode())) {
+      assertNull(SessionNeed.causalPast(form));
+      assertEquals(past, SessionNeed.causalPast(past.appendTo(form)));
+      assertEquals(SessionNeed.decode(form), SessionNeed.decode(past.appendTo(form)));
+    }
+  }
+}

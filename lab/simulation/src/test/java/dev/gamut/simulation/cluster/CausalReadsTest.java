@@ -1,0 +1,290 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.CausalPast;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.simulation.world.MessageFormat;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// An author's *cause* has its only copy on an isolated node, and readers observe the *effect* that
+/// the author wrote afterwards. Sessions pass through their tokens between all calls.
+final class CausalReadsTest {
+  private static final Condition ALWAYS = new Condition.Always();
+  private static final Key KEY = Key.of("k");
+  private static final Value VALUE = Value.text("v");
+  private static final int ISOLATED = 0;
+  private static final int MAJORITY = 1;
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final SimulatedWorld world = cluster.world;
+  private final List<SimulatedMachine> nodes = cluster.cluster.machines();
+  private final List<NodeClient> clients = new ArrayList<>();
+  private final List<NetworkPartition> cuts = new ArrayList<>();
+  private final User author = new User();
+  private final User reader = new User();
+
+  private final class User {
+    private SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+
+    WriteTerms writing(int quorum) {
+      return new WriteTerms(true, quorum, TIMEOUT_NANOS).in(session);
+    }
+
+    ReadTerms reading(Level level) {
+      return new ReadTerms(level, true, TIMEOUT_NANOS / 2).in(session);
+    }
+
+    Reply call(int node, Call call) {
+      List<Reply> replies = new ArrayList<>();
+      clients.get(node).submit(call, replies::add);
+      world.runUntil(() -> !replies.isEmpty(), world.nowNanos() + 2 * TIMEOUT_NANOS);
+      session = new SessionMarks(SessionToken.parse(session.token().text()));
+      return replies.getFirst();
+    }
+
+    void write(int node, Call call) {
+      Reply reply = call(node, call);
+      assertNotNull(
+          assertInstanceOf(Reply.Written.class, reply).outcome().written(), reply::toString);
+    }
+
+    void put(int node, String table, Key key) {
+      write(node, new Call.Put(table, key, VALUE, ALWAYS, writing(node == ISOLATED ? 1 : 0)));
+    }
+
+    String get(int node, String table, Key key, Level level) {
+      Reply reply = call(node, new Call.Get(table, key, reading(level)));
+      return reply instanceof Reply.Read read
+          ? (read.item() == null ? "missing" : "found")
+          : assertInstanceOf(Reply.Failed.class, reply).failure().reason().name();
+    }
+
+    void observe(int node, Key key) {
+      assertEquals("found", get(node, "effects", key, Level.session()));
+    }
+
+    String readCause() {
+      return get(MAJORITY, "causes", KEY, Level.causal());
+    }
+  }
+
+  private static TableSpec leaderless(String name, int partitions) {
+    return TableSpec.leaderless(name)
+        .withReplicas(3)
+        .withPartitions(partitions)
+        .with(Quorums.majorities(3));
+  }
+
+  private static TableSpec ordered() {
+    return TableSpec.consensus("effects").withReplicas(3).withPartitions(2);
+  }
+
+  private void isolate(int partitions, TableSpec effects) {
+    cluster.create(leaderless("causes", partitions));
+    cluster.create(effects);
+    for (SimulatedMachine node : nodes.subList(0, 2)) {
+      NodeClient client = new NodeClient(world, node, cluster.cluster.addresses());
+      client.leaveWithItsNode(nodes);
+      client.await(ConvertingCluster.put("effects", "old", "v", ALWAYS), NodeClient::isApplied);
+      clients.add(client);
+    }
+    cut();
+  }
+
+  private void cut() {
+    cuts.add(world.network().partition(nodes.subList(0, 1), nodes.subList(1, 3)));
+    world.runFor(6 * SECOND);
+  }
+
+  private void heal() {
+    world.network().mend(cuts.removeLast());
+    world.runFor(15 * SECOND);
+  }
+
+  private void writeCause(TableSpec effects) {
+    isolate(1, effects);
+    author.put(ISOLATED, "causes", KEY);
+  }
+
+  private void assertWaitsForCause() {
+    assertEquals("UNAVAILABLE", reader.readCause());
+    assertEquals("missing", reader.get(MAJORITY, "causes", KEY, Level.session()));
+    heal();
+    cut();
+    assertEquals("found", reader.readCause());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {ISOLATED, MAJORITY})
+  void onlyTheReadersOfAnEffectWaitForItsCause(int node) {
+    writeCause(leaderless("effects", 1));
+    author.put(node, "effects", KEY);
+    reader.observe(node, Key.of("old"));
+    assertEquals("missing", reader.readCause());
+    reader.observe(node, KEY);
+    assertWaitsForCause();
+  }
+
+  @Test
+  void anObservedCausePassesThroughSeveralAuthorsAndTransactions() {
+    isolate(1, ordered());
+    new User().put(ISOLATED, "causes", KEY);
+    assertEquals("found", author.get(ISOLATED, "causes", KEY, Level.eventual()));
+    author.put(MAJORITY, "effects", KEY);
+    world.runFor(SECOND);
+    User second = new User();
+    second.observe(MAJORITY, KEY);
+    List<Call.Part> parts =
+        Stream.of("a", "b", "c", "d", "e")
+            .map(
+                key ->
+                    new Call.Part(
+                        "effects",
+                        Key.of(key),
+                        ALWAYS,
+                        ConvertingCluster.put("effects", key, "v", ALWAYS)))
+            .toList();
+    second.write(MAJORITY, new Call.Transact(parts, second.writing(0)));
+    world.runFor(SECOND);
+    reader.observe(MAJORITY, Key.of("e"));
+    assertWaitsForCause();
+  }
+
+  @Test
+  void aScanThatReflectsADeleteInheritsItsCause() {
+    writeCause(ordered());
+    author.write(MAJORITY, new Call.Delete("effects", Key.of("old"), ALWAYS, author.writing(0)));
+    Call scan =
+        new Call.Scan(
+            "effects",
+            new ScanRange.All(),
+            new PageRequest(10, 4096, null),
+            reader.reading(Level.linearizable()));
+    assertEquals(List.of(), assertInstanceOf(Reply.Page.class, reader.call(MAJORITY, scan)).rows());
+    assertWaitsForCause();
+  }
+
+  @Test
+  void dependenciesSurviveACrashOfAllNodes() {
+    writeCause(leaderless("effects", 1));
+    author.put(MAJORITY, "effects", KEY);
+    nodes.forEach(SimulatedMachine::crash);
+    nodes.forEach(SimulatedMachine::restart);
+    world.runFor(20 * SECOND);
+    reader.observe(MAJORITY, KEY);
+    assertWaitsForCause();
+  }
+
+  @Test
+  void anEffectThatIsReplicatedBeforeItsCauseBringsItsDependencies() {
+    writeCause(leaderless("effects", 1));
+    author.put(ISOLATED, "effects", KEY);
+    long causes = cluster.table("causes").partitions().getFirst().id().value();
+    WireFormat format = new WireFormat(_ -> null);
+    world
+        .network()
+        .dropFrames(
+            frame ->
+                format.split(MessageFormat.Traffic.PEER, frame).stream()
+                    .anyMatch(
+                        each -> each.partition() == causes || each.type().startsWith("Channel16")));
+    heal();
+    assertEquals("found", new User().get(ISOLATED, "effects", KEY, Level.atomic()));
+    cut();
+    world.network().dropFrames(_ -> false);
+    reader.observe(MAJORITY, KEY);
+    assertWaitsForCause();
+  }
+
+  @Test
+  void aPastThatExceedsTheTokenAndTheRegistryIsNotForgotten() {
+    isolate(20, leaderless("effects", 1));
+    author.put(ISOLATED, "causes", KEY);
+    for (int i = 0; i < 60; i++) {
+      author.put(ISOLATED, "causes", Key.of("k" + i));
+    }
+    author.put(MAJORITY, "effects", KEY);
+    reader.observe(MAJORITY, KEY);
+    assertEquals(CausalPast.UNKNOWN, reader.session.causalPast().inherited());
+    assertEquals("UNAVAILABLE", reader.readCause());
+    reader.put(MAJORITY, "effects", KEY);
+    assertWaitsForCause();
+  }
+
+  @Test
+  void aCauseThatIsLostNoLongerBlocksReaders() {
+    writeCause(leaderless("effects", 1));
+    author.put(MAJORITY, "effects", KEY);
+    reader.observe(MAJORITY, KEY);
+    PartitionDescriptor partition = cluster.table("causes").partitions().getFirst();
+    NodeId node = requireNonNull(nodes.get(ISOLATED).id());
+    cluster.change(
+        new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), true));
+    heal();
+    assertEquals("missing", reader.readCause());
+    assertEquals(SessionMark.NONE, reader.session.causalPast().inherited());
+  }
+
+  @Test
+  void aSessionDependsOnADeleteThatPrecedesItsOwnWrite() {
+    isolate(1, leaderless("effects", 1));
+    reader.put(MAJORITY, "causes", KEY);
+    reader.write(MAJORITY, new Call.Delete("causes", KEY, ALWAYS, reader.writing(1)));
+    author.put(MAJORITY, "causes", KEY);
+    long holder =
+        cluster
+            .table("causes")
+            .partitions()
+            .getFirst()
+            .originOf(requireNonNull(nodes.get(MAJORITY).id()));
+    assertFalse(author.session.dependsOn(holder));
+    assertEquals("found", author.get(MAJORITY, "causes", KEY, Level.session()));
+    assertTrue(author.session.dependsOn(holder));
+  }
+
+  @Test
+  void aCauseWithAQuorumOfCopiesIsNotInherited() {
+    isolate(1, leaderless("effects", 1));
+    author.write(MAJORITY, new Call.Put("causes", KEY, VALUE, ALWAYS, author.writing(1)));
+    assertFalse(author.session.causalPast().isEmpty());
+    world.runFor(SECOND);
+    author.put(MAJORITY, "effects", KEY);
+    assertEquals(CausalPast.EMPTY, author.session.causalPast());
+    reader.observe(MAJORITY, KEY);
+    assertEquals(SessionMark.NONE, reader.session.causalPast().inherited());
+    assertEquals("found", reader.readCause());
+  }
+}
