@@ -3,6 +3,7 @@ package dev.gamut.client.core;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.GuaranteedCopies;
+import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import java.util.Collection;
@@ -17,6 +18,25 @@ public record ReplicaCoverage(TableSpec spec, PartitionDescriptor partition) {
 
   /// @param settled the replicas that had completed their conditional writes when they were read
   public boolean isComplete(Collection<NodeId> unread, Collection<NodeId> settled) {
+    return hasQuorums(unread, settled) || (needsRebuiltReplica() && hasAllOthers(unread, settled));
+  }
+
+  /// Returns whether a complete read would need a replica that is being rebuilt. That replica has
+  /// no more than all other nodes together, provided that the reader confirms the epoch afterward.
+  public boolean needsRebuiltReplica() {
+    Move move = partition.peers().move();
+    return (move == null || move.stage() != Move.Stage.JOINING)
+        && !hasQuorums(partition.peers().rebuilding(), partition.replicas());
+  }
+
+  private boolean hasAllOthers(Collection<NodeId> unread, Collection<NodeId> settled) {
+    List<NodeId> others =
+        partition.replicas().stream().filter(node -> !partition.isRebuilding(node)).toList();
+    return unread.stream().noneMatch(node -> others.contains(node) || handoffNodes().contains(node))
+        && (settled.containsAll(others) || hasConditionalWrites(unread, settled));
+  }
+
+  private boolean hasQuorums(Collection<NodeId> unread, Collection<NodeId> settled) {
     return hasQuorumWrites(unread) && hasConditionalWrites(unread, settled);
   }
 

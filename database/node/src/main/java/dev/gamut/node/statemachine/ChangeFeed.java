@@ -110,6 +110,11 @@ public final class ChangeFeed {
     this.bytesMax = bytesMax;
   }
 
+  /// Returns the partition as it was when this replica started.
+  public PartitionDescriptor partition() {
+    return descriptor;
+  }
+
   /// The catalog says for how long changes are to be kept.
   public void want(long millis) {
     wantedMillis = millis;

@@ -27,7 +27,8 @@ import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.ArrayDeque;
-import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a page of the changes of one partition.
@@ -161,6 +162,10 @@ final class ChangesRun {
     switch (reply) {
       case Reply.Part(Result.ChangesResult page) -> {
         var changes = new Reply.PartitionChanges(page.records(), page.next(), page.isGone(), "");
+        if (!page.isGone() && gone != null && isStartInSites()) {
+          startUnlessIsolated(changes, gone);
+          return;
+        }
         if (!page.isGone() || !partition.isLeaderless()) {
           NodeId nearer = page.records().isEmpty() ? nearerReplica() : null;
           if (nearer == null) {
@@ -197,6 +202,60 @@ final class ChangesRun {
     }
   }
 
+  private boolean isStartInSites() {
+    return call.after().equals(ReadChanges.FROM_START)
+        && table.table().spec().strategy().isOfSites();
+  }
+
+  /// Prefers an older feed to the backfill of a new replica, unless that replica cannot continue
+  /// from its end. The reader would then be unable to leave an isolated site.
+  private void startUnlessIsolated(Reply.PartitionChanges older, Reply.PartitionChanges newer) {
+    NodeId source = replicaAt(older.next(), unused -> true);
+    NodeId backfilled = replicaAt(newer.next(), start -> start.index() == 0);
+    if (source == null || backfilled == null) {
+      asked.answer(older);
+      return;
+    }
+    Consumer<Reply> decide =
+        reply -> {
+          if (reply instanceof Reply.Part(Result.ChangesResult page) && page.isGone()) {
+            askOthers(newer);
+          } else {
+            asked.answer(older);
+          }
+        };
+    dispatcher.submit(
+        probe(ReadChanges.FROM_NOW, source),
+        reply -> {
+          if (reply instanceof Reply.Part(Result.ChangesResult end)) {
+            dispatcher.submit(probe(end.next(), backfilled), decide);
+          } else {
+            asked.answer(older);
+          }
+        });
+  }
+
+  /// Returns the replica that issued a position, or null if it has left or the filter rejects it.
+  private @Nullable NodeId replicaAt(Bytes encoded, Predicate<PartitionPosition> filter) {
+    try {
+      PartitionPosition position = PartitionPosition.read(encoded);
+      return partition.replicas().stream()
+          .filter(
+              replica -> partition.originOf(replica) == position.origin() && filter.test(position))
+          .findFirst()
+          .orElse(null);
+    } catch (MalformedException unused) {
+      // The node that receives the position rejects it.
+      return null;
+    }
+  }
+
+  /// Returns an optional read of one replica, with a short timeout.
+  private PendingOperation.Spec probe(Bytes after, NodeId replica) {
+    long until = dispatcher.now() + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2);
+    return spec(after, 0, Math.min(asked.deadlineNanos(), until)).at(replica);
+  }
+
   /// Of two starts the one that has more behind it: a replica that was built lately had seen nearly
   /// all writes before it began to keep changes.
   private static Reply.PartitionChanges older(
@@ -215,7 +274,10 @@ final class ChangesRun {
     CatalogView view = dispatcher.catalog().view();
     TableView now = view == null ? null : view.table(table.table().name());
     PartitionDescriptor found = now == null ? null : partition(now.table(), partition.id());
-    others.addAll(found == null ? List.of() : found.replicas());
+    if (found != null) {
+      others.addAll(found.replicas());
+      others.removeAll(found.peers().rebuilding());
+    }
     askOthers(oldest);
   }
 
@@ -257,17 +319,8 @@ final class ChangesRun {
         || after.equals(ReadChanges.FROM_NOW)) {
       return null;
     }
-    try {
-      long origin = PartitionPosition.read(after).origin();
-      for (NodeId replica : partition.replicas()) {
-        if (partition.originOf(replica) == origin) {
-          return view.isNear(replica) || canServe(replica, view) ? replica : null;
-        }
-      }
-    } catch (MalformedException unused) {
-      // A node will say so.
-    }
-    return null;
+    NodeId replica = replicaAt(after, unused -> true);
+    return replica != null && (view.isNear(replica) || canServe(replica, view)) ? replica : null;
   }
 
   private boolean canServe(NodeId replica, CatalogView view) {
@@ -299,12 +352,8 @@ final class ChangesRun {
 
   /// A [ConfirmedRead] would leave a lagging replica again, and repeat changes each time.
   private void moveUnlessBehind(NodeId replica, Reply.PartitionChanges end) {
-    long until =
-        Math.min(
-            asked.deadlineNanos(),
-            dispatcher.now() + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2));
     dispatcher.submit(
-        spec(ReadChanges.FROM_NOW, 0, until).at(replica),
+        probe(ReadChanges.FROM_NOW, replica),
         reply -> {
           if (reply instanceof Reply.Part(Result.ChangesResult page)
               && covers(page.next(), end.next())) {
@@ -327,11 +376,7 @@ final class ChangesRun {
 
   /// Moves a reader that has no more changes to read to another replica, if that can serve it.
   private void moveTo(NodeId replica, Reply.PartitionChanges end) {
-    long until =
-        Math.min(
-            asked.deadlineNanos(),
-            dispatcher.now() + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2));
-    PendingOperation.Spec spec = spec(end.next(), 0, until).at(replica);
+    PendingOperation.Spec spec = probe(end.next(), replica);
     dispatcher.submit(
         dispatcher.prepare(
             spec,

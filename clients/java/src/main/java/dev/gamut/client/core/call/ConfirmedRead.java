@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ final class ConfirmedRead {
 
   private static final long POLL_NANOS = 50_000_000;
   private static final long CATCH_UP_NANOS = 1_000_000_000;
+  private static final String MOVED = "its replicas have changed";
 
   private final OperationDispatcher dispatcher;
   private final Loop loop;
@@ -71,6 +73,7 @@ final class ConfirmedRead {
   /// The replicas that are still being polled.
   private final Set<NodeId> polled = new TreeSet<>();
 
+  private final List<NodeId> unpolled = new ArrayList<>();
   private List<NodeId> site = List.of();
   private boolean isReading;
   private boolean isDone;
@@ -115,11 +118,17 @@ final class ConfirmedRead {
       submit(spec(isReplaced ? page(ReadChanges.FROM_NOW) : FeedEnd.REQUEST), this::readUpTo);
       return;
     }
+    unpolled.addAll(partition.replicas());
+    unpolled.removeAll(partition.peers().rebuilding());
     site = site();
-    partition.replicas().stream()
-        .filter(replica -> site.contains(replica) || isOwn(replica))
-        .forEach(polled::add);
-    List.copyOf(polled).forEach(this::poll);
+    startPolling(replica -> site.contains(replica) || isOwn(replica));
+  }
+
+  private void startPolling(Predicate<NodeId> isWanted) {
+    List<NodeId> added = unpolled.stream().filter(isWanted).toList();
+    unpolled.removeAll(added);
+    polled.addAll(added);
+    added.forEach(this::poll);
   }
 
   private void readUpTo(Reply reply) throws MalformedException {
@@ -133,9 +142,9 @@ final class ConfirmedRead {
   }
 
   /// Returns the replicas of the client's site or, if none of them is reachable, those of the
-  /// position's site.
+  /// position's site. Omits replicas that are being rebuilt.
   private List<NodeId> site() {
-    List<List<NodeId>> sites = partition.sites(table.table().spec());
+    List<List<NodeId>> sites = QuorumPage.completeSites(table.table().spec(), partition);
     return Stream.concat(
             sites.stream().filter(each -> each.stream().anyMatch(this::isNear)),
             sites.stream().filter(each -> each.stream().anyMatch(this::isOwn)))
@@ -146,9 +155,7 @@ final class ConfirmedRead {
   private boolean isNear(NodeId replica) {
     CatalogView view = dispatcher.catalog().view();
     RequestChannel channel = view != null && view.isNear(replica) ? view.nodeOrNull(replica) : null;
-    return channel != null
-        && channel.isInReach(dispatcher.now())
-        && !partition.isRebuilding(replica);
+    return channel != null && channel.isInReach(dispatcher.now());
   }
 
   private boolean isOwn(NodeId replica) {
@@ -195,7 +202,11 @@ final class ConfirmedRead {
     if (isReading) {
       return;
     }
-    if (hasQuorumWrites(position.seen(), null)) {
+    if (epoch.hasChanged()) {
+      fail(MOVED);
+      return;
+    }
+    if (covered(position.seen(), null) >= needed()) {
       inEpoch(position.seen(), this::finishEmpty);
       return;
     }
@@ -204,13 +215,14 @@ final class ConfirmedRead {
         latest.entrySet().stream()
             .filter(
                 each ->
-                    (maySwitch || isOwn(each.getKey())) && hasQuorumWrites(each.getValue(), null))
+                    (maySwitch || isOwn(each.getKey()))
+                        && covered(each.getValue(), null) >= needed())
             .max(Comparator.comparing(each -> isOwn(each.getKey())));
     if (current.isPresent()) {
       NodeId replica = current.get().getKey();
       inEpoch(current.get().getValue(), () -> readAt(replica));
     } else if (polled.isEmpty()) {
-      int quorum = quorum(table.table().spec(), partition);
+      int quorum = needed();
       fail(
           required.size() < quorum
               ? Text.format(
@@ -219,23 +231,26 @@ final class ConfirmedRead {
     }
   }
 
-  private boolean hasQuorumWrites(Frontier frontier, @Nullable NodeId ignored) {
+  /// A replica that is being rebuilt has no more than all the others together.
+  private int needed() {
+    int quorum = quorum(table.table().spec(), partition);
+    return epoch.replaced() == null ? Math.min(quorum, site.size()) : quorum;
+  }
+
+  /// Returns the number of replicas whose writes a frontier covers.
+  private long covered(Frontier frontier, @Nullable NodeId ignored) {
     return required.entrySet().stream()
-            .filter(each -> !each.getKey().equals(ignored) && frontier.coversAll(each.getValue()))
-            .count()
-        >= quorum(table.table().spec(), partition);
+        .filter(each -> !each.getKey().equals(ignored) && frontier.coversAll(each.getValue()))
+        .count();
   }
 
   /// Runs an action if the quorum whose writes a frontier covers is one of the current epoch.
   private void inEpoch(Frontier frontier, Runnable action) {
     isReading = true;
-    Runnable moved = () -> fail("its replicas have changed");
-    if (epoch.hasChanged()) {
-      moved.run();
-    } else if (hasQuorumWrites(frontier, epoch.replaced())) {
+    if (covered(frontier, epoch.replaced()) >= quorum(table.table().spec(), partition)) {
       action.run();
     } else {
-      epoch.confirm(deadlineNanos, action, moved, this::finish);
+      epoch.confirm(deadlineNanos, action, () -> fail(MOVED), this::finish);
     }
   }
 
@@ -246,7 +261,8 @@ final class ConfirmedRead {
           if (reply instanceof Reply.Part(Result.ChangesResult page) && !page.isGone()) {
             finish(reply);
           } else {
-            // The feed of another replica may reach further back.
+            // The feed of another replica may reach further back, also in another site.
+            startPolling(unused -> true);
             isReading = false;
             exclude(replica, reply);
           }

@@ -20,6 +20,7 @@ import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
@@ -106,7 +107,7 @@ final class QuorumPage {
     lasting = 0;
     end = null;
     failure = null;
-    List<NodeId> complete = nearest(completeSites(partition));
+    List<NodeId> complete = nearest(completeSites(plan.table().table().spec(), partition));
     needed = epoch.replaced() == null ? Math.min(readers, complete.size()) : readers;
     awaited.clear();
     awaited.addAll(matching(complete, node -> isInReach(node) && node.isFit(dispatcher.now())));
@@ -179,8 +180,8 @@ final class QuorumPage {
   }
 
   /// Omits rebuilding replicas, which reject scans, and the sites that have no others.
-  private List<List<NodeId>> completeSites(PartitionDescriptor partition) {
-    List<List<NodeId>> sites = partition.sites(plan.table().table().spec());
+  static List<List<NodeId>> completeSites(TableSpec table, PartitionDescriptor partition) {
+    List<List<NodeId>> sites = partition.sites(table);
     List<List<NodeId>> complete =
         sites.stream()
             .map(site -> site.stream().filter(node -> !partition.isRebuilding(node)).toList())

@@ -84,7 +84,7 @@ final class ReplicaMerge {
     if (view != null && epoch.hasChanged()) {
       // A node that was asked as a replica may have responded as an empty handoff node.
       start(dispatcher, asked, call, view);
-    } else if (reply instanceof Reply.MergedPage page && dependsOnReplaced(page)) {
+    } else if (reply instanceof Reply.MergedPage page && page.isComplete() && dependsOnEpoch()) {
       epoch.confirm(
           asked.deadlineNanos(),
           () -> asked.answer(reply),
@@ -95,14 +95,15 @@ final class ReplicaMerge {
     }
   }
 
-  private boolean dependsOnReplaced(Reply.MergedPage page) {
+  private boolean dependsOnEpoch() {
+    ReplicaCoverage coverage = new ReplicaCoverage(spec, partition);
     NodeId replaced = epoch.replaced();
-    if (replaced == null || !page.isComplete()) {
-      return false;
+    if (replaced == null) {
+      return coverage.needsRebuiltReplica();
     }
     List<NodeId> excluded = new ArrayList<>(unread);
     excluded.add(replaced);
-    return !new ReplicaCoverage(spec, partition).isComplete(excluded, settled);
+    return !coverage.isComplete(excluded, settled);
   }
 
   static void listChangedKeys(
@@ -115,6 +116,9 @@ final class ReplicaMerge {
       return;
     }
     EpochCheck epoch = new EpochCheck(dispatcher, table.table().locate(call.from()));
+    boolean dependsOnEpoch =
+        call.node().equals(epoch.replaced())
+            || new ReplicaCoverage(table.table().spec(), epoch.partition()).needsRebuiltReplica();
     Reply moved =
         Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the partition's replicas have changed");
     ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
@@ -122,7 +126,7 @@ final class ReplicaMerge {
         table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(call.node()),
         reply -> {
           Runnable answer = () -> asked.answer(epoch.isAt(call.epoch()) ? reply : moved);
-          if (reply instanceof Reply.Part && call.node().equals(epoch.replaced())) {
+          if (reply instanceof Reply.Part && dependsOnEpoch) {
             epoch.confirm(asked.deadlineNanos(), answer, answer, asked::answer);
           } else {
             answer.run();

@@ -51,13 +51,17 @@ public final class ShownChanges {
     }
   }
 
-  /// The values that a migration or restore loaded are not changes. Their origins cannot always be
-  /// told from later ones, so an update is always recorded: the feed may have the previous state.
+  /// The values that a migration or restore loaded are not changes. An update is always recorded,
+  /// because the feed may have the previous state.
   private boolean isBackfill(Item before, Item item) {
     return feed.isBackfilling()
-        && (!before.siblings().isEmpty()
-            || !item.siblings().stream()
-                .allMatch(each -> TableCopy.mayHaveInherited(table, each.dot().origin())));
+        && (!before.siblings().isEmpty() || !item.siblings().stream().allMatch(this::wasLoaded));
+  }
+
+  /// The origins of the partition's first replicas were also granted before the cutover.
+  private boolean wasLoaded(Item.Sibling value) {
+    long origin = value.dot().origin();
+    return TableCopy.mayHaveInherited(table, origin) && !feed.partition().isOrigin(origin);
   }
 
   /// Returns a stored item as a change reports it; null if nothing is stored.
