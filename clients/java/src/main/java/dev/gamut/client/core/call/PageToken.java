@@ -17,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A migration can change the order of keys. The remaining items are therefore those that follow
 /// two positions: one in the current order, from which the read continues, and one in the other
-/// order, by which it filters. Each reordering exchanges the two. A scan must keep its original
-/// order, so only its position in that order advances.
+/// order, by which it filters. Each reordering exchanges the two. See also [ReorderedRows].
 ///
 /// `16 u8 · scope i64 · table varint · hash order u8 · other position bytes · inner token`.
 ///

@@ -76,7 +76,7 @@ record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
     return Token.of((to == null ? out : out.bytes(to)).take());
   }
 
-  /// Where a token says to go on.
+  /// Returns the position at which a query resumes. Without a token, that is its start.
   Position resume(@Nullable Bytes token) throws MalformedException {
     if (token == null) {
       return new Position(Bytes.EMPTY, Bytes.EMPTY);

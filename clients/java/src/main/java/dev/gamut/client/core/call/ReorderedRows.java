@@ -4,52 +4,97 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Table;
+import dev.gamut.model.Limits;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Selects the next page of a scan in its original key order, after a migration has changed the
-/// table's. Each such page reads the scan's entire range.
+/// Selects the next page of a scan after a migration has changed the table's key order.
+///
+/// A small range keeps its original order, for which each page reads all of it. A large one would
+/// take quadratic time, so its remaining items are returned in the table's new order.
 final class ReorderedRows {
-  /// Above this many items in the range, restarting the scan is the only practical choice.
   private static final int EXAMINED_MAX = 100_000;
+  private static final long EXAMINED_BYTES_MAX = 32 << 20;
 
-  private final Table table;
-  private final Bytes from;
-  private final int countMax;
-  private final TreeMap<Bytes, Reply.Row> rows = new TreeMap<>();
-  private long sizeLeft;
+  private final ScanPlan plan;
+  private final ScanPlan.Position start;
+  private final Lowest inOriginalOrder;
+  private final Lowest inNewOrder;
   private int examined;
-  private @Nullable Bytes end;
+  private long examinedBytes;
 
-  /// @param from the first remaining key in the original order
-  ReorderedRows(Table table, Bytes from, int countMax, long sizeMax) {
-    this.table = table;
-    this.from = from;
-    this.countMax = countMax;
-    this.sizeLeft = sizeMax;
+  /// The rows with the lowest keys that fit into a page.
+  private static final class Lowest {
+    final TreeMap<Bytes, Reply.Row> rows = new TreeMap<>();
+    final int countMax;
+    long sizeLeft;
+
+    /// The first key that did not fit.
+    @Nullable Bytes end;
+
+    Lowest(int countMax, long sizeMax) {
+      this.countMax = countMax;
+      this.sizeLeft = sizeMax;
+    }
+
+    void offer(Bytes key, Reply.Row row) {
+      if (end == null || key.compareTo(end) < 0) {
+        rows.put(key, row);
+        sizeLeft -= key.length() + row.item().sizeBytes();
+      }
+      while (rows.size() > countMax || (sizeLeft < 0 && rows.size() > 1)) {
+        Bytes last = rows.lastKey();
+        sizeLeft += last.length() + requireNonNull(rows.remove(last)).item().sizeBytes();
+        end = last;
+      }
+    }
   }
 
-  /// Considers a row for the page. Returns false if the range has too many.
-  boolean offer(Reply.Row row) {
-    Bytes key = PageToken.inOtherOrder(table, row.key());
-    if (key.compareTo(from) >= 0 && (end == null || key.compareTo(end) < 0)) {
-      rows.put(key, row);
-      sizeLeft -= key.length() + row.item().sizeBytes();
-    }
-    while (rows.size() > countMax || (sizeLeft < 0 && rows.size() > 1)) {
-      Bytes last = rows.lastKey();
-      sizeLeft += last.length() + requireNonNull(rows.remove(last)).item().sizeBytes();
-      end = last;
-    }
-    return ++examined <= EXAMINED_MAX;
+  ReorderedRows(ScanPlan plan, ScanPlan.Position start, int countMax, long sizeMax) {
+    this.plan = plan;
+    this.start = start;
+    this.inOriginalOrder = new Lowest(countMax, sizeMax);
+    this.inNewOrder = new Lowest(countMax, sizeMax);
   }
 
-  /// Returns the page, once every row of the plan has been offered.
-  Reply.Page page(ScanPlan plan) {
+  /// Returns whether no earlier page has advanced in the new order.
+  boolean keepsOrder() {
+    return start.next().equals(plan.from());
+  }
+
+  /// Returns whether so much was read that a timeout may be due to the size of the range.
+  boolean isSlow() {
+    return examined >= Limits.PAGE_COUNT_MAX || examinedBytes >= Limits.PAGE_SIZE_MAX;
+  }
+
+  /// Considers a row for the page. Returns false if the page ends before that row.
+  boolean offer(Bytes encodedKey, Reply.Row row) {
+    if (++examined > EXAMINED_MAX || examinedBytes > EXAMINED_BYTES_MAX) {
+      return false;
+    }
+    examinedBytes += row.item().sizeBytes();
+    Bytes original = PageToken.inOtherOrder(plan.table().table(), row.key());
+    if (original.compareTo(start.other()) >= 0) {
+      inOriginalOrder.offer(original, row);
+      inNewOrder.offer(encodedKey, row);
+    }
+    return keepsOrder() || inNewOrder.end == null;
+  }
+
+  /// @param unread the first key that was not considered; null if all were
+  Reply.Page page(@Nullable Bytes unread) {
+    if (unread == null && keepsOrder()) {
+      return page(inOriginalOrder, plan.from(), inOriginalOrder.end);
+    }
+    return page(inNewOrder, ScanPlan.earlier(inNewOrder.end, unread), start.other());
+  }
+
+  private Reply.Page page(Lowest selected, @Nullable Bytes next, @Nullable Bytes other) {
     Bytes token =
-        end == null ? null : plan.token(new ScanPlan.Position(plan.from(), new EmptyRanges(), end));
-    return new Reply.Page(List.copyOf(rows.values()), token);
+        next == null || other == null
+            ? null
+            : plan.token(new ScanPlan.Position(next, new EmptyRanges(), other));
+    return new Reply.Page(List.copyOf(selected.rows.values()), token);
   }
 }

@@ -139,7 +139,7 @@ public record ScanPlan(
     return new TableId(new ByteReader(token.slice(1, token.length())).natural());
   }
 
-  /// Where a token says to go on; null for the beginning.
+  /// Returns the position at which a scan resumes. Without a token, that is its start.
   Position resume(@Nullable Bytes token) throws MalformedException {
     if (token == null) {
       return new Position(from, new EmptyRanges(), Bytes.EMPTY);
@@ -197,9 +197,12 @@ public record ScanPlan(
           case ScanRange.Between unused -> null;
         };
     if (partitionKey == null) {
-      return position.other().isEmpty()
-          ? new Position(from, new EmptyRanges(), next)
-          : new Position(position.other(), new EmptyRanges(), Bytes.EMPTY);
+      PartitionBy previous = order() == PartitionBy.HASH ? PartitionBy.RANGE : PartitionBy.HASH;
+      if (position.other().isEmpty()) {
+        return new Position(from, new EmptyRanges(), next);
+      }
+      boolean hasAdvanced = next.compareTo(ScanBounds.of(range, previous).from()) > 0;
+      return new Position(position.other(), new EmptyRanges(), hasAdvanced ? next : Bytes.EMPTY);
     }
     Bytes prefix = PageToken.inOtherOrder(table.table(), Key.of(partitionKey));
     if (!next.startsWith(prefix, 0)) {

@@ -8,7 +8,6 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
-import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.client.core.operation.Route;
@@ -32,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 /// may change meanwhile: a step goes on where the partition that answered ended, so that one that
 /// was split or merged is read whole and once.
 final class ScanRun {
+  /// The rows per request when those from before a reordering are skipped.
+  private static final int FILTERED_COUNT_MIN = 1_000;
+
   private final OperationDispatcher dispatcher;
   private final ScanPlan plan;
   private final ReadTerms terms;
@@ -117,8 +119,9 @@ final class ScanRun {
     pageFrom = position.next();
     searched = position.searched();
     if (!position.other().isEmpty()) {
-      reordered = new ReorderedRows(plan.table().table(), position.other(), countLeft, sizeLeft);
-      countLeft = Limits.PAGE_COUNT_MAX;
+      reordered = new ReorderedRows(plan, position, countLeft, sizeLeft);
+      countLeft =
+          reordered.keepsOrder() ? Limits.PAGE_COUNT_MAX : Math.max(countLeft, FILTERED_COUNT_MIN);
       sizeLeft = Limits.PAGE_SIZE_MAX;
     }
     unplanned = plan.isEmpty() ? null : pageFrom;
@@ -297,7 +300,8 @@ final class ScanRun {
   /// from there gets through a range that takes longer than one call. The next page will tell of
   /// the failure, or not.
   private void fail(Step head, Reply failure) {
-    if (reordered != null || head.from.equals(pageFrom)) {
+    boolean mayKeepOrder = reordered != null && reordered.keepsOrder() && !reordered.isSlow();
+    if (mayKeepOrder || head.from.equals(pageFrom)) {
       end(failure);
     } else {
       finish(head.from);
@@ -313,8 +317,8 @@ final class ScanRun {
     try {
       Key key = Key.atPlace(plan.table().table().spec().partitionBy(), placed.encodedKey());
       if (reordered != null) {
-        if (!reordered.offer(new Reply.Row(key, placed.item()))) {
-          end(ErrorMessages.resumeRefused(new MalformedException("the key order has changed")));
+        if (!reordered.offer(placed.encodedKey(), new Reply.Row(key, placed.item()))) {
+          finish(placed.encodedKey());
         }
         return !isDone;
       }
@@ -332,7 +336,7 @@ final class ScanRun {
 
   private void finish(@Nullable Bytes next) {
     if (reordered != null) {
-      end(reordered.page(plan));
+      end(reordered.page(next));
       return;
     }
     end(new Reply.Page(rows, next == null ? null : plan.token(position(next))));
