@@ -59,7 +59,7 @@ public final class ClusterSnapshot implements AutoCloseable {
 
   private @Nullable ReplicaScans replicas;
 
-  /// A part cannot be read to its end, because its node restarted, or its leaderless table was
+  /// A part cannot be read to its end, because its nodes restarted, or its leaderless table was
   /// converted. A new [ClusterSnapshot] can read it.
   public static final class ViewLostException extends IOException {
     private static final long serialVersionUID = 1;
@@ -276,10 +276,13 @@ public final class ClusterSnapshot implements AutoCloseable {
 
   private void touch() {
     for (Reply.PartitionView view : views) {
-      var unused =
-          client
-              .submit(new BackupCall.ReadView(view, Bytes.EMPTY, 1, 1, timeoutNanos))
-              .thenAccept(this::stopIfClosed);
+      for (ViewAddress replica :
+          isBackup ? List.of(ViewAddress.of(view)) : ViewAddress.replicasOf(view)) {
+        var unused =
+            client
+                .submit(new BackupCall.ReadViewAt(replica, Bytes.EMPTY, 1, 1, timeoutNanos))
+                .thenAccept(this::stopIfClosed);
+      }
     }
   }
 

@@ -58,7 +58,7 @@ public final class Housekeeping {
     }
 
     void stop() {
-      shard.views().retain(_ -> false);
+      shard.views().close();
       if (next != null) {
         next.cancel();
       }

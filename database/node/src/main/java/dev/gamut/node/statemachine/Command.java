@@ -28,6 +28,7 @@ import dev.gamut.wire.TransactionRequest;
 /// | 8 | as 6, of a prepare whose outcome is stored without a timestamp |
 /// | 9 | as 6 and 7, of a catalog change, when all nodes accept pending replicas |
 /// | 10 | as 6, of a finish whose TTLs count from the prepare |
+/// | 11 | the point at which every replica opens a view for a snapshot |
 ///
 /// In format 6 a repeated change is known whatever its table has become since, and a transaction is
 /// judged by the log and the items alone. [EarlierTransactions] judges those in format 1. A dropped
@@ -54,15 +55,19 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   public static final int FORMAT_PENDING_REPLICAS = 9;
 
   private static final int FORMAT_TTL_FROM_PREPARE = 10;
+  private static final int FORMAT_VIEW = 11;
 
   /// The last format that this release knows.
-  public static final int LAST_FORMAT = FORMAT_TTL_FROM_PREPARE;
+  public static final int LAST_FORMAT = FORMAT_VIEW;
 
   public Command(long epoch, OperationId id, Operation operation) {
     this(epoch, id, operation, format(operation));
   }
 
   private static int format(Operation operation) {
+    if (operation instanceof Operation.OfCut) {
+      return FORMAT_VIEW;
+    }
     if (operation instanceof CatalogChange.CopyTable) {
       return FORMAT_IDENTITY;
     }
@@ -105,6 +110,11 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   /// fault can delay a finish until long after the transaction was acknowledged.
   static boolean countsTtlFromPrepare(LogEntry entry) {
     return entry.payload().get(0) == FORMAT_TTL_FROM_PREPARE;
+  }
+
+  /// Returns whether replicas open a view after an entry, without decoding it.
+  public static boolean opensView(LogEntry entry) {
+    return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_VIEW;
   }
 
   /// Returns this catalog change in format 9.

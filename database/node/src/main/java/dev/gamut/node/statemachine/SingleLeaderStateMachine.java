@@ -220,6 +220,11 @@ public final class SingleLeaderStateMachine implements StateMachine {
   }
 
   @Override
+  public boolean endsBatch(LogEntry entry) {
+    return table.endsBatch(entry);
+  }
+
+  @Override
   public List<Bytes> keysToRead(LogEntry entry) {
     return table.keysToRead(entry);
   }

@@ -36,6 +36,11 @@ public interface StateMachine {
     return null;
   }
 
+  /// Returns whether the store must reflect exactly this entry before the next one is applied.
+  default boolean endsBatch(LogEntry entry) {
+    return false;
+  }
+
   /// Adds what the machine keeps beside the items and has changed since the last call.
   void save(Store.Batch batch);
 

@@ -82,7 +82,7 @@ public final class TableStateMachine implements StateMachine {
   private void carryOut(LogEntry entry, Store.Batch batch, Done done) {
     outcomes.timeIs(entry.time());
     writer.watch().advance(entry.time(), batch);
-    if (entry.payload().isEmpty()) {
+    if (entry.payload().isEmpty() || Command.opensView(entry)) {
       done.result(new Result.Missing());
       return;
     }
@@ -184,6 +184,11 @@ public final class TableStateMachine implements StateMachine {
     }
     outcomes.remember(command.id(), judged.outcome(), retries.fingerprint(command, entry));
     done.result(new Result.Written(judged.outcome()));
+  }
+
+  @Override
+  public boolean endsBatch(LogEntry entry) {
+    return Command.opensView(entry);
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.TransactionId;
@@ -48,6 +49,15 @@ final class CommandFormatTest {
         new Operation.OfTransaction(
             new TransactionRequest.Finish(new TransactionId(300, 5, 9), true));
     Command command = new Command(2, OperationId.NONE, finish).countingTtlFromPrepare();
+    assertEquals(sample, command.encode().toHex());
+    assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(sample))));
+  }
+
+  @Test
+  void format11IsWrittenAndReadAsInItsSample() throws MalformedException {
+    String sample = "0b02002e090000000000000001";
+    Command command =
+        new Command(2, OperationId.NONE, new Operation.OfCut(9, CutStep.OPEN, List.of()));
     assertEquals(sample, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(sample))));
   }

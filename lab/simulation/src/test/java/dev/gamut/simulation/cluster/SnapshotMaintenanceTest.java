@@ -12,6 +12,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Member;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// An open snapshot is unaffected by maintenance.
@@ -67,6 +69,35 @@ final class SnapshotMaintenanceTest {
     var _ = cluster.call(new BackupCall.CloseViews(List.of(view), TIMEOUT_NANOS));
     cluster.world.runFor(SECOND);
     assertEquals(0, openViews());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, stop", "false, restart", "false, pause", "true, stop"})
+  void aViewOutlivesItsNodeUntilItIsClosed(boolean isAsync, String fault) {
+    Reply.PartitionView view =
+        open(
+            isAsync
+                ? TableSpec.singleLeader("t").with(Acknowledgement.ASYNC)
+                : TableSpec.consensus("t"));
+    NodeId node = view.opened().node();
+    if (fault.equals("pause")) {
+      cluster.machine(node).pause(30 * SECOND);
+    } else {
+      cluster.stop(node);
+      // Readers retry while the followers have yet to apply the entry.
+      cluster.world.runFor(SECOND);
+    }
+    if (fault.equals("restart")) {
+      cluster.machine(node).restart();
+      cluster.world.runFor(3 * SECOND);
+    }
+    long startNanos = cluster.world.nowNanos();
+    assertUnchanged(view);
+    assertTrue(cluster.world.nowNanos() - startNanos < 3 * SECOND);
+
+    var _ = cluster.call(new BackupCall.CloseViews(List.of(view), TIMEOUT_NANOS));
+    cluster.world.runFor(SECOND);
+    assertInstanceOf(Reply.Failed.class, read(view));
   }
 
   private long openViews() {

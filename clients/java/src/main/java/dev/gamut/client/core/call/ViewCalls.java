@@ -1,6 +1,7 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
@@ -67,14 +68,9 @@ final class ViewCalls {
       ClientCore.Asked asked,
       ViewAddress view,
       Operation.NodeRead read) {
-    RequestChannel node = node(dispatcher, view);
-    if (node == null) {
-      asked.answer(
-          Reply.Failed.of(
-              Failure.Reason.BAD_REQUEST, "the node that holds the snapshot has left the cluster"));
-      return;
-    }
-    dispatcher.askNode(node, read, asked.deadlineNanos(), reply -> asked.answer(page(view, reply)));
+    new ViewRead(
+            dispatcher, view, read, asked.deadlineNanos(), reply -> asked.answer(page(view, reply)))
+        .start();
   }
 
   private static Reply page(ViewAddress view, Reply reply) {
@@ -100,19 +96,23 @@ final class ViewCalls {
 
   /// Nobody waits for that: a view that is not closed ends by itself.
   static void close(OperationDispatcher dispatcher, Reply.PartitionView view) {
-    RequestChannel node = node(dispatcher, ViewAddress.of(view));
+    ViewAddress.replicasOf(view).forEach(replica -> close(dispatcher, replica));
+  }
+
+  private static void close(OperationDispatcher dispatcher, ViewAddress view) {
+    RequestChannel node = node(dispatcher, view.node());
     if (node != null) {
       var unused =
           dispatcher.askNode(
               node,
-              new Operation.CloseView(view.partition(), view.opened().view()),
+              new Operation.CloseView(view.partition(), view.view()),
               dispatcher.now() + CLOSE_NANOS,
               unused2 -> {});
     }
   }
 
-  private static @Nullable RequestChannel node(OperationDispatcher dispatcher, ViewAddress view) {
+  static @Nullable RequestChannel node(OperationDispatcher dispatcher, NodeId node) {
     CatalogView catalog = dispatcher.catalog().view();
-    return catalog == null ? null : catalog.nodeOrNull(view.node());
+    return catalog == null ? null : catalog.nodeOrNull(node);
   }
 }

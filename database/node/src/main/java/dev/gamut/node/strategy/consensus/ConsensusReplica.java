@@ -49,9 +49,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Strategy `consensus`: a Raft core between this node's interfaces. It feeds the core with events
-/// and carries out its effects; writes, reads, snapshots and compaction each have a class of their
-/// own.
+/// Strategy `consensus`: feeds events to a Raft core and executes its effects. Writes, reads,
+/// snapshots and compaction each have their own class.
 public final class ConsensusReplica extends EventProcessor<RaftEvent> implements Replica {
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
@@ -115,7 +114,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
             : new TransactionCoordinator(
                 host, descriptor, state, locks, this::leadingTerm, this::writeToLog);
     if (transactions != null) {
-      reader.views().heldBy(transactions::serve);
+      reader.views().heldBy(transactions::serve, this::writeToLog, this::needsFullDisk);
     }
     this.replicaReads = new ReplicaReads(descriptor);
     this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
@@ -357,6 +356,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   }
 
   private void applied(List<Applier.Applied> entries) {
+    items.reader().views().applied(entries.getLast().entry(), descriptor);
     for (Applier.Applied applied : entries) {
       reporter.applied(applied);
       writes.applied(applied);

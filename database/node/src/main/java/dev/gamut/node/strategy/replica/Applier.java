@@ -152,7 +152,9 @@ public final class Applier {
 
   private boolean isBatchFull() {
     return !unannounced.isEmpty()
-        && (unannounced.size() >= batchEntriesMax || batch.sizeBytes() > BATCH_SIZE_MAX);
+        && (unannounced.size() >= batchEntriesMax
+            || batch.sizeBytes() > BATCH_SIZE_MAX
+            || machine.endsBatch(unannounced.getLast().entry()));
   }
 
   private void applyNext() {

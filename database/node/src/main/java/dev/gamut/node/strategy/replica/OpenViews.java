@@ -16,6 +16,8 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TrackedChanges;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -30,12 +32,17 @@ import org.jspecify.annotations.Nullable;
 /// The views that are open on one event loop for snapshots and backups. Later writes do not change
 /// a view, and neither does the deletion of its replica, so it outlives a move or migration. It
 /// ends when it is closed or idle for some minutes, or when its table is dropped.
+///
+/// A view that the log has opened is a *standby* until it is used. Its snapshot may have been
+/// closed without this node's knowledge, so it delays neither other snapshots nor a drain.
 public final class OpenViews {
   private static final int COUNT_MAX = 100;
 
   /// Beyond [#COUNT_MAX], the backups of each user may have this many views.
   private static final int RESERVED_COUNT = 10;
 
+  private static final int STANDBY_COUNT_MAX = 32;
+  private static final int CLOSED_COUNT_MAX = 1_024;
   private static final long IDLE_NANOS = 300_000_000_000L;
 
   private static final Result.Refused GONE =
@@ -53,11 +60,20 @@ public final class OpenViews {
   private final LongSupplier nanos;
   private final Map<PartitionId, Map<Long, OpenView>> open = new TreeMap<>();
 
+  /// Views that were closed before this node had applied the entry that opens them.
+  private final LinkedHashSet<Long> closedEarly = new LinkedHashSet<>();
+
+  private boolean isClosed;
+
   static final class OpenView {
     final PartitionDescriptor partition;
     final Store.View items;
     final long millis;
     long usedNanos;
+    boolean isStandby;
+
+    /// See [Result.ViewDetails#state].
+    long state;
 
     /// The user whose backup reads it; null for another snapshot.
     @Nullable String backupUser;
@@ -93,7 +109,7 @@ public final class OpenViews {
 
   boolean hasRoomFor(PartitionId partition, @Nullable String backupUser) {
     Collection<OpenView> views = open.getOrDefault(partition, Map.of()).values();
-    return views.size() < COUNT_MAX
+    return views.stream().filter(view -> !view.isStandby).count() < COUNT_MAX
         || (backupUser != null
             && views.stream().filter(view -> backupUser.equals(view.backupUser)).count()
                 < RESERVED_COUNT);
@@ -104,19 +120,56 @@ public final class OpenViews {
     open.computeIfAbsent(view.partition.id(), _ -> new TreeMap<>()).put(id, view);
   }
 
+  /// Returns whether a view that was logged this long ago is worth opening.
+  boolean mayBeInUse(long id, long ageMillis) {
+    return !isClosed && !closedEarly.remove(id) && ageMillis < IDLE_NANOS / 1_000_000;
+  }
+
+  /// Adds a standby view. Beyond the limit, it replaces the oldest one of its partition.
+  void addStandby(long id, OpenView view) {
+    Map<Long, OpenView> views = open.getOrDefault(view.partition.id(), Map.of());
+    if (views.containsKey(id)) {
+      // The replica was reopened, and applies its log again.
+      view.close();
+      return;
+    }
+    List<OpenView> standbys = views.values().stream().filter(each -> each.isStandby).toList();
+    if (standbys.size() >= STANDBY_COUNT_MAX) {
+      closeIf(Collections.min(standbys, Comparator.comparingLong(each -> each.millis))::equals);
+    }
+    view.isStandby = true;
+    add(id, view);
+  }
+
+  /// Returns a view and renews its lease, or returns null if it is not open.
+  @Nullable OpenView use(PartitionId partition, long id) {
+    OpenView view = open.getOrDefault(partition, Map.of()).get(id);
+    if (view != null) {
+      view.isStandby = false;
+      view.usedNanos = nanos.getAsLong();
+    }
+    return view;
+  }
+
+  /// Returns the number of views that are in use.
   public long count() {
-    return open.values().stream().mapToLong(Map::size).sum();
+    return open.values().stream()
+        .flatMap(views -> views.values().stream())
+        .filter(view -> !view.isStandby)
+        .count();
   }
 
   /// Executes a request that reads or closes a view of a partition.
   public void handle(NodeCall call, PartitionId partition) {
     Map<Long, OpenView> views = open.getOrDefault(partition, Map.of());
     switch (call.request().operation()) {
-      case Operation.ReadView of -> read(call, of, views.get(of.view()));
-      case ReadViewChanges of -> readChanges(call, of, views.get(of.view()));
+      case Operation.ReadView of -> read(call, of, use(partition, of.view()));
+      case ReadViewChanges of -> readChanges(call, of, use(partition, of.view()));
       case Operation.CloseView(_, long id) -> {
         if (views.containsKey(id)) {
           views.remove(id).close();
+        } else if (closedEarly.add(id) && closedEarly.size() > CLOSED_COUNT_MAX) {
+          closedEarly.removeFirst();
         }
         call.answer(new Result.Missing(), null);
       }
@@ -129,7 +182,6 @@ public final class OpenViews {
       call.answer(GONE, null);
       return;
     }
-    view.usedNanos = nanos.getAsLong();
     view.reading.add(call);
     PartitionDescriptor partition = view.partition;
     Bytes from = of.from().compareTo(partition.from()) < 0 ? partition.from() : of.from();
@@ -153,7 +205,6 @@ public final class OpenViews {
           null);
       return;
     }
-    view.usedNanos = nanos.getAsLong();
     view.reading.add(call);
     Consumer<Result> answer =
         result -> {
@@ -226,6 +277,12 @@ public final class OpenViews {
     }
     Bytes next = page.next();
     return new Result.Page(items, next == null ? null : StoreKeys.encodedKeyOf(next));
+  }
+
+  /// Closes all views, and prevents the log from opening more.
+  public void close() {
+    isClosed = true;
+    closeIf(_ -> true);
   }
 
   /// Closes the idle views.

@@ -2,13 +2,16 @@ package dev.gamut.node.strategy.replica;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.node.statemachine.ChangeFeed;
+import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.Fences;
+import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.OpenViews.OpenView;
 import dev.gamut.storage.Store;
@@ -16,12 +19,20 @@ import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Opens views of one replica's items, and passes them to the [OpenViews] of its event loop.
+///
+/// A snapshot's view is opened by a log entry, so that every replica has the same one. A backup can
+/// start again, so only the leader opens its view.
 public final class ViewOpener {
+  private static final Result.Refused NOT_LOGGED =
+      Result.Refused.of(
+          Result.Reason.BAD_REQUEST, "the partition's leader changed or its followers are lagging");
+
   private final ReplicaHost host;
   private final Expiry expiry;
   private final LongSupplier position;
@@ -32,6 +43,12 @@ public final class ViewOpener {
   private final long incarnation;
 
   private long lastId;
+
+  /// The applied entries that have only opened a view, and therefore left the state unchanged.
+  private long viewEntries;
+
+  private @Nullable Consumer<NodeCall> log;
+  private BooleanSupplier needsFullDisk = () -> false;
   private Cuts cuts =
       (call, of, view) -> {
         if (of.step().opensView()) {
@@ -60,12 +77,28 @@ public final class ViewOpener {
   }
 
   /// The partition has transactions, which such views must not cut apart.
-  public void heldBy(Cuts newCuts) {
+  ///
+  /// @param newLog proposes an entry
+  /// @param isLogBlocked whether committing an entry needs a replica whose disk is full
+  public void heldBy(Cuts newCuts, Consumer<NodeCall> newLog, BooleanSupplier isLogBlocked) {
     cuts = newCuts;
+    log = newLog;
+    needsFullDisk = isLogBlocked;
   }
 
   void serve(NodeCall call, Operation.OfCut of, PartitionDescriptor partition) {
     cuts.serve(call, of, homes -> open(call, of, partition, homes));
+  }
+
+  /// Opens a standby view if the last entry in the store requests one.
+  public void applied(LogEntry entry, PartitionDescriptor partition) {
+    if (Command.opensView(entry) && Command.of(entry).operation() instanceof Operation.OfCut of) {
+      viewEntries++;
+      long millis = entry.time().millis();
+      if (host.views().mayBeInUse(of.cut(), host.wallMillis() - millis)) {
+        host.views().addStandby(of.cut(), newView(partition, millis));
+      }
+    }
   }
 
   private void open(
@@ -76,6 +109,38 @@ public final class ViewOpener {
       call.answer(OpenViews.TOO_MANY, null);
       return;
     }
+    long id = ++lastId;
+    if (log == null || backupUser != null || !canReplicate(partition)) {
+      OpenView view = newView(partition, expiry.now());
+      view.backupUser = backupUser;
+      host.views().add(id, view);
+      respond(call, of, id, view, homes);
+      return;
+    }
+    Consumer<Result> logged =
+        _ -> {
+          boolean hasRoom = host.views().hasRoomFor(partition.id(), null);
+          OpenView view = hasRoom ? host.views().use(partition.id(), id) : null;
+          if (view == null) {
+            call.answer(hasRoom ? NOT_LOGGED : OpenViews.TOO_MANY, null);
+          } else {
+            respond(call, of, id, view, homes);
+          }
+        };
+    log.accept(
+        OwnCall.of(host, partition, new Operation.OfCut(id, CutStep.OPEN, List.of()), logged));
+  }
+
+  /// A full disk must not prevent a snapshot.
+  private boolean canReplicate(PartitionDescriptor partition) {
+    return partition.replicas().size() > 1
+        && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        && host.hasDiskSpace()
+        && !host.isStoreFull()
+        && !needsFullDisk.getAsBoolean();
+  }
+
+  private OpenView newView(PartitionDescriptor partition, long millis) {
     OpenView view =
         new OpenView(
             partition,
@@ -83,8 +148,9 @@ public final class ViewOpener {
                 .view(
                     StoreKeys.item(partition.table(), partition.from()),
                     StoreKeys.itemsTo(partition)),
-            expiry.now());
-    view.backupUser = backupUser;
+            millis);
+    long base = Defect.VIEW_STATE_WITHOUT_INCARNATION.isPlanted() ? 0 : incarnation;
+    view.state = (base + position.getAsLong() - viewEntries) & Long.MAX_VALUE;
     if (feed != null && feed.isTracked()) {
       Store.Range all = ChangeFeed.all(partition);
       Store.View records = host.store().view(all.from(), requireNonNull(all.to()));
@@ -95,23 +161,24 @@ public final class ViewOpener {
               new PartitionPosition(position.getAsLong(), 0, 0, Frontier.EMPTY),
               records::scan);
     }
-    long id = ++lastId;
-    host.views().add(id, view);
+    return view;
+  }
+
+  private void respond(
+      NodeCall call, Operation.OfCut of, long id, OpenView view, List<PartitionId> homes) {
     if (!of.isScoped()) {
       // A client of release 0.4.0 does not expect details.
       call.answer(new Result.ViewResult(host.self(), id, view.millis, null), null);
       return;
     }
-    long base = Defect.VIEW_STATE_WITHOUT_INCARNATION.isPlanted() ? 0 : incarnation;
-    long state = (base + position.getAsLong()) & Long.MAX_VALUE;
     view.reading.add(call);
     // The tokens may be newer than the view. They only rise, so they still fence all its writes.
     Fences.read(
         host.store(),
-        partition,
+        view.partition,
         fences -> {
           if (view.reading.remove(call)) {
-            Result.ViewDetails details = new Result.ViewDetails(state, homes, fences);
+            Result.ViewDetails details = new Result.ViewDetails(view.state, homes, fences);
             call.answer(new Result.ViewResult(host.self(), id, view.millis, details), null);
           }
         });

@@ -1,0 +1,161 @@
+package dev.gamut.client.core.call;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.channel.RequestChannel;
+import dev.gamut.channel.TimedTask;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ViewAddress;
+import dev.gamut.client.core.operation.CatalogView;
+import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.Member;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Reads from the node that opened a view. If that node fails or is slow, the other replicas of the
+/// partition are asked too, because they may have the same view. The first page is returned.
+final class ViewRead extends TimedTask {
+  private static final long HEDGE_NANOS = 1_000_000_000;
+
+  private final OperationDispatcher dispatcher;
+  private final ViewAddress view;
+  private final Operation.NodeRead read;
+  private final long deadlineNanos;
+  private final Consumer<Reply> done;
+  private final List<PendingOperation> pending = new ArrayList<>();
+  private final Set<NodeId> awaited = new TreeSet<>();
+  private Reply failure =
+      Reply.Failed.of(
+          Failure.Reason.BAD_REQUEST, "the node that holds the snapshot has left the cluster");
+
+  /// How often the other replicas have been asked.
+  private int rounds;
+
+  private boolean isDone;
+
+  ViewRead(
+      OperationDispatcher dispatcher,
+      ViewAddress view,
+      Operation.NodeRead read,
+      long deadlineNanos,
+      Consumer<Reply> done) {
+    this.dispatcher = dispatcher;
+    this.view = view;
+    this.read = read;
+    this.deadlineNanos = deadlineNanos;
+    this.done = done;
+  }
+
+  void start() {
+    RequestChannel opener = ViewCalls.node(dispatcher, view.node());
+    hedgeAfter(opener != null && opener.isInReach(dispatcher.now()) ? hedgeNanos() : 0);
+    ask(List.of(view.node()));
+  }
+
+  private long hedgeNanos() {
+    return dispatcher.channels().withRoundTrips(HEDGE_NANOS, 2);
+  }
+
+  private void hedgeAfter(long nanos) {
+    if (dispatcher.now() + nanos < deadlineNanos) {
+      dispatcher.queue().set(this, dispatcher.now() + nanos);
+    }
+  }
+
+  /// Runs repeatedly, because a lagging replica opens the view late.
+  @Override
+  public void fire(long nowNanos) {
+    rounds++;
+    hedgeAfter(hedgeNanos());
+    ask(otherHolders().stream().filter(node -> !awaited.contains(node)).toList());
+  }
+
+  /// The catalog no longer lists the replicas of a partition that a migration has replaced.
+  private List<NodeId> otherHolders() {
+    CatalogView known = dispatcher.catalog().view();
+    if (known == null) {
+      return List.of();
+    }
+    PartitionDescriptor partition = known.catalog().partitions().get(view.partition());
+    Stream<NodeId> nodes =
+        partition == null
+            ? known.catalog().members().stream().map(Member::id)
+            : partition.participants().stream();
+    return nodes.filter(node -> !node.equals(view.node())).toList();
+  }
+
+  private void ask(List<NodeId> nodes) {
+    awaited.addAll(nodes);
+    for (NodeId node : nodes) {
+      RequestChannel channel = isDone ? null : ViewCalls.node(dispatcher, node);
+      if (channel == null) {
+        awaited.remove(node);
+      } else {
+        pending.add(
+            dispatcher.askNode(channel, read, deadlineNanos, reply -> answered(node, reply)));
+      }
+    }
+    proceed();
+  }
+
+  private void answered(NodeId node, Reply reply) {
+    awaited.remove(node);
+    boolean isOpener = node.equals(view.node());
+    boolean isFinal =
+        reply instanceof Reply.Failed(Failure why)
+            ? switch (why.reason()) {
+              case UNAVAILABLE, BAD_REQUEST -> false;
+              case CLOSED -> true;
+              default -> isOpener;
+            }
+            : !(reply instanceof Reply.Part(Result.Refused unused));
+    if (isFinal) {
+      finish(reply);
+    } else {
+      failure = isOpener ? reply : failure;
+      proceed();
+    }
+  }
+
+  private void proceed() {
+    if (isDone || !awaited.isEmpty()) {
+      return;
+    }
+    // Followers apply entries with a delay. Callers retry only if the opener was unavailable.
+    boolean isRetried =
+        failure instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.UNAVAILABLE;
+    long pauseNanos = rounds == 0 ? 0 : hedgeNanos();
+    if (rounds >= (isRetried ? 1 : 2)
+        || dispatcher.now() + pauseNanos >= deadlineNanos
+        || otherHolders().isEmpty()) {
+      finish(failure);
+    } else {
+      hedgeAfter(pauseNanos);
+    }
+  }
+
+  @Override
+  public void abandon() {
+    if (awaited.isEmpty() && !isDone) {
+      isDone = true;
+      done.accept(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
+    }
+  }
+
+  private void finish(Reply reply) {
+    if (!isDone) {
+      isDone = true;
+      dispatcher.queue().remove(this);
+      pending.forEach(dispatcher::cancel);
+      done.accept(reply);
+    }
+  }
+}
