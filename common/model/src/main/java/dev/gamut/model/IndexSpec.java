@@ -113,12 +113,24 @@ public record IndexSpec(long id, String name, List<String> fields, Scope scope) 
 
   /// Returns the distinct index entries of a value, in order. See [IndexValues].
   public Set<Bytes> entriesOf(Value value) {
+    return combine(valuesOf(value));
+  }
+
+  /// Returns the values of each field.
+  List<List<Bytes>> valuesOf(Value value) {
     if (value.kind() != Value.Kind.DOCUMENT || !JsonSyntax.isReadable(value.bytes())) {
-      return Set.of();
+      return List.of(List.of());
     }
+    List<List<Bytes>> values = new ArrayList<>(fields.size());
+    fields.forEach(field -> values.add(FieldReader.read(value.bytes(), field)));
+    return values;
+  }
+
+  /// Returns the combinations of the fields' values that are within the limits.
+  static Set<Bytes> combine(List<List<Bytes>> values) {
     List<Bytes> entries = List.of(Bytes.EMPTY);
-    for (String field : fields) {
-      entries = longer(entries, FieldReader.read(value.bytes(), field));
+    for (List<Bytes> ofField : values) {
+      entries = longer(entries, ofField);
     }
     return new TreeSet<>(entries);
   }

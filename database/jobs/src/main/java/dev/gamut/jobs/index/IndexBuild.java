@@ -14,6 +14,7 @@ import dev.gamut.jobs.turn.Backfill;
 import dev.gamut.jobs.turn.BuildProgress;
 import dev.gamut.jobs.turn.TablePages;
 import dev.gamut.jobs.turn.Turn;
+import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.PartitionBy;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +105,7 @@ final class IndexBuild implements Backfill.Target {
     PartitionBy order = turn.worker.table.spec().partitionBy();
     for (Reply.Row row : page) {
       Bytes place = row.key().place(order);
-      for (Bytes entry : turn.worker.index.entriesOf(row.item())) {
+      for (Bytes entry : IndexOverflow.storedEntries(turn.worker.index, row.item())) {
         puts.add(turn.put(IndexRows.row(entry, place), IndexRows.value(place)));
       }
     }

@@ -8,6 +8,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.client.core.index.IndexHorizon;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.turn.Surroundings;
@@ -15,6 +16,7 @@ import dev.gamut.jobs.turn.TableReader;
 import dev.gamut.jobs.turn.Turn;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
+import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
@@ -48,6 +50,7 @@ final class IndexTurn {
   private long notedNanos;
   private ChangePosition noted = ChangePosition.START;
   private long knownMillis;
+  private IndexHorizon horizon = new IndexHorizon();
 
   IndexTurn(IndexWorker worker, Turn turn) {
     this.worker = worker;
@@ -114,8 +117,31 @@ final class IndexTurn {
   /// Writes what changes behind a position, for as long as the turn lasts.
   void follow(ChangePosition position, long known) {
     knownMillis = known;
-    reader.readFrom(position);
-    follow();
+    askRows(
+        new Call.Get(worker.rows.name(), IndexRows.HORIZON, ReadTerms.within(Turn.TIMEOUT_NANOS)),
+        reply -> {
+          try {
+            horizon = IndexHorizon.of(reply instanceof Reply.Read read ? read.item() : null);
+            reader.readFrom(position);
+            follow();
+          } catch (MalformedException _) {
+            end();
+          }
+        });
+  }
+
+  /// Writes the rows of the changes up to a position, after the horizon if any row is deleted.
+  private void writeUpTo(ChangePosition position, Collection<Call> writes, Runnable then) {
+    if (writes.stream().noneMatch(Call.Delete.class::isInstance)) {
+      write(writes, then);
+      return;
+    }
+    try {
+      horizon.include(position);
+      askRows(put(IndexRows.HORIZON, horizon.encode()), _ -> write(writes, then));
+    } catch (MalformedException _) {
+      end();
+    }
   }
 
   private void follow() {
@@ -137,7 +163,8 @@ final class IndexTurn {
             note(state, () -> write(writes, this::follow));
             return;
           }
-          write(
+          writeUpTo(
+              changes.position(),
               writes,
               () -> {
                 if (isDue) {
@@ -175,7 +202,8 @@ final class IndexTurn {
   private Set<Key> rows(@Nullable Item item, Bytes place) {
     Set<Key> rows = new LinkedHashSet<>();
     if (item != null) {
-      worker.index.entriesOf(item).forEach(entry -> rows.add(IndexRows.row(entry, place)));
+      IndexOverflow.storedEntries(worker.index, item)
+          .forEach(entry -> rows.add(IndexRows.row(entry, place)));
     }
     return rows;
   }

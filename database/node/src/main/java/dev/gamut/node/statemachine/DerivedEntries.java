@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
@@ -43,6 +44,14 @@ public final class DerivedEntries {
 
   /// Whether the entries of the last page that was built have yet to reach the store.
   private boolean hasUnwrittenPage;
+
+  /// Whether this process has added a marker of [IndexOverflow], which may not be stored yet.
+  private boolean hasAddedMarker;
+
+  /// Increases whenever the stored entries may have been replaced.
+  private long generation;
+
+  private long generationWithoutMarkers = -1;
 
   private DerivedEntries(@Nullable IndexSpec spec, @Nullable Bytes builtTo) {
     this.spec = spec;
@@ -96,7 +105,19 @@ public final class DerivedEntries {
   void builtTo(@Nullable Bytes place, long items) {
     builtTo = place;
     itemCount = items;
+    generation++;
     hasUnwrittenPage = false;
+  }
+
+  /// Returns false if a query need not search for the markers of [IndexOverflow].
+  public boolean mayHaveMarkers() {
+    return hasAddedMarker || generationWithoutMarkers != generation;
+  }
+
+  /// Starts a search for markers, and returns the action to run if it finds none.
+  public Runnable searchMarkers() {
+    long searched = generation;
+    return () -> generationWithoutMarkers = searched;
   }
 
   Bytes key(PartitionDescriptor partition, Bytes entry, Bytes encodedKey) {
@@ -116,6 +137,7 @@ public final class DerivedEntries {
       Store.Batch batch) {
     for (Map.Entry<Bytes, Bytes> each : next.earlier().entrySet()) {
       if (!each.getValue().equals(old.earlier().get(each.getKey()))) {
+        hasAddedMarker |= IndexOverflow.isMarker(each.getKey());
         batch.put(key(partition, each.getKey(), encodedKey), each.getValue());
       }
     }
@@ -173,7 +195,7 @@ public final class DerivedEntries {
     }
     return spec == null
         ? Entries.of(notesOf(item), false)
-        : Entries.of(spec.entriesOf(item), item.siblings().size() == 1);
+        : Entries.of(IndexOverflow.storedEntries(spec, item), item.siblings().size() == 1);
   }
 
   private static Set<Bytes> notesOf(Item item) {

@@ -2,10 +2,13 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanBounds;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.operation.CatalogView.TableView;
+import dev.gamut.model.IndexOverflow;
+import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
@@ -48,8 +51,19 @@ record GlobalCursor(
     return index.name() + index.fields();
   }
 
+  /// Returns whether a row is the one by which a query returns a document in its current state.
+  boolean returnsBy(Key row, Reply.Row document, IndexRange range) {
+    Bytes stored =
+        index.entriesOf(document.item()).stream().filter(range::contains).findFirst().orElse(null);
+    Bytes entry =
+        stored == null ? IndexOverflow.firstOmitted(index, document.item(), range) : stored;
+    return entry != null
+        && IndexRows.row(entry, document.key().place(table.spec().partitionBy())).equals(row)
+        && !hasPassed(entry, document.key());
+  }
+
   /// Returns whether an earlier page, in the other key order, covered an entry of a document.
-  boolean hasPassed(Bytes entry, Key key) {
+  private boolean hasPassed(Bytes entry, Key key) {
     return !other.isEmpty()
         && rows.place(IndexRows.row(entry, PageToken.inOtherOrder(table, key))).compareTo(other)
             < 0;

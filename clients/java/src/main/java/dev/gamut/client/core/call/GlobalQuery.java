@@ -1,5 +1,8 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -20,17 +23,13 @@ import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
-import dev.gamut.model.ChangePosition;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
-import dev.gamut.model.SessionMark;
-import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.wire.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While the index is built the query waits, and in a session until the index has all that the
 /// session has written. At a stronger level, it waits for every acknowledged write.
-final class GlobalQuery extends TimedTask {
+final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private static final long PAUSE_NANOS = 10_000_000;
 
   /// How long a query without a level waits for a leader, which covers a failover.
@@ -76,6 +75,9 @@ final class GlobalQuery extends TimedTask {
   private final ScanRange range;
   private final long startNanos;
   private final List<Reply.Row> found = new ArrayList<>();
+  private final OverflowRows overflow;
+  private final boolean recordsHorizon;
+  private @Nullable Item stateRow;
   private long sizeLeft;
   private long examined;
   private long knownMillis;
@@ -102,6 +104,9 @@ final class GlobalQuery extends TimedTask {
     this.query = query;
     this.terms = query.terms();
     this.range = range;
+    this.overflow = new OverflowRows(of, query.range(), this);
+    this.recordsHorizon =
+        IndexObservation.isRecorded(terms, table.table(), dispatcher.catalog().view());
     this.startNanos = dispatcher.now();
     this.sizeLeft = query.page().sizeMax();
   }
@@ -197,7 +202,7 @@ final class GlobalQuery extends TimedTask {
     }
     CatalogView view = dispatcher.catalog().view();
     if (view == null || !terms.includesSessionLevel() || !view.mayBeOutdatedFor(session, table)) {
-      startInSession(session);
+      askForNeed(session);
       return;
     }
     // A cutover does not block the old index, but the table's leader rejects a get of any key.
@@ -206,19 +211,11 @@ final class GlobalQuery extends TimedTask {
         new Call.Get(table.table().name(), Key.of(index.name()), probe),
         reply -> {
           if (reply instanceof Reply.Read) {
-            startInSession(session);
+            askForNeed(session);
           } else {
             fail(reply);
           }
         });
-  }
-
-  private void startInSession(SessionView session) {
-    try {
-      askForNeed(session);
-    } catch (MalformedException e) {
-      answerUnreadable(e);
-    }
   }
 
   private ReadTerms within(Level level) {
@@ -235,28 +232,29 @@ final class GlobalQuery extends TimedTask {
     return within(terms.level().equals(Level.eventual()) ? Level.eventual() : Level.OF_TABLE);
   }
 
-  /// A session that has read the state is known to have observed the index, which can be ahead of
-  /// the table's followers. Its later reads of the table therefore go to the leaders.
+  /// Reading the state in a session directs its later reads of the table to the leaders.
   private void readState() {
     SessionView session = terms.session();
     Level level = terms.level().equals(Level.eventual()) ? Level.eventual() : Level.linearizable();
-    ReadTerms ofState =
-        session != null && session.isSession() ? within(level).in(session) : ofRows();
+    boolean isInSession = session != null && session.isSession();
+    ReadTerms ofState = isInSession ? within(level) : ofRows();
+    ofState = isInSession && !recordsHorizon ? ofState.in(requireNonNull(session)) : ofState;
     askRows(
-        new Call.Get(rows.name(), IndexRows.STATE, ofState),
+        new Call.Scan(rows.name(), IndexRows.HEADER, OverflowRows.headerPage(null), ofState),
         reply -> {
-          if (!(reply instanceof Reply.Read read)) {
+          if (!(reply instanceof Reply.Page header)) {
             fail(reply);
             return;
           }
           try {
-            IndexState state = IndexState.of(read.item());
-            ChangePosition position = state.position();
+            Reply.Row first = header.rows().isEmpty() ? null : header.rows().getFirst();
+            stateRow = first != null && first.key().equals(IndexRows.STATE) ? first.item() : null;
+            IndexState state = IndexState.of(stateRow);
             knownMillis = state.knownMillis();
-            if (position == null) {
+            if (state.position() == null) {
               waitFor("is being built");
-            } else if (hasAll(position, needed)) {
-              scan(cursor.resume());
+            } else if (state.includes(needed)) {
+              overflow.load(header, () -> scan(cursor.resume()));
             } else {
               waitFor(
                   "has not yet indexed all "
@@ -296,17 +294,15 @@ final class GlobalQuery extends TimedTask {
   }
 
   /// Finds out up to where the index must be to have what the session has seen of the table.
-  private void askForNeed(SessionView session) throws MalformedException {
+  private void askForNeed(SessionView session) {
     Map<PartitionId, Long> found = new HashMap<>();
     List<PartitionId> unknown = new ArrayList<>();
     for (PartitionDescriptor partition : table.table().partitions()) {
-      SessionMark seen = SessionNeed.decode(session.needOf(partition.id())).mark();
-      if (seen == null
-          || (session.hasTransacted() && !seen.isEmpty())
-          || mayBeCopied(partition, seen)) {
+      Long seen = IndexObservation.needed(session, table.table(), partition);
+      if (seen == null) {
         unknown.add(partition.id());
       } else {
-        seen.dots().forEach(dot -> found.merge(partition.id(), dot.sequence(), Math::max));
+        found.put(partition.id(), seen);
       }
     }
     askForEnds(unknown, found);
@@ -329,14 +325,6 @@ final class GlobalQuery extends TimedTask {
     }
   }
 
-  /// Whether what the session has seen may have come from a table that this one has replaced: the
-  /// session does not know where in the log of the partition that was written.
-  private boolean mayBeCopied(PartitionDescriptor partition, SessionMark seen) {
-    return TableCopy.replaced(table.table().spec()) != null
-        && (seen.isEmpty()
-            || seen.dots().stream().anyMatch(dot -> dot.origin() != partition.origin()));
-  }
-
   private void takeEnds(
       List<PartitionId> partitions, List<Reply> ends, Map<PartitionId, Long> found) {
     for (int i = 0; i < partitions.size(); i++) {
@@ -355,24 +343,19 @@ final class GlobalQuery extends TimedTask {
     readState();
   }
 
-  private static boolean hasAll(ChangePosition position, Map<PartitionId, Long> needed)
-      throws MalformedException {
-    for (Map.Entry<PartitionId, Long> each : needed.entrySet()) {
-      Bytes known = position.partitions().get(each.getKey());
-      if (each.getValue() > (known == null ? 0 : PartitionPosition.read(known).index())) {
-        return false;
-      }
-    }
-    return true;
-  }
-
   private void scan(@Nullable Bytes resume) {
     int count = Math.min(COUNT, query.page().countMax() - found.size());
+    PageRequest request = new PageRequest(count, ROWS_SIZE, resume);
+    scanRows(range, request, page -> read(overflow.addTo(page, resume), 0));
+  }
+
+  @Override
+  public void scanRows(ScanRange scanned, PageRequest request, Consumer<Reply.Page> done) {
     askRows(
-        new Call.Scan(rows.name(), range, new PageRequest(count, ROWS_SIZE, resume), ofRows()),
+        new Call.Scan(rows.name(), scanned, request, ofRows()),
         reply -> {
           if (reply instanceof Reply.Page page) {
-            read(page, 0);
+            done.accept(page);
           } else {
             fail(reply);
           }
@@ -392,9 +375,18 @@ final class GlobalQuery extends TimedTask {
       }
       return;
     }
+    getDocuments(page.rows().subList(from, to), documents -> take(page, from, documents));
+  }
+
+  @Override
+  public void getDocuments(List<Reply.Row> entries, Consumer<List<Reply.Row>> done) {
+    if (entries.isEmpty()) {
+      done.accept(List.of());
+      return;
+    }
     List<Key> keys = new ArrayList<>();
     try {
-      for (Reply.Row row : page.rows().subList(from, to)) {
+      for (Reply.Row row : entries) {
         Bytes place = row.item().single().value().bytes();
         keys.add(Key.atPlace(table.table().spec().partitionBy(), place));
       }
@@ -407,11 +399,16 @@ final class GlobalQuery extends TimedTask {
     askTable(
         new Call.GetMany(table.table().name(), keys, terms.with(terms.level(), left)),
         reply -> {
-          if (reply instanceof Reply.Many(List<Reply> items)) {
-            take(page, from, keys, items);
-          } else {
-            fail(reply);
+          List<Reply.Row> documents = new ArrayList<>();
+          for (Reply each : reply instanceof Reply.Many(List<Reply> all) ? all : List.of(reply)) {
+            if (!(each instanceof Reply.Read read)) {
+              fail(each);
+              return;
+            }
+            Item item = requireNonNullElse(read.item(), Item.NOTHING);
+            documents.add(new Reply.Row(keys.get(documents.size()), item));
           }
+          done.accept(documents);
         });
   }
 
@@ -420,17 +417,12 @@ final class GlobalQuery extends TimedTask {
     return used == 0 ? FIRST_COUNT : Math.clamp(sizeLeft * found.size() / used, 1, COUNT);
   }
 
-  private void take(Reply.Page page, int from, List<Key> keys, List<Reply> items) {
-    for (int i = 0; i < items.size(); i++) {
-      if (!(items.get(i) instanceof Reply.Read read)) {
-        fail(items.get(i));
-        return;
-      }
-      Item item = read.item();
+  private void take(Reply.Page page, int from, List<Reply.Row> documents) {
+    for (int i = 0; i < documents.size(); i++) {
       Key row = page.rows().get(from + i).key();
-      if (item != null && isFirstOf(row, keys.get(i), item)) {
-        found.add(new Reply.Row(keys.get(i), item));
-        sizeLeft -= item.sizeBytes();
+      if (cursor.returnsBy(row, documents.get(i), query.range())) {
+        found.add(documents.get(i));
+        sizeLeft -= documents.get(i).item().sizeBytes();
         if (sizeLeft <= 0 || found.size() >= query.page().countMax()) {
           boolean isLast = from + i + 1 == page.rows().size();
           answer(isLast ? page.resume() : behind(row));
@@ -438,28 +430,36 @@ final class GlobalQuery extends TimedTask {
         }
       }
     }
-    read(page, from + items.size());
+    read(page, from + documents.size());
   }
 
   private void answer(@Nullable Bytes next) {
     Bytes token = next == null ? null : cursor.token(next);
-    asked.answer(new Reply.Queried(found, token, reads(), knownMillis));
+    Reply page = new Reply.Queried(found, token, reads(), knownMillis);
+    if (!recordsHorizon) {
+      asked.answer(page);
+      return;
+    }
+    askRows(
+        new Call.Get(rows.name(), IndexRows.HORIZON, within(Level.linearizable())),
+        reply -> {
+          if (!(reply instanceof Reply.Read read)) {
+            fail(reply);
+            return;
+          }
+          try {
+            SessionView session = requireNonNull(terms.session());
+            IndexObservation.record(session, table.table(), requireNonNull(stateRow), read.item());
+            asked.answer(page);
+          } catch (MalformedException e) {
+            answerUnreadable(e);
+          }
+        });
   }
 
   /// Where the next page begins when this one ends with a row.
   private Bytes behind(Key row) {
     return ScanPlan.tokenAt(rows.id(), range, rowsView.place(row).successor());
-  }
-
-  /// Whether a row is of what its document is now. One that has several entries in the range is
-  /// found by the first.
-  private boolean isFirstOf(Key row, Key key, Item item) {
-    for (Bytes entry : index.entriesOf(item)) {
-      if (query.range().contains(entry)) {
-        return IndexRows.row(entry, table.place(key)).equals(row) && !cursor.hasPassed(entry, key);
-      }
-    }
-    return false;
   }
 
   private List<Reply.PartitionRead> reads() {

@@ -3,6 +3,7 @@ package dev.gamut.client.core.index;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexValues;
 import dev.gamut.model.Key;
@@ -24,12 +25,22 @@ public final class IndexRows {
   /// The row that says how far the index is built.
   public static final Key PROGRESS = Key.of(Bytes.wrap(new byte[] {0, 1}));
 
+  /// The row with the [IndexHorizon].
+  public static final Key HORIZON = new Key(STATE.partitionKey(), Bytes.wrap(new byte[] {1}));
+
+  /// The rows that every query reads: [#STATE], [#HORIZON] and the markers of [IndexOverflow].
+  public static final ScanRange HEADER =
+      new ScanRange.Sorted(STATE.partitionKey(), Bytes.EMPTY, null);
+
   /// The size at which the fields after the first are truncated.
   public static final int REST_SIZE_MAX = 1_500;
 
   private IndexRows() {}
 
   public static Key row(Bytes entry, Bytes encodedKey) {
+    if (IndexOverflow.isMarker(entry)) {
+      return row(Bytes.concat(STATE.partitionKey(), IndexOverflow.MARKER_VALUE), encodedKey);
+    }
     int end = IndexValues.end(entry, 1);
     Bytes rest = cut(entry.slice(end, entry.length()));
     boolean fits = end + rest.length() + encodedKey.length() <= Limits.KEY_SIZE_MAX;

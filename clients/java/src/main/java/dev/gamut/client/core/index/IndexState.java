@@ -2,10 +2,14 @@ package dev.gamut.client.core.index;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
+import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Value;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// How far a global index is. Stored as `format u8 = 1 · known millis, or the build, LEB128 ·
@@ -24,6 +28,20 @@ public record IndexState(@Nullable ChangePosition position, long knownMillis, lo
 
   public static IndexState building(long build) {
     return new IndexState(null, 0, build);
+  }
+
+  /// Returns whether the index is built, and includes the given log index of each partition.
+  public boolean includes(Map<PartitionId, Long> needed) throws MalformedException {
+    if (position == null) {
+      return false;
+    }
+    for (Map.Entry<PartitionId, Long> each : needed.entrySet()) {
+      Bytes known = position.partitions().get(each.getKey());
+      if (each.getValue() > (known == null ? 0 : PartitionPosition.read(known).index())) {
+        return false;
+      }
+    }
+    return true;
   }
 
   public Value encode() {

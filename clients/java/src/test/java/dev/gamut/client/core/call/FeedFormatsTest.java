@@ -10,7 +10,12 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.index.IndexHorizon;
+import dev.gamut.client.core.index.IndexRows;
+import dev.gamut.model.IndexOverflow;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
+import dev.gamut.model.Key;
 import dev.gamut.model.Marker;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
@@ -20,6 +25,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CopyRequest;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -77,5 +83,17 @@ final class FeedFormatsTest {
             new PartitionId(1), id, 1, 1, Bytes.EMPTY, null, List.of(new NodeId(1)));
     return new Table(
         id, TableSpec.consensus("t").withReplicas(1).withPartitions(1), List.of(partition));
+  }
+
+  @Test
+  void theHeaderRowsOfAGlobalIndexMatchTheirSamples() throws MalformedException {
+    Value sample = Value.bytes(Bytes.wrap(HexFormat.of().parseHex("010107ac02")));
+    IndexHorizon horizon = IndexHorizon.of(Item.of(ToyCluster.VERSION, sample));
+    assertEquals(300, horizon.indexOf(new PartitionId(7)));
+    assertEquals(sample, horizon.encode());
+
+    Key marker =
+        IndexRows.row(IndexOverflow.marker(IndexSpec.global("i", "a", "b")), Bytes.utf8("k"));
+    assertEquals("00 f06b", marker.partitionKey().toHex() + " " + marker.sortKey().toHex());
   }
 }

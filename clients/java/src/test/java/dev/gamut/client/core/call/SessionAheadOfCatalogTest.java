@@ -91,7 +91,7 @@ final class SessionAheadOfCatalogTest {
     assertNull(markOf(first));
     first.answer(new Result.Missing());
     cluster.world.runMillis(10);
-    assertNotEquals(KNOWN, unansweredGet().request.envelope().partition());
+    assertNotEquals(KNOWN, unansweredRead().request.envelope().partition());
   }
 
   @Test
@@ -139,13 +139,13 @@ final class SessionAheadOfCatalogTest {
   private ToyNode.Received firstGet(Call call) {
     cluster.submit(call);
     cluster.world.runMillis(10);
-    return unansweredGet();
+    return unansweredRead();
   }
 
-  private ToyNode.Received unansweredGet() {
+  private ToyNode.Received unansweredRead() {
     return Stream.of(1, 2, 3)
         .flatMap(node -> cluster.node(node).unanswered.stream())
-        .filter(received -> received.operation() instanceof Operation.Get)
+        .filter(received -> received.operation() instanceof Operation.Read)
         .findFirst()
         .orElseThrow();
   }

@@ -75,7 +75,17 @@ final class IndexReader {
     if (index == null) {
       throw new IllegalStateException("no index " + query.index());
     }
-    new Reading(query, index, caller, answer).run();
+    Consumer<Found> complete =
+        found -> {
+          if (index.mayHaveMarkers() && !query.from().isEmpty()) {
+            UnaryOperator<Item> visible = held -> shown.apply(held.at(expiry.now()));
+            new OverflowReader(store, partition, index, query, visible)
+                .addTo(found, caller, answer);
+          } else {
+            answer.accept(found);
+          }
+        };
+    new Reading(query, index, caller, complete).run();
   }
 
   /// The matches that were found.

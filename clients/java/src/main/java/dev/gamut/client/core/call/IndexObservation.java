@@ -1,0 +1,87 @@
+package dev.gamut.client.core.call;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.Dot;
+import dev.gamut.base.MalformedException;
+import dev.gamut.client.core.DelegatingSessionView;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.index.IndexHorizon;
+import dev.gamut.client.core.index.IndexState;
+import dev.gamut.client.core.operation.CatalogView;
+import dev.gamut.model.Item;
+import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Relates what a session has observed of a table to what its global index reflects.
+final class IndexObservation {
+  /// More partitions would overflow the session's token.
+  private static final int PARTITIONS_MAX = 64;
+
+  private IndexObservation() {}
+
+  /// Returns whether a query records the [IndexHorizon], which it must read from the index's
+  /// leader. Otherwise, its session reads the table only from the leaders afterward.
+  static boolean isRecorded(ReadTerms terms, Table table, @Nullable CatalogView view) {
+    SessionView session = terms.session();
+    return session != null
+        && session.isSession()
+        && !terms.level().equals(Level.eventual())
+        && table.partitions().size() <= PARTITIONS_MAX
+        && view != null
+        && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  /// Returns the log index of a partition that the index must include for a session, or null if
+  /// only the partition's leader can tell. That applies after a transaction or a migration.
+  static @Nullable Long needed(SessionView session, Table table, PartitionDescriptor partition) {
+    SessionMark seen = session.markOf(partition.id());
+    if (seen == null || (session.hasTransacted() && !seen.isEmpty())) {
+      return null;
+    }
+    boolean mayBeCopied =
+        TableCopy.replaced(table.spec()) != null
+            && (seen.isEmpty()
+                || seen.dots().stream().anyMatch(dot -> dot.origin() != partition.origin()));
+    return mayBeCopied ? null : seen.dots().stream().mapToLong(Dot::sequence).max().orElse(0);
+  }
+
+  /// @param state the index's state, read before its rows
+  /// @param stored the index's horizon, read after its rows
+  static void record(SessionView view, Table table, Item state, @Nullable Item stored)
+      throws MalformedException {
+    // Observers of a call expect only the receipts of its requests.
+    SessionView session = view;
+    while (session instanceof DelegatingSessionView observer) {
+      session = requireNonNull(observer.session());
+    }
+    IndexHorizon horizon = IndexHorizon.of(stored);
+    horizon.include(requireNonNull(IndexState.of(state).position()));
+    Item latest = stored != null && stored.time().compareTo(state.time()) > 0 ? stored : state;
+    for (PartitionDescriptor partition : table.partitions()) {
+      long index = horizon.indexOf(partition.id());
+      // A mark that the token has dropped may be later.
+      boolean isTracked = session.markOf(partition.id()) != null;
+      Receipt receipt =
+          new Receipt(
+              Level.Kind.SESSION,
+              0,
+              partition.replicas().getFirst(),
+              partition.id(),
+              partition.replicas(),
+              List.of(),
+              List.of(),
+              index,
+              latest.single().version());
+      session.saw(receipt.seeing(SessionMark.of(partition.origin(), isTracked ? index : 0)));
+    }
+  }
+}

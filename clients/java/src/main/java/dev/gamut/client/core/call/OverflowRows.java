@@ -1,0 +1,97 @@
+package dev.gamut.client.core.call;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.index.IndexRows;
+import dev.gamut.model.IndexOverflow;
+import dev.gamut.model.IndexRange;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The rows that a global index omits, but a query needs. See [IndexOverflow].
+final class OverflowRows {
+  /// Marked documents can be large, so few are read at a time.
+  private static final int PAGE_COUNT = 16;
+
+  private final GlobalCursor cursor;
+  private final IndexRange range;
+  private final Reads reads;
+  private final TreeMap<Bytes, Reply.Row> rows = new TreeMap<>();
+
+  /// The requests of the query. A failure ends the query, and does not run the callback.
+  interface Reads {
+    void scanRows(ScanRange range, PageRequest page, Consumer<Reply.Page> done);
+
+    /// Returns the documents of some rows in their order, with [Item#NOTHING] if one is absent.
+    void getDocuments(List<Reply.Row> rows, Consumer<List<Reply.Row>> done);
+  }
+
+  OverflowRows(GlobalCursor cursor, IndexRange range, Reads reads) {
+    this.cursor = cursor;
+    this.range = range;
+    this.reads = reads;
+  }
+
+  static PageRequest headerPage(@Nullable Bytes resume) {
+    return new PageRequest(PAGE_COUNT, Limits.PAGE_SIZE_MAX, resume);
+  }
+
+  /// Evaluates the documents that are marked on a page of [IndexRows#HEADER] and on all later ones.
+  void load(Reply.Page header, Runnable done) {
+    reads.getDocuments(
+        header.rows().stream().filter(row -> IndexOverflow.isMarker(row.key().sortKey())).toList(),
+        documents -> {
+          documents.forEach(this::evaluate);
+          if (header.resume() == null) {
+            done.run();
+          } else {
+            reads.scanRows(IndexRows.HEADER, headerPage(header.resume()), next -> load(next, done));
+          }
+        });
+  }
+
+  private void evaluate(Reply.Row document) {
+    Bytes entry = IndexOverflow.firstOmitted(cursor.index(), document.item(), range);
+    if (entry != null) {
+      Bytes encodedKey = document.key().place(cursor.table().spec().partitionBy());
+      Key row = IndexRows.row(entry, encodedKey);
+      Item value = Item.of(document.item().single().version(), IndexRows.value(encodedKey));
+      rows.put(cursor.rows().place(row), new Reply.Row(row, value));
+    }
+  }
+
+  /// Returns a page of stored rows together with the omitted rows in its range.
+  ///
+  /// @param resume the token with which the page was requested
+  Reply.Page addTo(Reply.Page page, @Nullable Bytes resume) {
+    if (rows.isEmpty()) {
+      return page;
+    }
+    TreeMap<Bytes, Reply.Row> all =
+        new TreeMap<>(resume == null ? rows : rows.tailMap(keyOf(resume)));
+    Bytes next = page.resume();
+    if (next != null) {
+      all.tailMap(keyOf(next)).clear();
+    }
+    page.rows().forEach(row -> all.put(cursor.rows().place(row.key()), row));
+    return new Reply.Page(List.copyOf(all.values()), next);
+  }
+
+  private Bytes keyOf(Bytes token) {
+    try {
+      return ScanPlan.read(token, requireNonNull(IndexRows.range(range)), Bytes.EMPTY).next();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a token that a scan has accepted is invalid", e);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package dev.gamut.client.core.index;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Item;
+import dev.gamut.model.PartitionPosition;
+import dev.gamut.model.Value;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// For each partition of a table, the last log entry that the absence of a row from its global
+/// index can reflect. Rows are deleted before [IndexState] advances, so the worker stores this
+/// first.
+///
+/// `format u8 = 1 · count LEB128 · (partition LEB128 · log index LEB128)…`.
+public final class IndexHorizon {
+  private static final int FORMAT = 1;
+
+  private final Map<PartitionId, Long> indexes = new TreeMap<>();
+
+  /// @param item the row [IndexRows#HORIZON]; null if it does not exist
+  public static IndexHorizon of(@Nullable Item item) throws MalformedException {
+    IndexHorizon horizon = new IndexHorizon();
+    if (item != null) {
+      ByteReader in = new ByteReader(item.single().value().bytes());
+      if (in.u8() != FORMAT) {
+        throw new MalformedException("the index was written by a newer release");
+      }
+      for (int count = in.count(2); count > 0; count--) {
+        horizon.indexes.put(new PartitionId(in.natural()), in.varint());
+      }
+      in.finish();
+    }
+    return horizon;
+  }
+
+  /// Extends the horizon to a position of the table's change feed.
+  public void include(ChangePosition position) throws MalformedException {
+    for (Map.Entry<PartitionId, Bytes> each : position.partitions().entrySet()) {
+      indexes.merge(each.getKey(), PartitionPosition.read(each.getValue()).lastRead(), Math::max);
+    }
+  }
+
+  public long indexOf(PartitionId partition) {
+    return indexes.getOrDefault(partition, 0L);
+  }
+
+  public Value encode() {
+    ByteWriter out = new ByteWriter().u8(FORMAT).varint(indexes.size());
+    indexes.forEach((partition, index) -> out.varint(partition.value()).varint(index));
+    return Value.bytes(out.take());
+  }
+}
