@@ -43,6 +43,9 @@ final class RaftInvariants {
   /// What was ever committed by anybody, from index 1 on.
   private final List<Entry> committed = new ArrayList<>();
 
+  /// The term in which each entry was committed, which can be later than the entry's own.
+  private final List<Long> commitTerms = new ArrayList<>();
+
   private final ReadsSeeWhatWasAcknowledged reads = new ReadsSeeWhatWasAcknowledged();
   private final List<Property> properties;
 
@@ -197,7 +200,7 @@ final class RaftInvariants {
           && role == Role.LEADER) {
         for (int i = committed.size(); i > replica.base.index(); i--) {
           Entry entry = committed.get(i - 1);
-          if (entry.term() < term) {
+          if (commitTerms.get(i - 1) <= term) {
             Entry own = entryAt(replica.view, i);
             hold(
                 own != null && own.term() == entry.term(),
@@ -225,6 +228,7 @@ final class RaftInvariants {
           throw new Broken(replica.id + " committed " + index + ", which nobody had");
         }
         committed.add(entry);
+        commitTerms.add(replica.raft().term());
         Membership members = replica.raft().members().latest().members();
         long copies =
             members.voters().stream().map(replicas::get).filter(node -> has(node, entry)).count();
