@@ -8,8 +8,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.protocol.raft.message.Membership;
+import dev.gamut.protocol.raft.message.RaftConfig;
 import dev.gamut.protocol.raft.message.RaftEvent;
 import dev.gamut.protocol.raft.message.RaftEvent.Proposal;
+import dev.gamut.protocol.raft.message.RaftMessage;
 import dev.gamut.protocol.raft.message.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,10 +30,17 @@ final class RaftSchedule {
   private final RaftWeather weather;
   private final RaftWorld world;
   private final MemberSchedule members;
+  private final boolean isCatalog;
   private long nextId = 1;
   private int losses;
 
   RaftSchedule(long seed) {
+    this(seed, false);
+  }
+
+  /// @param isCatalog whether replicas persist their commit index and relay committed entries
+  RaftSchedule(long seed, boolean isCatalog) {
+    this.isCatalog = isCatalog;
     entropy = RandomSource.seeded(seed);
     weather = RaftWeather.draw(entropy);
     int size = weather.voters() + weather.learners();
@@ -41,9 +50,8 @@ final class RaftSchedule {
     }
     Membership membership =
         new Membership(nodes.subList(0, weather.voters()), nodes.subList(weather.voters(), size));
-    world =
-        new RaftWorld(
-            entropy, membership, weather.spares(), weather.config(), weather.conditions());
+    RaftConfig config = isCatalog ? weather.catalogConfig() : weather.config();
+    world = new RaftWorld(entropy, membership, weather.spares(), config, weather.conditions());
     members = new MemberSchedule(world, entropy, weather.voters());
   }
 
@@ -60,6 +68,9 @@ final class RaftSchedule {
     if (weather.spares() > 0) {
       every(100, 1000, () -> members.change(target()));
       every(500, 5000, members::publish);
+    }
+    if (isCatalog) {
+      every(20, 200, this::requestCommitted);
     }
     world.turnUntil(FAULTS_UNTIL);
     world.calmDown();
@@ -99,6 +110,10 @@ final class RaftSchedule {
     return losses;
   }
 
+  long relayed() {
+    return world.relayed();
+  }
+
   long digest() {
     return world.digest();
   }
@@ -136,6 +151,19 @@ final class RaftSchedule {
       long id = nextId++;
       world.invariants.readRequested(replica, id);
       replica.step(new RaftEvent.ReadRequested(id));
+    }
+  }
+
+  /// Any replica sends requests, because a response can arrive after its role has changed.
+  private void requestCommitted() {
+    int node = entropy.below(world.size());
+    for (int other = 0; other < world.size() && world.isAwake(node); other++) {
+      if (other != node) {
+        Raft raft = world.replica(node).raft();
+        var request =
+            new RaftMessage.CommitRequest(raft.term(), raft.commitIndex(), raft.isInstalling());
+        world.transmit(world.replica(node).id, world.replica(other).id, request);
+      }
     }
   }
 

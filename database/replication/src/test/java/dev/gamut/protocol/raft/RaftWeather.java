@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.RandomSource;
 import dev.gamut.protocol.raft.message.RaftConfig;
 
@@ -46,8 +47,15 @@ record RaftWeather(
   }
 
   RaftConfig config() {
-    RaftConfig config = tinyLimits ? tinyLimitsConfig() : RaftConfig.defaults();
-    return tails ? config.reportingTails() : config;
+    return tails ? limits().reportingTails() : limits();
+  }
+
+  RaftConfig catalogConfig() {
+    return limits().forCatalog(ClusterVersion.LATEST);
+  }
+
+  private RaftConfig limits() {
+    return tinyLimits ? tinyLimitsConfig() : RaftConfig.defaults();
   }
 
   private static RaftConfig tinyLimitsConfig() {

@@ -88,6 +88,7 @@ final class RaftWorld implements TestReplica.Surroundings {
   private long order;
   private long nowNanos;
   private long steps;
+  private long relayed;
   private long digest = 17;
 
   /// @param spares nodes without a replica
@@ -127,6 +128,11 @@ final class RaftWorld implements TestReplica.Surroundings {
 
   long steps() {
     return steps;
+  }
+
+  /// Returns the number of entries that replicas committed because of a `CommitResponse`.
+  long relayed() {
+    return relayed;
   }
 
   /// Tells two runs apart.
@@ -287,7 +293,32 @@ final class RaftWorld implements TestReplica.Surroundings {
     if (TRACE) {
       trace(to + " <- " + from + " " + RaftText.of(message));
     }
+    if (message instanceof RaftMessage.CommitRequest request) {
+      relayCommitted(target.replica, from, request);
+      return;
+    }
+    long before = target.replica.raft().commitIndex();
     target.replica.step(new RaftEvent.Received(from, message));
+    if (message instanceof RaftMessage.CommitResponse) {
+      relayed += target.replica.raft().commitIndex() - before;
+    }
+  }
+
+  /// Responds as a node's `CommitRelay` does, with a page of random size or with a snapshot. The
+  /// journal may have dropped entries without notifying Raft.
+  private void relayCommitted(TestReplica source, NodeId to, RaftMessage.CommitRequest request) {
+    Raft raft = source.raft();
+    int first = (int) request.commit() + 1;
+    if (raft.isRecovering() || first > raft.appliedIndex()) {
+      return;
+    }
+    if (request.needsSnapshot() || first < raft.firstIndex() || entropy.chance(0.3)) {
+      source.step(new RaftEvent.Received(to, request));
+    } else {
+      var page =
+          source.applied.subList(first - 1, (int) entropy.between(first, raft.appliedIndex()));
+      transmit(source.id, to, new RaftMessage.CommitResponse(raft.term(), page));
+    }
   }
 
   private RaftMessage throughCodec(RaftMessage message) {
