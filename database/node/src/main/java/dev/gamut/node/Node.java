@@ -123,6 +123,7 @@ public final class Node {
     this.gateways = new GatewayChannel(world.network(), shards, mode);
     registry.memberCheck().tellLost(mode::lostChanged);
     registry.copies().reportDoubtTo(mode::diskDoubtChanged);
+    registry.copies().reportStartsTo(forwarder::closeIdle);
   }
 
   /// The owner of the shards, which passes on what they tell.

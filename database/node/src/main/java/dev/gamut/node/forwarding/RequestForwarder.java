@@ -124,12 +124,12 @@ public final class RequestForwarder {
     }
   }
 
-  /// Closes an unused connection to an unreachable node. The next write on it would be lost, and
-  /// have an unknown outcome.
+  /// Closes an unused connection to an unreachable or restarted node. The next write on it would be
+  /// lost, and have an unknown outcome.
   public void closeIdle(NodeId peer) {
     RequestChannel channel = channel(peer);
     if (channel != null && channel.isIdle()) {
-      channel.close("the node is unreachable");
+      channel.close("the node is unreachable or has restarted");
     }
   }
 

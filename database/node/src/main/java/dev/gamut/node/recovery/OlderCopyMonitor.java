@@ -94,6 +94,7 @@ public final class OlderCopyMonitor {
   private boolean isRestarting;
   private long isolatedFromNanos = Long.MIN_VALUE;
   private Consumer<Boolean> doubtListener = _ -> {};
+  private Consumer<NodeId> startListener = _ -> {};
   private long reportedRecords = -1;
   private long reportedPosition;
 
@@ -120,6 +121,11 @@ public final class OlderCopyMonitor {
   /// may know that its data, users and settings are outdated.
   public void reportDoubtTo(Consumer<Boolean> listener) {
     doubtListener = listener;
+  }
+
+  /// Sets the listener that learns of each peer that has started, possibly more than once.
+  public void reportStartsTo(Consumer<NodeId> listener) {
+    startListener = listener;
   }
 
   private void reportDoubt() {
@@ -263,6 +269,7 @@ public final class OlderCopyMonitor {
 
   /// @param disk null from release 0.5.0
   private void asked(NodeId from, long question, @Nullable JournalPosition disk) {
+    startListener.accept(from);
     JournalPosition last = reports.of(from);
     if (disk != null && (last == null || last.generation() < disk.generation())) {
       reports.put(from, disk, () -> answer(from, question));

@@ -113,6 +113,22 @@ final class PartialOutageTest {
     }
   }
 
+  @Test
+  void aWriteIsNotForwardedOnAConnectionFromBeforeAPowerFailure() {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withReplicas(1)
+            .withPartitions(1)
+            .with(new Quorums(1, 1, false, ConflictPolicy.SIBLINGS)));
+    NodeId replica = cluster.table("t").partitions().getFirst().replicas().getFirst();
+    ProgramClient client = cluster.clientOf(new NodeId(replica.value() % 3 + 1));
+    write(client, put("before", ALWAYS));
+    cluster.restart(replica);
+    cluster.world.runFor(10 * SECOND);
+
+    write(client, put("after", new Condition.Absent()));
+  }
+
   /// Creates a sloppy table with the converged item `k`, whose replicas are far from the client.
   private ProgramClient clientOfHandoffNode() {
     cluster.create(

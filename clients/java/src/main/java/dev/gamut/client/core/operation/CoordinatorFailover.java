@@ -106,6 +106,20 @@ final class CoordinatorFailover {
     return attempt.followsOwnAttempt && NOT_FOUND_YET.equals(result) && isConditional(attempt);
   }
 
+  /// After a failed lookup, only the earlier attempts can determine a write's outcome. Their nodes
+  /// may merely be waiting, as during a cutover, and any response keeps their connections open.
+  private static void probeEarlierCoordinators(OperationAttempt lookup) {
+    if (!lookup.followsOwnAttempt || !lookup.pending.isOfLeaderless()) {
+      return;
+    }
+    OperationDispatcher dispatcher = lookup.pending.dispatcher;
+    for (OperationAttempt each = lookup.earlier; each != null; each = each.earlier) {
+      if (each.isSent() && each.peer.isUnresponsiveFor(each)) {
+        dispatcher.probe(each.peer, dispatcher.now());
+      }
+    }
+  }
+
   /// Records the result of an attempt, and returns what it means for the operation.
   static Result record(OperationAttempt attempt, Result result) {
     Result meant =
@@ -114,6 +128,7 @@ final class CoordinatorFailover {
                 Result.Reason.QUORUM_NOT_REACHED, "an earlier attempt has not reached a quorum")
             : result;
     if (meant instanceof Result.Refused refused) {
+      probeEarlierCoordinators(attempt);
       attempt.wasUnableToServe =
           refused.reason() != Result.Reason.OVERLOADED
               && refused.reason() != Result.Reason.TOO_LATE;

@@ -456,6 +456,28 @@ final class SitesTest {
     assertEquals(isResponsive, attempts.size() == 1, attempts::toString);
   }
 
+  @Test
+  void aHeldWriteKeepsItsConnectionWhileItsLookupsFail() {
+    List<ToyNode.Received> attempts = holdAttempts();
+    cluster.replies.clear();
+    put("profiles", 1);
+    ToyNode.Received held = attempts.removeFirst();
+    for (int i = 0; i < 40; i++) {
+      cluster.world.runMillis(100);
+      while (!attempts.isEmpty()) {
+        attempts
+            .removeFirst()
+            .answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)));
+      }
+    }
+    assertEquals(List.of(), cluster.replies);
+    held.answer(ToyCluster.applied());
+    cluster.world.runMillis(10);
+
+    Reply.Written reply = assertInstanceOf(Reply.Written.class, cluster.onlyReply());
+    assertInstanceOf(Outcome.Applied.class, reply.outcome());
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void aWriteThatNoAttemptAppliedTakesANewIdAfterAnInconclusiveLookup(int lookup) {
