@@ -1,5 +1,7 @@
 package dev.gamut.wire;
 
+import java.security.NoSuchAlgorithmException;
+import java.security.MessageDigest;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
@@ -7,13 +9,36 @@ import dev.gamut.model.PartitionBy;
 /// The internal items of a Redis database that matter outside its executor. See
 /// `docs/internals/formats/redis.md`.
 public final class RedisItems {
-  /// Exists while a commit of several log entries is half applied. Only an executor can finish it.
+  /// Exists while a commit of several log entries is unfinished. Only an executor can finish it.
   public static final Key PENDING = Key.of("@redis", "pending");
 
   /// The sort key prefix of the stored replies to forwarded commands.
   public static final String REPLIES = "replies/";
 
+  /// The sort key prefix of the locks of an unfinished commit.
+  public static final String LOCKS = "staged/lock/";
+
+  /// The lock whose fencing token the writes of an executor carry.
+  public static final String EXECUTOR_LOCK = "gamut.redis.executor";
+
   private RedisItems() {}
+
+  /// Returns the key of the item that locks a Redis key while [#PENDING] exists.
+  public static Key lockOf(Key key) {
+    return Key.of("@redis", LOCKS + digest(key.partitionKey(), 16).toHex());
+  }
+
+  /// Returns the first bytes of a name's SHA-256.
+  public  static Bytes digest(Bytes name, int size) {
+    try {
+      MessageDigest sha = MessageDigest.getInstance("SHA-256");
+      sha.update(name.array(), name.offset(), name.length());
+      return Bytes.wrap(sha.digest(), 0, size);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+
 
   /// Returns whether an encoded key, of either partitioning scheme, belongs to stored replies.
   public static boolean holdsReplies(Bytes encodedKey) {

@@ -1,5 +1,8 @@
 package dev.gamut.node;
 
+import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.wire.RedisItems;
+import dev.gamut.model.Table;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -61,6 +64,24 @@ public final class GatewayChannel {
               replica == null
                   ? new Leadership(null, false)
                   : new Leadership(replica.status().leader(), replica.needsFullDisk()));
+        });
+  }
+
+  /// Runs a task if this node leads a table of one partition that has an unfinished Redis commit.
+  public void ifCommitIsPending(Table table, Runnable task) {
+    PartitionId partition = table.partitions().getFirst().id();
+    Bytes marker = StoreKeys.item(table.id(), RedisItems.PENDING.place(table.spec().partitionBy()));
+    Shard shard = shards.of(partition);
+    shard.run(
+        () -> {
+          Replica replica = shard.replicas().get(partition);
+          if (replica != null && replica.coordinatesWrites()) {
+            shard.store().get(marker, found -> {
+              if (found != null) {
+                task.run();
+              }
+            });
+          }
         });
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.redis;
 
+import dev.gamut.model.Table;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -60,6 +61,9 @@ public interface RedisHost {
 
   /// Reports a partition's leader as the local replica knows it, or null.
   void findLeader(PartitionId partition, Consumer<@Nullable NodeId> done);
+
+  /// Runs a task if this node leads a table of one partition that has an unfinished commit.
+  void ifCommitIsPending(Table table, Runnable task);
 
   /// Logs a failure that an operator should see; from any thread.
   void report(String table, String problem, @Nullable Throwable cause);

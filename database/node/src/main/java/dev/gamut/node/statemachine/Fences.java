@@ -62,6 +62,10 @@ public final class Fences {
     return StoreKeys.state(descriptor, "fence/" + lock);
   }
 
+  boolean knows(String lock) {
+    return locks.containsKey(lock);
+  }
+
   /// Lets a write pass, and notes its token in the batch; or says why it may not.
   @Nullable String pass(String lock, long token, Store.Batch batch) {
     Seen seen = locks.get(lock);

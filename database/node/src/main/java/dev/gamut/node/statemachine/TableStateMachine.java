@@ -45,6 +45,7 @@ public final class TableStateMachine implements StateMachine {
   private final AppliedItems items;
   private final Transactions transactions;
   private final CopySteps copying;
+  private final RedisLocks redisLocks;
 
   public TableStateMachine(Store store, PartitionDescriptor descriptor, LocalIndexes indexes) {
     this(store, descriptor, indexes, ReplicaLimits.DEFAULT);
@@ -65,6 +66,7 @@ public final class TableStateMachine implements StateMachine {
     this.transactions = new Transactions(descriptor, items, writer, outcomes, fences, limits);
     this.retries = transactions.retries();
     this.copying = new CopySteps(descriptor, items, writer, outcomes, fences, transactions);
+    this.redisLocks = new RedisLocks(descriptor, items, fences);
     changes.beginBehind(copying.marks()::openedAt);
   }
 
@@ -110,6 +112,37 @@ public final class TableStateMachine implements StateMachine {
       done.result(settled);
       return;
     }
+    if (redisLocks.mayBlock(command)) {
+      redisLocks.find(
+          command.operation(), batch, locks -> executeLocked(locks, command, entry, batch, done));
+    } else {
+      execute(command, entry, batch, done);
+    }
+  }
+
+  /// @param locks the [RedisLocks] on the command's keys
+  private void executeLocked(
+      Map<Bytes, Item> locks, Command command, LogEntry entry, Store.Batch batch, Done done) {
+    boolean isBlind =
+        command.operation() instanceof Operation.Write write && !JudgedWrite.dependsOnItem(write);
+    if (!locks.isEmpty() && !isBlind) {
+      done.result(RedisLocks.LOCKED);
+      return;
+    }
+    execute(
+        command,
+        entry,
+        batch,
+        result -> {
+          if (result instanceof Result.Written) {
+            locks.forEach(
+                (key, lock) -> writer.write(key, lock, null, entry.time().millis(), batch));
+          }
+          done.result(result);
+        });
+  }
+
+  private void execute(Command command, LogEntry entry, Store.Batch batch, Done done) {
     switch (command.operation()) {
       case Operation.Write write -> apply(write, command, entry, batch, done);
       case Operation.OfTransaction _ -> transactions.apply(command, entry, batch, done);

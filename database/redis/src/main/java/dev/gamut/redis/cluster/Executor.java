@@ -68,7 +68,9 @@ final class Executor {
     this.maintainedNanos = host.nanos();
   }
 
+  /// Takes the database over. If no gateway has asked for it, the executor then stops.
   void start() {
+    boolean isRecovery = attachments.isEmpty();
     MemoryReserve.Claim claim = owner.reserve.newClaim();
     host.steps()
         .start(
@@ -78,6 +80,9 @@ final class Executor {
               isStarted = result.resignation() == null;
               if (isStarted) {
                 attachments.values().forEach(each -> send(each, new Message.Opened(each.number)));
+              }
+              if (isRecovery && attachments.isEmpty()) {
+                stopReason = "the executor has finished a large commit";
               }
               finish(result, List.of(), Map.of());
             });

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// leads, and stops when the node no longer does.
 final class Executors implements Shared {
   private static final int DELIVERED_COUNT_MAX = 16_384;
+  private static final long RECOVERY_INTERVAL_NANOS = 1_000_000_000;
 
   final Broker broker;
   final MemoryReserve reserve;
@@ -44,12 +45,15 @@ final class Executors implements Shared {
   /// By table. Guarded by itself.
   private final Map<String, WatchHandover> handovers = new TreeMap<>();
 
+  private long searchedNanos;
+
   Executors(RedisHost host, Peers peers, CommandTable commands, Broker broker, Tuning tuning) {
     this.host = host;
     this.peers = peers;
     this.commands = commands;
     this.broker = broker;
     this.tuning = tuning;
+    this.searchedNanos = host.nanos();
     this.reserve = new MemoryReserve(host.steps());
   }
 
@@ -71,7 +75,7 @@ final class Executors implements Shared {
 
   private void open(NodeId node, Message.Open open) {
     Table table = host.catalog().table(open.table());
-    if (table == null || !table.isCut() || RequestRules.onePartition(table.spec()) != null) {
+    if (table == null || !supportsExecutor(table)) {
       peers.send(node, new Message.Moved(open.attachment(), null, "the table has changed", false));
       return;
     }
@@ -91,9 +95,7 @@ final class Executors implements Shared {
           }
           Executor executor = running.get(table.name());
           if (executor == null) {
-            executor =
-                new Executor(host, peers, this, table, new Engine(host, this, tuning, table));
-            running.put(table.name(), executor);
+executor = create(table);
             executor.attach(node, open);
             executor.start();
           } else {
@@ -110,7 +112,34 @@ final class Executors implements Shared {
     running.values().forEach(executor -> executor.detach(node));
   }
 
+  private static boolean supportsExecutor(Table table) {
+    return table.isCut() && RequestRules.onePartition(table.spec()) == null;
+  }
+
+  private Executor create(Table table) {
+    Executor executor = new Executor(host, peers, this, table, new Engine(host, this, tuning, table));
+    running.put(table.name(), executor);
+    return executor;
+  }
+
+  /// Finishes the commits that a failover or restore has interrupted, even without a Redis client.
+  private void recoverCommits() {
+    for (Table table : host.catalog().userTables()) {
+      if (supportsExecutor(table) && !running.containsKey(table.name())) {
+        host.ifCommitIsPending(table, () -> {
+          if (!running.containsKey(table.name())) {
+            create(table).start();
+          }
+        });
+      }
+    }
+  }
+
   void tick() {
+    if (host.nanos() - searchedNanos >= RECOVERY_INTERVAL_NANOS && !host.isRecovering()) {
+      searchedNanos = host.nanos();
+      recoverCommits();
+    }
     for (Executor executor : List.copyOf(running.values())) {
       host.findLeader(
           executor.table.partitions().getFirst().id(),

@@ -1,5 +1,6 @@
 package dev.gamut.redis.data;
 
+import dev.gamut.wire.RedisItems;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -44,14 +45,8 @@ final class StoredDictionary implements Dictionary {
   }
 
   static Bytes digest(Bytes field) {
-    try {
-      MessageDigest sha = MessageDigest.getInstance("SHA-256");
-      sha.update(field.array(), field.offset(), field.length());
-      return Bytes.wrap(sha.digest(), 0, DIGEST_SIZE);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
-  }
+ return RedisItems.digest(field, DIGEST_SIZE);
+}
 
   private static Bytes name(Bytes field) {
     return Elements.name(FIELD, digest(field));

@@ -83,7 +83,7 @@ public final class Engine {
   public Result start(Runnable reserve) {
     try {
       // Each attempt would use up more of the space that is reserved for deletes.
-      if (state.access.isDiskFull() && state.access.readVersion(InternalKeys.PENDING) != null) {
+      if (state.access.isDiskFull() && state.staged.isPending()) {
         throw new Resignation(
             "table "
                 + table

@@ -31,7 +31,7 @@ final class EngineState implements Execution.Environment {
     this.tuning = tuning;
     this.random = RandomSource.seeded(host.entropy().nextLong());
     this.access = new TableAccess(host, table);
-    this.staged = new StagedCommit(host, table.spec(), access, tuning.entryBytes());
+    this.staged = new StagedCommit(host, access, tuning.entryBytes());
     this.sweeper = new Sweeper(access, tuning.entryBytes(), host.nanos());
     this.watched = new WatchedKeys(random);
   }

@@ -1,5 +1,10 @@
 package dev.gamut.redis.executor;
 
+import org.jspecify.annotations.Nullable;
+import dev.gamut.base.Bytes;
+import dev.gamut.wire.RedisItems;
+import java.util.function.UnaryOperator;
+import java.util.Iterator;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
@@ -19,66 +24,74 @@ import java.util.stream.Stream;
 /// Keeps a staged commit from overwriting what other interfaces write after it was staged. Such a
 /// write is ordered after the commit, so the commit skips its key.
 final class ForeignWrites {
-  /// An item that is absent within this time before its expiration may have expired.
-  private static final long CLOCK_SKEW_MILLIS = 1_000;
-
   private static final int READ_COUNT = 32;
 
   private final TableAccess access;
-  private final LongSupplier stampMillis;
 
-  private record State(Version version, long deadlineMillis) {}
-
-  ForeignWrites(TableAccess access, LongSupplier stampMillis) {
+  ForeignWrites(TableAccess access) {
     this.access = access;
-    this.stampMillis = stampMillis;
   }
 
-  /// Returns the writes with the current state of their keys.
-  List<StagedWrites.Write> prepare(List<ItemWrite> writes) {
-    long position =
-        access.read(List.of(InternalKeys.PENDING), Level.linearizable(), 0).getFirst().position();
-    Map<Key, State> states = read(writes.stream(), position);
-    List<StagedWrites.Write> prepared = new ArrayList<>(writes.size());
-    for (ItemWrite write : writes) {
-      State state = states.get(write.key());
-      prepared.add(new StagedWrites.Write(write, state == null ? 0 : state.deadlineMillis()));
+  /// Returns an upper bound for the bytes that a write's lock and condition add to a log entry.
+  static int overhead(ItemWrite write) {
+    return ItemWrite.OVERHEAD * (InternalKeys.isInternal(write.key()) ? 1 : 2);
+  }
+
+  /// Creates a marker, and locks the clients' keys among the writes.
+  TableAccess.Commit lock(List<ItemWrite> writes, ItemWrite marker, int entryBytes) {
+    Iterator<Key> keys = clientKeys(writes).iterator();
+    TableAccess.Commit outcome = new TableAccess.Commit.Applied();
+    while (keys.hasNext() && outcome instanceof TableAccess.Commit.Applied) {
+      List<ItemWrite> locks = new ArrayList<>(List.of(marker));
+      Map<Key, Condition> awaited = new LinkedHashMap<>();
+      for (long size = 0; size < entryBytes / 2 && keys.hasNext(); ) {
+        Key key = keys.next();
+        locks.add(ItemWrite.put(RedisItems.lockOf(key), Bytes.EMPTY));
+        // Naming the key makes the entry wait for a prepared transaction that writes it.
+        awaited.put(key, new Condition.Always());
+        size += locks.getLast().size() + ItemWrite.sizeOf(key);
+      }
+      outcome = access.commit(locks, awaited);
     }
-    return prepared;
+    return outcome;
   }
 
   /// Commits a marker, and the writes whose keys have not changed since they were staged.
-  TableAccess.Commit commit(List<StagedWrites.Write> slice, HybridTime staged, ItemWrite marker) {
-    Map<Key, State> states =
-        read(slice.stream().map(StagedWrites.Write::write), access.lastCommit());
-    long expiredMillis = stampMillis.getAsLong() + CLOCK_SKEW_MILLIS;
+  ///
+  /// @param staged the time of a commit without locks; null if a changed key has lost its lock
+  TableAccess.Commit commit(List<ItemWrite> slice, @Nullable HybridTime staged, ItemWrite marker) {
+    UnaryOperator<Key> guardOf = staged == null ? RedisItems::lockOf : key -> key;
+    Map<Key, Version> versions = read(clientKeys(slice).map(guardOf).toList());
     List<ItemWrite> writes = new ArrayList<>();
     Map<Key, Condition> conditions = new LinkedHashMap<>();
-    for (StagedWrites.Write each : slice) {
-      Key key = each.write().key();
-      State state = states.get(key);
-      boolean hasChanged =
-          state == null
-              ? each.existsUntilMillis() > expiredMillis
-              : state.version().time().compareTo(staged) > 0;
-      if (hasChanged || each.write().equals(TableAccess.NO_CHANGE)) {
+    for (ItemWrite write : slice) {
+      if (InternalKeys.isInternal(write.key())) {
+        writes.add(write);
         continue;
       }
-      writes.add(each.write());
-      if (!InternalKeys.isInternal(key)) {
-        conditions.put(
-            key, state == null ? new Condition.Absent() : new Condition.VersionIs(state.version()));
+      Key guard = guardOf.apply(write.key());
+      Version version = versions.get(guard);
+      boolean hasChanged = staged == null ? version == null : version != null && version.time().compareTo(staged) > 0;
+      if (!hasChanged) {
+        writes.add(write);
+        conditions.put(guard, version == null ? new Condition.Absent() : new Condition.VersionIs(version));
+        if (staged == null) {
+          writes.add(ItemWrite.delete(guard));
+        }
       }
     }
     writes.add(marker);
     return access.commit(writes, conditions);
   }
 
-  /// Reads the existing items of clients, as of a log position or later.
-  private Map<Key, State> read(Stream<ItemWrite> writes, long position) {
-    List<Key> keys =
-        writes.map(ItemWrite::key).filter(key -> !InternalKeys.isInternal(key)).toList();
-    Map<Key, State> states = new HashMap<>();
+  private static Stream<Key> clientKeys(List<ItemWrite> writes) {
+    return writes.stream().map(ItemWrite::key).filter(key -> !InternalKeys.isInternal(key));
+  }
+
+  /// Reads the versions of the existing items, as of the last commit or later.
+  private Map<Key, Version> read(List<Key> keys) {
+    long position = access.lastCommit();
+    Map<Key, Version> versions = new HashMap<>();
     for (int from = 0; from < keys.size(); from += READ_COUNT) {
       List<Key> some = keys.subList(from, Math.min(keys.size(), from + READ_COUNT));
       List<TableAccess.Read> reads = access.read(some, Level.eventual(), Long.MAX_VALUE);
@@ -88,10 +101,10 @@ final class ForeignWrites {
       for (int i = 0; i < some.size(); i++) {
         Item.Sibling item = reads.get(i).item();
         if (item != null) {
-          states.put(some.get(i), new State(item.version(), item.deadlineMillis()));
+          versions.put(some.get(i), item.version());
         }
       }
     }
-    return states;
+    return versions;
   }
 }

@@ -1,5 +1,6 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.wire.RedisItems;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -16,7 +17,6 @@ import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.WriteSet;
-import dev.gamut.redis.executor.StagedWrites.Write;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -28,26 +28,32 @@ import java.util.stream.Collectors;
 /// Commits writes that exceed one log entry, by a redo log in the table itself:
 ///
 ///     stage     store the encoded writes in chunks
-///     decide    check the conditions, and create the pending marker
+///     lock      create the pending marker, and lock the keys against other interfaces
+///     decide    check the conditions, and record the chunks in the marker
 ///     apply     write a slice at a time, and advance the marker with each
 ///     finish    delete the marker and the chunks
 ///
 /// The executor runs nothing else meanwhile, and its successor first finishes a pending commit. So
 /// the commit is atomic and isolated for Redis clients. Other interfaces can see it half applied,
-/// but it does not overwrite their writes; see [ForeignWrites].
+/// but no write of either side is lost; see [ForeignWrites].
 ///
 /// If only its replies or conditions make a commit large, the deciding entry writes its keys, so
 /// that they remain isolated from other interfaces.
 final class StagedCommit {
+  private static final Bytes UNDECIDED = new ByteWriter().u8(StagedWrites.FORMAT_WITH_LOCKS).varint(0).varint(0).take();
+
 
   private final TableAccess access;
   private final int entryBytes;
   private final RedisHost host;
   private final ForeignWrites foreign;
 
-  StagedCommit(RedisHost host, TableSpec table, TableAccess access, int entryBytes) {
+  /// Whether the current commit locks its keys. Release 0.5.0 does not enforce locks.
+  private boolean hasLocks;
+
+  StagedCommit(RedisHost host, TableAccess access, int entryBytes) {
     this.host = host;
-    this.foreign = new ForeignWrites(access, () -> host.clock(table).stampMillis());
+    this.foreign = new ForeignWrites(access);
     this.access = access;
     this.entryBytes = entryBytes;
   }
@@ -78,17 +84,13 @@ final class StagedCommit {
     List<ItemWrite> given = staged.isEmpty() ? List.of(TableAccess.NO_CHANGE) : staged;
     int chunks = 0;
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
-    List<Write> writes =
-        foreign.prepare(given.stream().map(write -> absolute(write, stampMillis)).toList());
-    int format =
-        host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)
-            ? StagedWrites.FORMAT_WITH_EXISTENCE
-            : StagedWrites.FORMAT;
+    List<ItemWrite> writes = given.stream().map(write -> absolute(write, stampMillis)).toList();
+    hasLocks = host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
     int chunkBytes = Math.min(valueSizeMax, entryBytes / 2);
-    ByteWriter out = new ByteWriter().u8(format);
-    for (Iterator<Write> left = writes.iterator(); out.size() > 0 && isApplied(outcome); ) {
+    ByteWriter out = new ByteWriter().u8(StagedWrites.FORMAT);
+    for (Iterator<ItemWrite> left = writes.iterator(); out.size() > 0 && isApplied(outcome); ) {
       while (out.size() <= chunkBytes && left.hasNext()) {
-        StagedWrites.write(left.next(), format, out);
+        StagedWrites.write(left.next(), out);
       }
       Bytes buffered = out.take();
       int size = Math.min(chunkBytes, buffered.length());
@@ -97,10 +99,15 @@ final class StagedCommit {
               List.of(ItemWrite.put(StagedWrites.chunk(chunks++), buffered.slice(0, size))));
       out = new ByteWriter().raw(buffered.slice(size, buffered.length()));
     }
+    if (hasLocks && isApplied(outcome)) {
+      outcome = foreign.lock(set.writes(), ItemWrite.put(InternalKeys.PENDING, UNDECIDED), entryBytes);
+    }
     outcome = isApplied(outcome) ? decide(deciding, set.conditions(), chunks) : outcome;
     try {
       if (isApplied(outcome)) {
         apply(writes, chunks, 0, writes.size());
+      } else if (hasLocks) {
+        abort();
       }
       deleteChunks();
     } catch (Resignation e) {
@@ -113,10 +120,23 @@ final class StagedCommit {
     return outcome instanceof TableAccess.Commit.Applied;
   }
 
-  private static ItemWrite marker(int chunks, int applied) {
+  private void abort() {
+    if (!isApplied(commitInternal(List.of(ItemWrite.delete(InternalKeys.PENDING))))) {
+      throw new Resignation("the locks of a large commit cannot be released", false);
+    }
+  }
+
+  /// Returns whether a commit is decided, and not completely applied.
+  boolean isPending() {
+    Bytes marker = access.readValue(InternalKeys.PENDING);
+    return marker != null && !marker.equals(UNDECIDED);
+  }
+
+  private ItemWrite marker(int chunks, int applied) {
+    int format = hasLocks ? StagedWrites.FORMAT_WITH_LOCKS : StagedWrites.FORMAT;
     return ItemWrite.put(
         InternalKeys.PENDING,
-        new ByteWriter().u8(StagedWrites.FORMAT).varint(chunks).varint(applied).take());
+        new ByteWriter().u8(format).varint(chunks).varint(applied).take());
   }
 
   private static ItemWrite absolute(ItemWrite write, long stampMillis) {
@@ -176,7 +196,7 @@ final class StagedCommit {
   ///
   /// @param first how many writes precede them
   /// @param count of all writes of the commit
-  private void apply(List<Write> writes, int chunks, int first, int count) {
+  private void apply(List<ItemWrite> writes, int chunks, int first, int count) {
     Version staged = access.readVersion(StagedWrites.chunk(chunks - 1));
     if (staged == null) {
       throw new Resignation("another node has taken over", true);
@@ -185,7 +205,7 @@ final class StagedCommit {
     for (int from = 0; from < writes.size(); ) {
       int end = from;
       for (long size = 0; end < writes.size(); end++) {
-        size += writes.get(end).write().size() + ItemWrite.OVERHEAD;
+        size += writes.get(end).size() + ForeignWrites.overhead(writes.get(end));
         if (size > bytesMax && end > from) {
           break;
         }
@@ -195,7 +215,7 @@ final class StagedCommit {
               ? ItemWrite.delete(InternalKeys.PENDING)
               : marker(chunks, first + end);
       TableAccess.Commit outcome =
-          foreign.commit(writes.subList(from, end), staged.time(), progress);
+          foreign.commit(writes.subList(from, end), hasLocks ? null : staged.time(), progress);
       if (isApplied(outcome)) {
         from = end;
         bytesMax = Math.min(entryBytes / 2, 2 * bytesMax + 1);
@@ -217,12 +237,15 @@ final class StagedCommit {
   /// @throws MalformedException if its chunks are incomplete or damaged; they remain
   void recover(Runnable reserveMemory) throws MalformedException {
     Bytes marker = access.readValue(InternalKeys.PENDING);
-    if (marker != null) {
+    if (UNDECIDED.equals(marker)) {
+      abort();
+    } else if (marker != null) {
       reserveMemory.run();
       ByteReader in = StagedWrites.versioned(marker);
+      hasLocks = marker.get(0) == StagedWrites.FORMAT_WITH_LOCKS;
       int chunks = in.natural();
       if (Defect.ABANDON_REDIS_COMMIT.isPlanted()) {
-        apply(List.of(Write.NO_CHANGE), chunks, 0, 1);
+        apply(List.of(TableAccess.NO_CHANGE), chunks, 0, 1);
       } else {
         resume(chunks, in.natural());
       }
@@ -242,10 +265,10 @@ final class StagedCommit {
       var _ = left.next();
     }
     while (left.hasNext()) {
-      List<Write> writes = new ArrayList<>();
+      List<ItemWrite> writes = new ArrayList<>();
       for (long size = 0; size < entryBytes / 2 && left.hasNext(); ) {
         writes.add(left.next());
-        size += writes.getLast().write().size();
+        size += writes.getLast().size();
       }
 
       apply(writes, chunks, done, count);
@@ -253,9 +276,12 @@ final class StagedCommit {
     }
   }
 
+  /// Deletes the chunks, and then in larger pages the unused locks, which sort after them.
   private void deleteChunks() {
+    Bytes locks = Bytes.utf8(RedisItems.LOCKS);
     for (Bytes from = Bytes.EMPTY; from != null; ) {
-      ItemSource.Page page = access.scanInternal(InternalKeys.STAGED, from, 8, true);
+      int count = from.startsWith(locks) ? entryBytes / (4 * ItemWrite.OVERHEAD) : 8;
+      ItemSource.Page page = access.scanInternal(InternalKeys.STAGED, from, count, true);
       if (!page.rows().isEmpty()) {
         var _ =
             commitInternal(page.rows().stream().map(row -> ItemWrite.delete(row.key())).toList());

@@ -15,31 +15,21 @@ import dev.gamut.redis.data.ItemWrite;
 final class StagedWrites {
   static final int FORMAT = 1;
 
-  /// The format of chunks whose writes have [Write#existsUntilMillis].
-  static final int FORMAT_WITH_EXISTENCE = 2;
-
-  /// A write, and the state of its key when it was staged.
-  ///
-  /// @param existsUntilMillis the expiration time of the key's item; 0 if it had none
-  record Write(ItemWrite write, long existsUntilMillis) {
-    static final Write NO_CHANGE = new Write(TableAccess.NO_CHANGE, 0);
-  }
+  /// The format of a marker whose commit has locked its keys.
+  static final int FORMAT_WITH_LOCKS = 2;
 
   /// No valid write is longer.
   private static final int WRITE_BYTES_MAX = 2 * Limits.VALUE_SIZE_MAX;
 
   private final TableAccess access;
   private final int chunks;
-  private final int format;
   private int nextChunk;
   private Bytes unread;
 
   StagedWrites(TableAccess access, int chunks) throws MalformedException {
     this.access = access;
     this.chunks = chunks;
-    Bytes first = readChunk();
-    this.unread = versioned(first).rest();
-    this.format = first.get(0);
+    this.unread = versioned(readChunk()).rest();
   }
 
   static Key chunk(int number) {
@@ -49,7 +39,7 @@ final class StagedWrites {
   static ByteReader versioned(Bytes bytes) throws MalformedException {
     ByteReader in = new ByteReader(bytes);
     int format = in.u8();
-    if (format != FORMAT && format != FORMAT_WITH_EXISTENCE) {
+    if (format != FORMAT && format != FORMAT_WITH_LOCKS) {
       throw new MalformedException("unsupported format of a large commit");
     }
     return in;
@@ -68,11 +58,11 @@ final class StagedWrites {
     return !unread.isEmpty() || nextChunk < chunks;
   }
 
-  Write next() throws MalformedException {
+  ItemWrite next() throws MalformedException {
     while (true) {
       ByteReader in = new ByteReader(unread);
       try {
-        Write write = new Write(read(in), format == FORMAT ? 0 : in.varint());
+        ItemWrite write = read(in);
         unread = in.rest();
         return write;
       } catch (MalformedException e) {
@@ -85,15 +75,11 @@ final class StagedWrites {
     }
   }
 
-  static void write(Write staged, int format, ByteWriter out) {
-    ItemWrite write = staged.write();
+  static void write(ItemWrite write, ByteWriter out) {
     out.bytes(write.key().partitionKey())
         .bytes(write.key().sortKey())
         .varint(write.expiresAtMillis());
     out.optional(write.value(), value -> value.write(out));
-    if (format != FORMAT) {
-      out.varint(staged.existsUntilMillis());
-    }
   }
 
   private static ItemWrite read(ByteReader in) throws MalformedException {

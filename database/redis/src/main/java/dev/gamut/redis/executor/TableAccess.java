@@ -56,7 +56,7 @@ final class TableAccess {
               + " store: delete through another node, or use FLUSHDB",
           false);
 
-  private static final String LOCK = "gamut.redis.executor";
+  private static final String LOCK = RedisItems.EXECUTOR_LOCK;
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
   /// Items that are read at once. Their sizes are unknown, and each can have 1 MiB.

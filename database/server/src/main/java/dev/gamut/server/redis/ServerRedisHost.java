@@ -1,5 +1,6 @@
 package dev.gamut.server.redis;
 
+import dev.gamut.model.Table;
 import com.sun.management.ThreadMXBean;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
@@ -219,6 +220,11 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
   @Override
   public void send(NodeId to, Bytes frame) {
     node.gateways().send(to, frame);
+  }
+
+  @Override
+  public void ifCommitIsPending(Table table, Runnable task) {
+    node.gateways().ifCommitIsPending(table, () -> post(task));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.redis;
 
+import dev.gamut.model.Table;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -165,6 +166,11 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   @Override
   public void send(NodeId to, Bytes frame) {
     node.gateways().send(to, frame);
+  }
+
+  @Override
+  public void ifCommitIsPending(Table table, Runnable task) {
+    node.gateways().ifCommitIsPending(table, () -> loop().post(task));
   }
 
   @Override

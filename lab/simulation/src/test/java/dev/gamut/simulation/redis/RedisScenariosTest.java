@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// The Redis service across full disks, conversions and failovers at chosen moments.
 final class RedisScenariosTest {
-  private static final String LARGE_SCRIPT =
+  static final String LARGE_SCRIPT =
       "for i = 1, 20 do redis.call('set', 'b' .. i, ('x'):rep(50000 + i)) end";
 
   private static void assertHas(String part, String reply) {
@@ -47,7 +47,7 @@ final class RedisScenariosTest {
   }
 
   /// Leaves a staged commit half applied, on nodes that run no executor.
-  private static void interruptLargeCommit(RedisScenario it) {
+  static void interruptLargeCommit(RedisScenario it) {
     var _ = it.leader().send("eval", LARGE_SCRIPT, "0");
     while (it.get(Key.of("b2")) == null) {
       it.world.runFor(1_000);

@@ -1,0 +1,108 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.RedisItems;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.wire.TransactionRequest.Step;
+import dev.gamut.storage.Store;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Enforces the locks on the keys that a Redis commit of several log entries has yet to write.
+///
+/// An unconditional put or delete is ordered after the commit: it removes the lock, and the commit
+/// then skips the key. Any other write would miss the commit's value, so its client must retry.
+/// Locks are items, and thus survive failovers, migrations and restores.
+final class RedisLocks {
+  static final Result.Refused LOCKED =
+      Result.Refused.forNow(Result.Reason.RECOVERING, "a large Redis command is writing the key");
+
+  private static final Bytes HASHED_MARKER = RedisItems.PENDING.place(PartitionBy.HASH);
+  private static final Bytes RANGED_MARKER = RedisItems.PENDING.place(PartitionBy.RANGE);
+
+  private final boolean isOnlyPartition;
+  private final AppliedItems items;
+  private final Fences fences;
+
+  RedisLocks(PartitionDescriptor descriptor, AppliedItems items, Fences fences) {
+    this.isOnlyPartition = descriptor.from().isEmpty() && descriptor.to() == null;
+    this.items = items;
+    this.fences = fences;
+  }
+
+  /// Returns false if no executor has used the table, or the command deletes an expired item.
+  boolean mayBlock(Command command) {
+    return isOnlyPartition && fences.knows(RedisItems.EXECUTOR_LOCK) && command.id().client() != 0;
+  }
+
+  /// Reports the locks on the keys of an operation, by their own encoded keys.
+  void find(Operation operation, Store.Batch batch, Consumer<Map<Bytes, Item>> done) {
+    List<Bytes> keys =
+        switch (operation) {
+          case Operation.Write write -> List.of(write.encodedKey());
+          case Operation.OfTransaction(TransactionRequest.Prepare it) -> foreignKeys(it.steps());
+          case Operation.OfTransaction(TransactionRequest.Decide it) -> foreignKeys(it.steps());
+          default -> List.of();
+        };
+    if (keys.isEmpty()) {
+      done.accept(Map.of());
+      return;
+    }
+    readExisting(
+        List.of(HASHED_MARKER, RANGED_MARKER),
+        batch,
+        markers -> {
+          PartitionBy order = markers.containsKey(HASHED_MARKER) ? PartitionBy.HASH : PartitionBy.RANGE;
+          readExisting(markers.isEmpty() ? List.of() : locksOf(keys, order), batch, done);
+        });
+  }
+
+  private static List<Bytes> foreignKeys(List<Step> steps) {
+    Operation.Write first = steps.isEmpty() ? null : steps.getFirst().write();
+    boolean isOfExecutor =
+        first != null
+            && first.condition() instanceof Condition.Fenced(String lock, _, _)
+            && lock.equals(RedisItems.EXECUTOR_LOCK);
+    return isOfExecutor ? List.of() : steps.stream().map(Step::encodedKey).toList();
+  }
+
+  private static List<Bytes> locksOf(List<Bytes> encodedKeys, PartitionBy order) {
+    List<Bytes> locks = new ArrayList<>();
+    for (Bytes encodedKey : encodedKeys) {
+      try {
+        Key key = Key.atPlace(order, encodedKey);
+        if (key.sortKey().isEmpty()) {
+          locks.add(RedisItems.lockOf(key).place(order));
+        }
+      } catch (MalformedException _) {
+        // An executor cannot have locked such a key.
+      }
+    }
+    return locks;
+  }
+
+  private void readExisting(List<Bytes> keys, Store.Batch batch, Consumer<Map<Bytes, Item>> done) {
+    Map<Bytes, Item> found = new LinkedHashMap<>();
+    items.visitAll(
+        batch,
+        new ArrayList<@Nullable Bytes>(keys),
+        (index, item) -> {
+          if (item != null) {
+            found.put(keys.get(index), item);
+          }
+        },
+        () -> done.accept(found));
+  }
+}
