@@ -80,7 +80,7 @@ func (t *Table) pollChanges(ctx context.Context, from string, wait, timeout time
 func (t *Table) Changes(ctx context.Context, from string) iter.Seq2[ChangeEvent, error] {
 	return func(yield func(ChangeEvent, error) bool) {
 		for position := from; ; {
-			page, err := t.pollChanges(ctx, position, silence, t.client.cluster.timeout)
+			page, err := t.pollChanges(ctx, position, silence, t.client.cluster.timeout())
 			if errors.Is(err, ErrUnavailable) && position != Start && position != Now && sleep(ctx, 500*time.Millisecond) {
 				slog.WarnContext(ctx, "gamut: cannot read the change feed, retrying", "table", t.name, "error", err)
 				continue

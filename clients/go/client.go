@@ -32,7 +32,8 @@ type Config struct {
 	Credentials string
 	// Token replaces the token in Credentials. It enables TLS.
 	Token string
-	// Timeout limits a call, with its retries, whose context has no deadline. The default is 10 s.
+	// Timeout limits a call, with its retries, whose context has no deadline. The default is 10 s,
+	// plus 20 round trips between distant nodes.
 	Timeout time.Duration
 	// AttemptTimeout is the time after which the client first tries another node. The default is 2 s.
 	AttemptTimeout time.Duration
@@ -58,7 +59,6 @@ func Connect(config Config) (*Client, error) {
 	}
 	c := &cluster{
 		config:         config,
-		timeout:        cmp.Or(config.Timeout, 10*time.Second),
 		attemptTimeout: cmp.Or(config.AttemptTimeout, 2*time.Second),
 		granting:       make(chan struct{}, 1),
 		calls:          make(chan struct{}, callsMax),
@@ -175,7 +175,7 @@ func (c *Client) OpenTable(ctx context.Context, name string, options TableOption
 		definition := TableOptions{}
 		maps.Copy(definition, options)
 		definition["name"] = name
-		create := &request{method: http.MethodPost, target: "/v1/tables", timeout: 15 * time.Second}
+		create := &request{method: http.MethodPost, target: "/v1/tables", timeout: 15*time.Second + c.cluster.roundTrips(roundTripsPerCall)}
 		create.attemptTimeout = create.timeout
 		if create.body, err = marshal(definition); err == nil {
 			_, err = c.cluster.send(ctx, create)

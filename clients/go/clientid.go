@@ -124,10 +124,7 @@ func (c *cluster) clientID(ctx context.Context, deadline time.Time) (*clientID, 
 func (c *cluster) grant(ctx context.Context) (*clientID, error) {
 	requestedAt := time.Now()
 	target := "/v1/clients?lifetimeMillis=" + millis(clientIDLifetime)
-	var granted struct {
-		Client          string
-		RoundTripMillis int64
-	}
+	var granted struct{ Client string }
 	if err := c.call(ctx, &request{method: http.MethodPost, target: target, isUrgent: true}, &granted); err != nil {
 		return nil, err
 	}
@@ -137,7 +134,6 @@ func (c *cluster) grant(ctx context.Context) (*clientID, error) {
 		usableUntil: requestedAt.Add(clientIDLifetime / 10 * 9).Unix(),
 		next:        1,
 	}
-	c.roundTripMillis.Store(granted.RoundTripMillis)
 	c.id.Store(id)
 	return id, nil
 }

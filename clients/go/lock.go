@@ -85,7 +85,7 @@ func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*L
 }
 
 func (l *Lock) acquire(ctx context.Context, owner string, waitUntil time.Time) error {
-	for time.Since(waitUntil) < l.cluster.timeout {
+	for time.Since(waitUntil) < l.cluster.timeout() {
 		validUntil, err := l.request(ctx, owner, time.Now().Add(min(time.Until(waitUntil), waitMax)))
 		if l.validUntil.Store(&validUntil); err == nil && l.IsHeld() {
 			return nil
@@ -158,7 +158,7 @@ func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (
 			"claim": claim, "owner": owner, "leaseMillis": l.lease.Milliseconds(), "waitMillis": r.wait().Milliseconds(),
 		})
 	}
-	r.probe = func() { _, _ = l.extend(ctx, l.cluster.timeout) } // Any response will do.
+	r.probe = func() { _, _ = l.extend(ctx, l.cluster.timeout()) } // Any response will do.
 	var held struct{ FencingToken, ValidMillis int64 }
 	if err := l.cluster.call(ctx, r, &held); err != nil {
 		return time.Time{}, err
@@ -212,6 +212,6 @@ func (l *Lock) abandon(ctx context.Context) {
 		return
 	}
 	r := &request{method: http.MethodDelete, target: l.path + "/" + *claim + l.query, isUrgent: true, isRelease: true}
-	r.timeout = min(l.lease, l.cluster.timeout)
+	r.timeout = min(l.lease, l.cluster.timeout())
 	_, _ = l.cluster.send(context.WithoutCancel(ctx), r) // The lease ends by itself.
 }

@@ -39,18 +39,19 @@ const (
 	callsMax = 128
 	// A transaction aborts unless it is prepared within half of an attempt.
 	roundTripsPerAttempt = 5
+	roundTripsPerCall    = 20
 )
 
 // cluster is the state that the operations of one client share.
 type cluster struct {
-	config                  Config
-	bases                   []string
-	transport               *http.Transport
-	credentials             atomic.Pointer[credentials]
-	timeout, attemptTimeout time.Duration
-	node                    atomic.Int32
-	roundTripMillis         atomic.Int64
-	id                      atomic.Pointer[clientID]
+	config          Config
+	bases           []string
+	transport       *http.Transport
+	credentials     atomic.Pointer[credentials]
+	attemptTimeout  time.Duration
+	node            atomic.Int32
+	roundTripMillis atomic.Int64
+	id              atomic.Pointer[clientID]
 	// locks has a key for each *Lock that is held or awaited.
 	locks           sync.Map
 	granting, calls chan struct{}
@@ -71,6 +72,7 @@ type request struct {
 	// writeCount is the number of items that the request writes, each with an operation ID.
 	writeCount              int
 	id                      *clientID
+	numberedAt              time.Time
 	timeout, attemptTimeout time.Duration
 	// waitUntil is the time until which the node may deliberately delay its response.
 	waitUntil time.Time
@@ -80,6 +82,29 @@ type request struct {
 	prepare func()
 	// check finds failures in a successful response, given whether an earlier response was lost.
 	check func(r *response, isLost bool) *Error
+}
+
+// roundTrips returns the time of count round trips between the most distant nodes.
+func (c *cluster) roundTrips(count int64) time.Duration {
+	return time.Duration(count*c.roundTripMillis.Load()) * time.Millisecond
+}
+
+// timeout returns the time for a call whose context has no deadline.
+func (c *cluster) timeout() time.Duration {
+	return cmp.Or(c.config.Timeout, 10*time.Second+c.roundTrips(roundTripsPerCall))
+}
+
+// deadline returns when a call must end. The default grows once a node has reported its distance.
+func (c *cluster) deadline(ctx context.Context, r *request, start time.Time) time.Time {
+	deadline, hasDeadline := ctx.Deadline()
+	if own := start.Add(cmp.Or(r.timeout, c.timeout())); !hasDeadline || (r.timeout != 0 && own.Before(deadline)) {
+		deadline = own
+	}
+	// The client ID must outlive the retries.
+	if r.id != nil && r.numberedAt.Add(attemptMax).Before(deadline) {
+		return r.numberedAt.Add(attemptMax)
+	}
+	return deadline
 }
 
 // ended returns an error if the client is closed or the context has ended.
@@ -126,28 +151,20 @@ func (c *cluster) send(ctx context.Context, r *request) (*response, error) {
 		}
 		defer func() { <-c.calls }()
 	}
-	deadline, hasDeadline := ctx.Deadline()
-	if own := time.Now().Add(r.wait() + cmp.Or(r.timeout, c.timeout)); !hasDeadline ||
-		(r.timeout != 0 && own.Before(deadline)) {
-		deadline = own
-	}
+	start := time.Now().Add(r.wait())
 	if r.header == nil {
 		r.header = make(http.Header, 4)
 	}
 	if r.writeCount > 0 {
-		id, first, err := c.number(ctx, r.writeCount, deadline)
+		id, first, err := c.number(ctx, r.writeCount, c.deadline(ctx, r, start))
 		if err != nil {
 			return nil, err
 		}
 		defer id.finish(first)
-		r.id = id
+		r.id, r.numberedAt = id, time.Now()
 		r.header["Gamut-Operation-Id"] = []string{id.text + "." + strconv.FormatInt(first, 10)}
-		// The client ID must outlive the retries.
-		if latest := time.Now().Add(attemptMax); latest.Before(deadline) {
-			deadline = latest
-		}
 	}
-	return c.retry(ctx, r, deadline)
+	return c.retry(ctx, r, start)
 }
 
 func (r *request) wait() time.Duration {
@@ -158,9 +175,9 @@ func (r *request) wait() time.Duration {
 }
 
 // retry sends a request to one node after another until it has a conclusive response.
-func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*response, error) {
-	distance := roundTripsPerAttempt * time.Duration(c.roundTripMillis.Load()) * time.Millisecond
-	limit := cmp.Or(r.attemptTimeout, c.attemptTimeout+distance)
+func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*response, error) {
+	deadline := c.deadline(ctx, r, start)
+	limit := r.attemptTimeout
 	node, isLost, failures, reloads := int(c.node.Load()), false, 0, 0
 	// effectiveAt is when the first attempt was sent that may have been applied, also in part.
 	var effectiveAt time.Time
@@ -177,6 +194,9 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		now := time.Now()
 		if failure := c.ended(ctx); failure != nil && !r.isRelease {
 			return nil, failure.final(isLost)
+		}
+		if r.attemptTimeout == 0 {
+			limit = max(limit, c.attemptTimeout+c.roundTrips(roundTripsPerAttempt))
 		}
 		budget, wait := min(limit, deadline.Sub(now), attemptMax), r.wait()
 		var age time.Duration
@@ -198,6 +218,7 @@ func (c *cluster) retry(ctx context.Context, r *request, deadline time.Time) (*r
 		if failure == nil {
 			return received, nil
 		}
+		deadline = c.deadline(ctx, r, start)
 		// The transport may still be reading the header of this attempt.
 		r.header = r.header.Clone()
 		if isProbed && received == nil && time.Since(now) >= silence && ctx.Err() == nil {
@@ -306,6 +327,10 @@ func (c *cluster) attempt(ctx context.Context, base string, r *request, timeout 
 		return nil, unknown(fmt.Sprintf("no response from %s: %v", base, err), err)
 	case err != nil:
 		return nil, unavailable(fmt.Sprintf("no response from %s: %v", base, err), err)
+	}
+	if values := received.header["Gamut-Round-Trip-Millis"]; len(values) > 0 {
+		roundTrip, _ := strconv.ParseUint(values[0], 10, 16)
+		c.roundTripMillis.Store(int64(roundTrip))
 	}
 	if token := received.header["Gamut-Session"]; r.session != nil && len(token) > 0 {
 		r.session.token.Store(token[0])

@@ -47,7 +47,7 @@ type slot struct {
 func (c *Client) Transact(ctx context.Context, body func(*Tx) error) error {
 	deadline, hasDeadline := ctx.Deadline()
 	if !hasDeadline {
-		deadline = time.Now().Add(c.cluster.timeout)
+		deadline = time.Now().Add(c.cluster.timeout())
 	}
 	for failures := 0; ; failures++ {
 		if failure := c.cluster.ended(ctx); failure != nil {

@@ -167,9 +167,18 @@ class SharedTest(unittest.TestCase):
 
     @each_client()
     def test_an_attempt_gets_more_time_if_the_nodes_are_distant(self):
-        self.respond("/clients", (200, {"client": "1-1", "roundTripMillis": 800}))
+        self.respond("/clients", (200, {"client": "1-1"}, ("Gamut-Round-Trip-Millis", "800")))
         self.driver().ok("put", **ITEM, value=1)
         self.assertGreater(int(self.calls("/items/")[0].headers["Gamut-Timeout-Millis"]), 4000)
+
+    @each_client()
+    def test_only_the_default_timeout_grows_with_the_distance(self):
+        late = (*error(503, "unavailable", "timed out"), ("Gamut-Round-Trip-Millis", "2000"))
+        for timeout_ms in (None, 10_000):
+            self.respond("/items/", late)
+            self.driver(timeout_ms=timeout_ms).call("get", **ITEM)
+            budget = int(self.calls("/items/")[-1].headers["Gamut-Timeout-Millis"])
+            self.assertEqual(budget > 10_000, timeout_ms is None)
 
     @each_client()
     def test_a_wait_for_a_lock_leaves_a_frozen_node_with_the_same_claim(self):

@@ -12,7 +12,7 @@ export interface ConnectOptions {
   credentials?: string;
   /** A token that replaces the one in `credentials`. Enables TLS. */
   token?: string;
-  /** The time for each call, including its retries. The default is 10,000. */
+  /** The time for each call, including its retries. The default is 10,000, plus 20 round trips. */
   timeoutMs?: number;
   /** The time after which the client first tries another node. The default is 2,000. */
   attemptTimeoutMs?: number;

@@ -24,6 +24,7 @@ const SPREAD_MAX = 32_768;
 const POLL_MS = 5;
 // A transaction aborts unless it is prepared within half of an attempt.
 const ROUND_TRIPS_PER_ATTEMPT = 5;
+const ROUND_TRIPS_PER_CALL = 20;
 const NO_CLIENT_ID = "writes need a client ID, and no node granted one";
 // A pause between attempts notices within this time that the client was closed.
 const PAUSE_SLICE_MS = 500;
@@ -97,14 +98,14 @@ export function json<T>(response: Response): T {
 
 /** The state that the operations of one client share. */
 export class Cluster {
-  readonly timeoutMs: number;
+  private readonly givenTimeoutMs: number | undefined;
   readonly attemptTimeoutMs: number;
   /** The locks that are held or awaited. */
   readonly locks = new Set<{ revoke(): Promise<void> }>();
   private readonly calls = new Semaphore(CALLS_MAX);
   private node: number;
   private id?: ClientId;
-  private distanceMs = 0;
+  private roundTripMs = 0;
   private granting?: Promise<ClientId>;
   private isClosed = false;
 
@@ -112,12 +113,17 @@ export class Cluster {
     private readonly pool: Pool,
     options: ConnectOptions,
   ) {
-    this.timeoutMs = options.timeoutMs ?? 10_000;
+    this.givenTimeoutMs = options.timeoutMs;
     this.attemptTimeoutMs = options.attemptTimeoutMs ?? 2_000;
     if (!(this.timeoutMs > 0 && this.timeoutMs <= 300_000 && this.attemptTimeoutMs > 0)) {
       throw new RangeError("timeouts must be positive and at most 300,000 ms");
     }
     this.node = Math.floor(Math.random() * pool.addresses.length);
+  }
+
+  /** The time for a call. The default grows with the distance between the nodes. */
+  get timeoutMs(): number {
+    return this.givenTimeoutMs ?? 10_000 + ROUND_TRIPS_PER_CALL * this.roundTripMs;
   }
 
   /** Throws if the client is closed. `isLost` is whether a write may have been applied. */
@@ -133,15 +139,14 @@ export class Cluster {
   /** Sends a write of `count` items with an operation ID, so that it is applied once. */
   write(request: Request, count = 1): Promise<Response> {
     return this.inTurn(request, async () => {
-      const deadline = performance.now() + this.timeoutMs;
-      const [id, first] = await this.number(count, deadline);
+      const start = performance.now();
+      const [id, first] = await this.number(count, start + this.timeoutMs);
       const { headers } = request;
       headers["gamut-operation-id"] = `${id.text}.${first}`;
       request.prepare = () => (headers["gamut-lowest-unfinished"] = String(lowestUnfinished(id)));
       request.isWrite = true;
-      request.timeoutMs = Math.max(1, deadline - performance.now());
       try {
-        return await this.send(request);
+        return await this.send(request, start);
       } catch (error) {
         if (isClientIdExpired(error) && this.id === id) this.id = undefined; // A clock has jumped.
         throw error;
@@ -190,9 +195,7 @@ export class Cluster {
     const path = `/v1/clients?lifetimeMillis=${CLIENT_ID_MS}`;
     this.granting ??= this.send({ method: "POST", path, headers: {} })
       .then((response) => {
-        const granted = json<{ client: string; roundTripMillis?: number }>(response);
-        this.distanceMs = ROUND_TRIPS_PER_ATTEMPT * (granted.roundTripMillis ?? 0);
-        const text = granted.client;
+        const text = json<{ client: string }>(response).client;
         const unfinished = new Set<number>();
         return (this.id = { text, requestedAt, renewedAt: -Infinity, next: 1, unfinished });
       })
@@ -206,13 +209,12 @@ export class Cluster {
   }
 
   /** Sends a request to one node after another until it has a conclusive response. */
-  async send(request: Request): Promise<Response> {
+  async send(request: Request, start = performance.now()): Promise<Response> {
     const { addresses } = this.pool;
-    const start = performance.now();
-    const deadline =
-      Math.max(start, request.waitUntil ?? 0) + (request.timeoutMs ?? this.timeoutMs);
-    let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs + this.distanceMs;
-    let [now, node, isLost, failures] = [start, this.node, false, 0];
+    const waitEnd = Math.max(start, request.waitUntil ?? 0);
+    let [now, node, isLost, failures] = [performance.now(), this.node, false, 0];
+    let deadline = Math.max(now + 1, waitEnd + (request.timeoutMs ?? this.timeoutMs));
+    let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs;
     // When the first attempt was sent that may have been applied, also in part.
     let effectiveAt: number | undefined;
     const reloadPauses = this.pool.hasCredentials ? [...RELOAD_PAUSES_MS] : [];
@@ -221,7 +223,8 @@ export class Cluster {
       request.signal?.throwIfAborted();
       if (!request.isRelease) this.checkOpen(isLost);
       const address = addresses[node] as Address;
-      const budget = Math.min(limit, deadline - now);
+      const distance = request.attemptTimeoutMs ? 0 : ROUND_TRIPS_PER_ATTEMPT * this.roundTripMs;
+      const budget = Math.min(limit + distance, deadline - now);
       const wait = Math.max(0, (request.waitUntil ?? 0) - now);
       prepare(request, budget, now - (effectiveAt ?? now));
       const probe = wait > LAST_WAIT_MS ? request.probe : undefined;
@@ -234,6 +237,9 @@ export class Cluster {
         throw request.signal.reason;
       }
       if (!request.isWrite && !request.isRelease) this.checkOpen();
+      if ("headers" in result)
+        this.roundTripMs = Number(result.headers["gamut-round-trip-millis"]) || this.roundTripMs;
+      deadline = Math.max(deadline, waitEnd + (request.timeoutMs ?? this.timeoutMs));
       const error = failure(request, address, result, isLost);
       if (error === undefined) return result as Response;
       const isTimedOut = "cause" in result && performance.now() - now >= timeout * 0.9;

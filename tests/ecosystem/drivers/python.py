@@ -22,8 +22,9 @@ import gamutdb
 VARIANT, SETTINGS = sys.argv[1], json.loads(sys.argv[2])
 IS_ASYNC = VARIANT == "python-async"
 CREDENTIALS = Path(SETTINGS["credentials"])
+OPTIONS = {"timeout": SETTINGS["timeoutMs"] / 1000} if SETTINGS["timeoutMs"] else {}
 DB = (gamutdb.connect_async if IS_ASYNC else gamutdb.connect)(
-    *SETTINGS["addresses"], credentials=CREDENTIALS, timeout=SETTINGS["timeoutMs"] / 1000
+    *SETTINGS["addresses"], credentials=CREDENTIALS, **OPTIONS
 )
 LOCKS = {}
 OUTPUT = threading.Lock()

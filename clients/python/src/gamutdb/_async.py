@@ -104,7 +104,7 @@ class AsyncClient:
 
         After a conflict, `body` runs again, so it should have no other side effects.
         """
-        deadline = time.monotonic() + self._cluster.config.timeout
+        deadline = time.monotonic() + self._cluster.timeout
         for failures in count():
             transaction = AsyncTransaction(self)
             try:
@@ -128,7 +128,7 @@ class AsyncClient:
         """Releases this client's locks and closes its connections. Has no effect on a session."""
         if self._session is None:
             self._cluster.is_closed = True
-            deadline = time.monotonic() + self._cluster.config.timeout
+            deadline = time.monotonic() + self._cluster.timeout
             self._pool.abort()
             await _complete(lambda: self._close(deadline))
 

@@ -16,7 +16,7 @@ class ConnectOptions(TypedDict, total=False):
     token: str
     """A token that replaces the one in `credentials`. Enables TLS."""
     timeout: float
-    """Seconds for each call, including its retries. The default is 10."""
+    """Seconds for each call, including its retries. The default is 10, plus 20 round trips."""
     attempt_timeout: float
     """Seconds after which the client first tries another node. The default is 2."""
     decimals: bool
@@ -44,6 +44,7 @@ class Config:
             raise ValueError("specify at least one address, such as localhost:7401")
         self.addresses = [_parse_address(text) for text in texts]
         self.timeout = options.get("timeout", 10.0)
+        self.has_default_timeout = "timeout" not in options
         self.attempt_timeout = options.get("attempt_timeout", 2.0)
         if not (0 < self.timeout <= 300 and self.attempt_timeout > 0):
             raise ValueError("timeouts must be positive and at most 300 seconds")

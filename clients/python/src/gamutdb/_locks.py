@@ -81,7 +81,7 @@ class Lease:
                     raise
                 if is_waiting:  # A node keeps a claim whose request was repeated.
                     yield from self._delete_claim()
-            if monotonic() > wait_until + self._cluster.config.timeout:
+            if monotonic() > wait_until + self._cluster.timeout:
                 raise UnavailableError(f"the lease of lock {self.name} expired", "unavailable")
 
     def _request(self, wait_until: float) -> Operation[bool]:
@@ -95,7 +95,7 @@ class Lease:
             request.body = _json.dumps({**claim, "waitMillis": wait})
 
         request = Request("POST", self._target(), wait_until=wait_until, prepare=prepare)
-        request.probe = lambda: self._extend(self._cluster.config.timeout)
+        request.probe = lambda: self._extend(self._cluster.timeout)
         held = self._cluster.loads((yield from self._cluster.send(request)).body)
         self._token = held["fencingToken"]
         # The response may have been delayed, so its validity counts from the request.
@@ -146,7 +146,7 @@ class Lease:
     def _delete_claim(self, deadline: float = inf) -> Operation[None]:
         request = Request("DELETE", self._target("/" + self._claim), is_release=True)
         remaining = max(0.001, deadline - monotonic())
-        request.timeout = min(self._lease, self._cluster.config.timeout, remaining)
+        request.timeout = min(self._lease, self._cluster.timeout, remaining)
         with suppress(GamutError):  # The lease ends by itself.
             yield from self._cluster.send(request)
 

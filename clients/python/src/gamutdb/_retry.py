@@ -47,6 +47,7 @@ _SPREAD_MAX = 32_768
 _POLL_SECONDS = 0.005
 # A transaction aborts unless it is prepared within half of an attempt.
 _ROUND_TRIPS_PER_ATTEMPT = 5
+_ROUND_TRIPS_PER_CALL = 20
 _NO_CLIENT_ID = "writes need a client ID, and no node granted one"
 _UNTRANSFORMED = "Accept-Encoding: identity\r\nCache-Control: no-transform\r\n"
 # A pause between attempts notices within this time that the client was closed.
@@ -152,10 +153,16 @@ class Cluster:
         self._node = random.randrange(len(config.addresses))
         self._id: _ClientId | None = None
         self._granting_until = 0.0
-        self._distance_seconds = 0.0
+        self._round_trip = 0.0
         self.leases: set[Lease] = set()
         """The locks that are held or awaited."""
         self.is_closed = False
+
+    @property
+    def timeout(self) -> float:
+        """The seconds for a call. The default grows with the distance between the nodes."""
+        count = _ROUND_TRIPS_PER_CALL if self.config.has_default_timeout else 0
+        return self.config.timeout + count * self._round_trip
 
     def check_open(self, is_lost: bool = False) -> None:
         """Fails if the client is closed. `is_lost` is whether a write may have been applied."""
@@ -164,9 +171,8 @@ class Cluster:
 
     def write(self, request: Request, count: int = 1) -> Operation[Response]:
         """Sends a write of `count` items with an operation ID, so that it is applied once."""
-        timeout = request.timeout or self.config.timeout
-        deadline = monotonic() + timeout
-        client, first = yield from self._number(count, deadline)
+        start = monotonic()
+        client, first = yield from self._number(count, start + (request.timeout or self.timeout))
 
         def prepare(request: Request) -> None:
             request.headers["Gamut-Lowest-Unfinished"] = str(client.lowest_unfinished())
@@ -174,9 +180,8 @@ class Cluster:
         request.headers["Gamut-Operation-Id"] = f"{client.text}.{first}"
         request.prepare = prepare
         request.is_write = True
-        request.timeout = max(0.001, deadline - monotonic())
         try:
-            return (yield from self.send(request))
+            return (yield from self.send(request, start))
         except GamutError as error:
             if is_client_id_expired(error):
                 client.usable_until = 0  # A clock has jumped.
@@ -219,17 +224,16 @@ class Cluster:
         except GeneratorExit:
             self._granting_until = 0  # Other writes must not wait for a cancelled request.
             raise
-        granted = self.loads(response.body)
-        self._distance_seconds = _ROUND_TRIPS_PER_ATTEMPT * granted.get("roundTripMillis", 0) / 1000
-        self._id = _ClientId(granted["client"], requested_at)
+        self._id = _ClientId(self.loads(response.body)["client"], requested_at)
         self._granting_until = 0
 
-    def send(self, request: Request) -> Operation[Response]:
+    def send(self, request: Request, start: float | None = None) -> Operation[Response]:
         """Sends a request to one node after another until it has a conclusive response."""
         addresses = self.config.addresses
-        start = now = monotonic()
-        deadline = max(start, request.wait_until) + (request.timeout or self.config.timeout)
-        limit = request.attempt_timeout or self.config.attempt_timeout + self._distance_seconds
+        now = monotonic()
+        start = max(start or now, request.wait_until)
+        deadline = max(now + 0.001, start + (request.timeout or self.timeout))
+        limit = request.attempt_timeout or self.config.attempt_timeout
         node, failures, is_lost = self._node, 0, False
         untrusted: set[int] = set()
         reload_pauses = list(_RELOAD_PAUSES) if self.config.credentials is not None else []
@@ -239,7 +243,8 @@ class Cluster:
         while True:
             if not request.is_release:
                 self.check_open(is_lost)
-            budget = min(limit, deadline - now)
+            distance = 0 if request.attempt_timeout else _ROUND_TRIPS_PER_ATTEMPT * self._round_trip
+            budget = min(limit + distance, deadline - now)
             age = 0 if effective_at is None else max(1e-6, now - effective_at)
             data = self._encode(request, addresses[node], budget, age)
             wait = max(0, request.wait_until - now)
@@ -260,6 +265,7 @@ class Cluster:
             if error is None:
                 assert isinstance(result, Response)
                 return result
+            deadline = max(deadline, start + (request.timeout or self.timeout))
             if probe and isinstance(result, NoResponse) and monotonic() - now >= timeout * 0.9:
                 with suppress(GamutError):
                     yield from probe()
@@ -332,6 +338,8 @@ class Cluster:
             if result.was_sent:
                 return UnknownOutcomeError(message, "unknown_outcome")
             return UnavailableError(message, "unavailable")
+        if (millis := result.headers.get("gamut-round-trip-millis", "")).isdecimal():
+            self._round_trip = int(millis) / 1000
         if request.session and "gamut-session" in result.headers:
             request.session.token = result.headers["gamut-session"]
         if result.status in (200, 300):

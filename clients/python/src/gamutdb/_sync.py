@@ -90,7 +90,7 @@ class Client:
 
         After a conflict, `body` runs again, so it should have no other side effects.
         """
-        deadline = time.monotonic() + self._cluster.config.timeout
+        deadline = time.monotonic() + self._cluster.timeout
         for failures in count():
             transaction = Transaction(self)
             try:
@@ -116,7 +116,7 @@ class Client:
         """Releases this client's locks and closes its connections. Has no effect on a session."""
         if self._session is None:
             self._cluster.is_closed = True
-            deadline = time.monotonic() + self._cluster.config.timeout
+            deadline = time.monotonic() + self._cluster.timeout
             _complete(lambda: self._close(deadline))
 
     def _close(self, deadline: float) -> None:

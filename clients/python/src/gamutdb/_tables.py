@@ -105,7 +105,7 @@ def create_table(
             if error.code != "no_such_table":
                 raise
     request.is_write = not exist_ok
-    request.timeout = request.attempt_timeout = max(15, cluster.config.timeout)
+    request.timeout = request.attempt_timeout = max(15, cluster.timeout)
     try:
         yield from cluster.send(request)
     except GamutError as error:

@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.channel.RoundTripEstimate;
 import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.base.Invariant;
@@ -292,7 +293,7 @@ public final class Gamut implements AutoCloseable, Locks {
 
   /// Returns the catalog (the cluster's metadata) as one of the nodes currently knows it.
   public Catalog catalog() {
-    return Results.as(Reply.CatalogIs.class, call(new Call.GetCatalog(CHANGE_DEADLINE.toNanos())))
+    return Results.as(Reply.CatalogIs.class, call(new Call.GetCatalog(withDistance(CHANGE_DEADLINE).toNanos())))
         .catalog();
   }
 
@@ -473,6 +474,10 @@ public final class Gamut implements AutoCloseable, Locks {
         call(new Call.GetConflicts(table, null, countMax, deadline().toNanos())));
   }
 
+  private Duration withDistance(Duration time) {
+    return time.plusNanos(RoundTripEstimate.PER_DEFAULT_TIMEOUT * world.dialer().clusterRoundTripNanos());
+  }
+
   void change(CatalogChange change) {
     long nanos = Math.max(CHANGE_DEADLINE.toNanos(), deadline().toNanos());
     Results.requireChanged(call(new AdminCall(change, false, nanos)), scheduler.logger());
@@ -572,7 +577,7 @@ public final class Gamut implements AutoCloseable, Locks {
     }
     var ending = new OpenResources.Ending(Mailbox.CLOSED, Thread.currentThread());
     world.loop().post(() -> resources.endAll(ending));
-    scheduler.awaitUninterruptibly(resources.drained(), RELEASE_WAIT);
+    scheduler.awaitUninterruptibly(resources.drained(), withDistance(RELEASE_WAIT));
     mailbox.close();
     world
         .loop()

@@ -4,7 +4,7 @@ package dev.gamut.channel;
 /// does not count as distance. Timeouts grow by multiples of it. Not thread-safe.
 public final class RoundTripEstimate {
   /// The round trips that are added to the timeout of a call that specifies none.
-  public static final int PER_DEFAULT_TIMEOUT = 10;
+  public static final int PER_DEFAULT_TIMEOUT = 20;
 
   /// The fixed part of every timeout covers shorter round trips.
   private static final long NANOS_MIN = 100_000_000;

@@ -44,7 +44,7 @@ public final class ConnectionOptions {
       names = "--timeout",
       paramLabel = "SECONDS",
       description =
-          "Time limit for each request, including retries. Default: 10, plus ten round trips"
+          "Time limit for each request, including retries. Default: 10, plus 20 round trips"
               + " between distant nodes.")
   private @Nullable Double timeoutSeconds;
 
@@ -74,7 +74,7 @@ public final class ConnectionOptions {
               + " administrator of the local cluster.")
   private @Nullable Path credentials;
 
-  private volatile LongSupplier roundTripNanos = () -> 0;
+  private volatile LongSupplier distanceNanos = () -> 0;
 
   public ConnectionOptions() {}
 
@@ -124,7 +124,7 @@ public final class ConnectionOptions {
   public long timeoutNanos() {
     if (timeoutSeconds == null) {
       return TIMEOUT_NANOS_DEFAULT
-          + RoundTripEstimate.PER_DEFAULT_TIMEOUT * roundTripNanos.getAsLong();
+          + distanceNanos.getAsLong();
     }
     if (!(timeoutSeconds > 0 && timeoutSeconds <= 300)) {
       throw CommandException.usage(
@@ -157,7 +157,7 @@ public final class ConnectionOptions {
 
   public TcpClient open() throws IOException {
     TcpClient client = openIn(site);
-    roundTripNanos = client::clusterRoundTripNanos;
+    distanceNanos = client::distanceNanos;
     return client;
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.cli;
 
+import dev.gamut.channel.RoundTripEstimate;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.NodeId;
 import dev.gamut.cli.data.Replies;
@@ -74,12 +75,12 @@ public final class TcpClient implements AutoCloseable {
     return new TcpClient(config, cluster, links, credentials);
   }
 
-  /// Returns the longest round trip between nodes, which the first connection reports.
-  long clusterRoundTripNanos() {
+  /// Returns the time that is added to a default timeout for the distance between the nodes.
+  public long distanceNanos() {
     if (world.dialer() instanceof NettyDialer dialer) {
       dialer.awaitFirstAttempt();
     }
-    return world.dialer().clusterRoundTripNanos();
+    return RoundTripEstimate.PER_DEFAULT_TIMEOUT * world.dialer().clusterRoundTripNanos();
   }
 
   /// The locks of the cluster, which are more than calls and replies.

@@ -1,5 +1,6 @@
 package dev.gamut.server.gateway;
 
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.archive.ScheduleHost;
@@ -161,7 +162,7 @@ public final class BackupScheduler implements AutoCloseable {
 
     @Override
     public long timeoutNanos() {
-      return TIMEOUT_NANOS;
+      return node.gateways().withRoundTrips(TIMEOUT_NANOS, RoundTripEstimate.PER_DEFAULT_TIMEOUT);
     }
 
     @Override

@@ -134,11 +134,6 @@ public final class GatewayClient implements AutoCloseable {
             world.resources()));
   }
 
-  /// Returns the round trip to the most distant node, or 0 if it is negligible.
-  public long roundTripMillis() {
-    return TimeUnit.NANOSECONDS.toMillis(peers.roundTripNanos());
-  }
-
   /// Returns the time that is added to a default timeout for the distance between the nodes.
   public long distanceNanos() {
     return peers.withRoundTrips(0, RoundTripEstimate.PER_DEFAULT_TIMEOUT);
@@ -337,7 +332,7 @@ public final class GatewayClient implements AutoCloseable {
     Catalog own = catalog.get();
     return own.version() >= firstVersion
         ? CompletableFuture.completedFuture(own.flags())
-        : ask(new Call.GetCatalog(TIMEOUT_NANOS_DEFAULT))
+        : ask(new Call.GetCatalog(TIMEOUT_NANOS_DEFAULT + distanceNanos()))
             .thenApply(
                 reply -> {
                   firstVersion = catalog(reply).version();

@@ -194,7 +194,6 @@ final class ClusterRoutes {
                   String client = ApiFormats.client(granted.client(), granted.expires());
                   json.writeStringProperty("client", client);
                   json.writeNumberProperty("lifetimeMillis", lifetime);
-                  json.writeNumberProperty("roundTripMillis", routes.client().roundTripMillis());
                 }));
   }
 

@@ -171,7 +171,7 @@ final class Tables implements AutoCloseable {
     TableSpec spec = RedisService.defaultTable(name, node.catalog());
     ask(
         principal,
-        new Call.CreateTable(spec, GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT),
+        new Call.CreateTable(spec, withRoundTrips(GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT, 20)),
         reply -> done.accept(RedisService.creationError(name, reply)));
   }
 

@@ -50,7 +50,7 @@ final class DistantCommandsTest {
         CommandLine.populateCommand(new ConnectionOptions(), "--data=" + folder, "--site=a");
     for (int attempt = 0; attempt < 30; attempt++) {
       try (TcpClient client = options.open()) {
-        if (options.timeoutNanos() >= TimeUnit.SECONDS.toNanos(18)) {
+        if (options.timeoutNanos() >= TimeUnit.SECONDS.toNanos(26)) {
           return;
         }
         assertEquals(3, client.members(options.timeoutNanos()).size());
