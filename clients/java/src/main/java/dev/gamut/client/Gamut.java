@@ -1,6 +1,5 @@
 package dev.gamut.client;
 
-import dev.gamut.channel.RoundTripEstimate;
 import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.base.Invariant;
@@ -8,6 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.TestMode;
 import dev.gamut.channel.ChannelStatus;
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
@@ -293,7 +293,9 @@ public final class Gamut implements AutoCloseable, Locks {
 
   /// Returns the catalog (the cluster's metadata) as one of the nodes currently knows it.
   public Catalog catalog() {
-    return Results.as(Reply.CatalogIs.class, call(new Call.GetCatalog(withDistance(CHANGE_DEADLINE).toNanos())))
+    return Results.as(
+            Reply.CatalogIs.class,
+            call(new Call.GetCatalog(withDistance(CHANGE_DEADLINE).toNanos())))
         .catalog();
   }
 
@@ -475,7 +477,8 @@ public final class Gamut implements AutoCloseable, Locks {
   }
 
   private Duration withDistance(Duration time) {
-    return time.plusNanos(RoundTripEstimate.PER_DEFAULT_TIMEOUT * world.dialer().clusterRoundTripNanos());
+    return time.plusNanos(
+        RoundTripEstimate.PER_DEFAULT_TIMEOUT * world.dialer().clusterRoundTripNanos());
   }
 
   void change(CatalogChange change) {

@@ -1,10 +1,10 @@
 package dev.gamut.wire;
 
-import java.security.NoSuchAlgorithmException;
-import java.security.MessageDigest;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 
 /// The internal items of a Redis database that matter outside its executor. See
 /// `docs/internals/formats/redis.md`.
@@ -29,7 +29,7 @@ public final class RedisItems {
   }
 
   /// Returns the first bytes of a name's SHA-256.
-  public  static Bytes digest(Bytes name, int size) {
+  public static Bytes digest(Bytes name, int size) {
     try {
       MessageDigest sha = MessageDigest.getInstance("SHA-256");
       sha.update(name.array(), name.offset(), name.length());
@@ -38,7 +38,6 @@ public final class RedisItems {
       throw new IllegalStateException("every JDK has SHA-256", e);
     }
   }
-
 
   /// Returns whether an encoded key, of either partitioning scheme, belongs to stored replies.
   public static boolean holdsReplies(Bytes encodedKey) {

@@ -1,16 +1,16 @@
 package dev.gamut.node;
 
-import dev.gamut.node.statemachine.StoreKeys;
-import dev.gamut.wire.RedisItems;
-import dev.gamut.model.Table;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.Table;
 import dev.gamut.node.request.Mode;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
+import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.world.Network;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -76,11 +76,15 @@ public final class GatewayChannel {
         () -> {
           Replica replica = shard.replicas().get(partition);
           if (replica != null && replica.coordinatesWrites()) {
-            shard.store().get(marker, found -> {
-              if (found != null) {
-                task.run();
-              }
-            });
+            shard
+                .store()
+                .get(
+                    marker,
+                    found -> {
+                      if (found != null) {
+                        task.run();
+                      }
+                    });
           }
         });
   }

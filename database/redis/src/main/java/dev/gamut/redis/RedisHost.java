@@ -1,6 +1,5 @@
 package dev.gamut.redis;
 
-import dev.gamut.model.Table;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -9,6 +8,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Right;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.redis.data.KeyClock;
 import dev.gamut.redis.data.Meter;

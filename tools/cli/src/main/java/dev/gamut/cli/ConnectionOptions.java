@@ -1,7 +1,6 @@
 package dev.gamut.cli;
 
 import dev.gamut.base.NameSuggestions;
-import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
 import dev.gamut.client.core.ClientConfig;
@@ -123,8 +122,7 @@ public final class ConnectionOptions {
 
   public long timeoutNanos() {
     if (timeoutSeconds == null) {
-      return TIMEOUT_NANOS_DEFAULT
-          + distanceNanos.getAsLong();
+      return TIMEOUT_NANOS_DEFAULT + distanceNanos.getAsLong();
     }
     if (!(timeoutSeconds > 0 && timeoutSeconds <= 300)) {
       throw CommandException.usage(

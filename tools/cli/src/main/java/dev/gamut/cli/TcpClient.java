@@ -1,8 +1,8 @@
 package dev.gamut.cli;
 
-import dev.gamut.channel.RoundTripEstimate;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.base.NodeId;
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.cli.data.Replies;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;

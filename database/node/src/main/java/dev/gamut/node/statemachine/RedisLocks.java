@@ -7,12 +7,12 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
-import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,7 +64,8 @@ final class RedisLocks {
         List.of(HASHED_MARKER, RANGED_MARKER),
         batch,
         markers -> {
-          PartitionBy order = markers.containsKey(HASHED_MARKER) ? PartitionBy.HASH : PartitionBy.RANGE;
+          PartitionBy order =
+              markers.containsKey(HASHED_MARKER) ? PartitionBy.HASH : PartitionBy.RANGE;
           readExisting(markers.isEmpty() ? List.of() : locksOf(keys, order), batch, done);
         });
   }

@@ -95,7 +95,7 @@ final class Executors implements Shared {
           }
           Executor executor = running.get(table.name());
           if (executor == null) {
-executor = create(table);
+            executor = create(table);
             executor.attach(node, open);
             executor.start();
           } else {
@@ -117,7 +117,8 @@ executor = create(table);
   }
 
   private Executor create(Table table) {
-    Executor executor = new Executor(host, peers, this, table, new Engine(host, this, tuning, table));
+    Executor executor =
+        new Executor(host, peers, this, table, new Engine(host, this, tuning, table));
     running.put(table.name(), executor);
     return executor;
   }
@@ -126,11 +127,13 @@ executor = create(table);
   private void recoverCommits() {
     for (Table table : host.catalog().userTables()) {
       if (supportsExecutor(table) && !running.containsKey(table.name())) {
-        host.ifCommitIsPending(table, () -> {
-          if (!running.containsKey(table.name())) {
-            create(table).start();
-          }
-        });
+        host.ifCommitIsPending(
+            table,
+            () -> {
+              if (!running.containsKey(table.name())) {
+                create(table).start();
+              }
+            });
       }
     }
   }

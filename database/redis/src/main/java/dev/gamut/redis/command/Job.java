@@ -29,6 +29,11 @@ public sealed interface Job {
   /// Returns the keys that the job names.
   List<Bytes> keys();
 
+  /// Returns the watched keys of other databases, which the caller of [#run] must check.
+  default List<ForeignWatch> foreign() {
+    return List.of();
+  }
+
   /// Appends the job in the form that [#read] decodes.
   void write(ByteWriter out);
 
@@ -125,7 +130,12 @@ public sealed interface Job {
   }
 
   /// The commands between `MULTI` and `EXEC`, which run only if no watched key has changed.
-  record Transaction(List<Watched> watched, List<Command> commands) implements Job {
+  record Transaction(List<Watched> watched, List<Command> commands, List<ForeignWatch> foreign)
+      implements Job {
+    public Transaction(List<Watched> watched, List<Command> commands) {
+      this(watched, commands, List.of());
+    }
+
     @Override
     public Resp run(Execution execution) {
       Keyspace keys = execution.keys();
@@ -178,9 +188,12 @@ public sealed interface Job {
 
     @Override
     public void write(ByteWriter out) {
-      out.u8(3)
+      out.u8(foreign.isEmpty() ? 3 : 4)
           .list(watched, each -> each.write(out))
           .list(commands, each -> out.list(each.words(), out::bytes));
+      if (!foreign.isEmpty()) {
+        out.list(foreign, each -> each.write(out));
+      }
     }
   }
 
@@ -190,9 +203,11 @@ public sealed interface Job {
     return switch (kind) {
       case 1 -> readCommand(in, table);
       case 2 -> new Watch(in.list(1, ByteReader::bytes));
-      case 3 ->
+      case 3, 4 ->
           new Transaction(
-              in.list(Version.SIZE, Watched::read), in.list(1, each -> readCommand(each, table)));
+              in.list(Version.SIZE, Watched::read),
+              in.list(1, each -> readCommand(each, table)),
+              kind == 3 ? List.of() : in.list(Version.SIZE, ForeignWatch::read));
       default -> throw new MalformedException("unknown job type " + kind);
     };
   }

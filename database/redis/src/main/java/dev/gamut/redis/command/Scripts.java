@@ -97,7 +97,9 @@ public final class Scripts {
       case Job.Watch watch -> watch;
       case Job.Transaction all ->
           new Job.Transaction(
-              all.watched(), all.commands().stream().map(each -> pinCommand(each, known)).toList());
+              all.watched(),
+              all.commands().stream().map(each -> pinCommand(each, known)).toList(),
+              all.foreign());
     };
   }
 

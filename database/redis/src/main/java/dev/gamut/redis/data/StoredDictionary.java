@@ -1,14 +1,12 @@
 package dev.gamut.redis.data;
 
-import dev.gamut.wire.RedisItems;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
+import dev.gamut.wire.RedisItems;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +43,8 @@ final class StoredDictionary implements Dictionary {
   }
 
   static Bytes digest(Bytes field) {
- return RedisItems.digest(field, DIGEST_SIZE);
-}
+    return RedisItems.digest(field, DIGEST_SIZE);
+  }
 
   private static Bytes name(Bytes field) {
     return Elements.name(FIELD, digest(field));

@@ -6,6 +6,7 @@ import dev.gamut.model.Right;
 import dev.gamut.redis.Privileges;
 import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Execution;
+import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.Publication;
 import dev.gamut.redis.command.WouldBlock;
@@ -55,6 +56,9 @@ final class Attempt {
   /// The tasks that have changed a key, and whose replies are not stored.
   final List<Task> unrecorded = new ArrayList<>();
 
+  /// The watched keys of other databases. A task that has any runs alone.
+  List<ForeignWatch> foreign = List.of();
+
   /// How many tasks have run.
   int count;
 
@@ -90,6 +94,8 @@ final class Attempt {
               || state.host.nanos() - endNanos > 0;
       if (count > 0
           && (isFull
+              || !foreign.isEmpty()
+              || !task.job.foreign().isEmpty()
               || (task.job instanceof Job.Watch(List<Bytes> watched)
                   && watched.stream().anyMatch(keys::isChanged)))) {
         return;
@@ -158,6 +164,10 @@ final class Attempt {
     long before = keys.changeCount();
     keys.beginJob();
     Resp reply = execution.run(job);
+    if (!job.foreign().isEmpty() && reply instanceof Resp.Aggregate) {
+      foreign = job.foreign();
+      needsFence = true;
+    }
     published.addAll(execution.published());
     finish(task, reply, keys.changeCount() != before);
   }

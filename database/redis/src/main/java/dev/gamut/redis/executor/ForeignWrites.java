@@ -1,10 +1,6 @@
 package dev.gamut.redis.executor;
 
-import org.jspecify.annotations.Nullable;
 import dev.gamut.base.Bytes;
-import dev.gamut.wire.RedisItems;
-import java.util.function.UnaryOperator;
-import java.util.Iterator;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
@@ -13,13 +9,16 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemWrite;
+import dev.gamut.wire.RedisItems;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Keeps a staged commit from overwriting what other interfaces write after it was staged. Such a
 /// write is ordered after the commit, so the commit skips its key.
@@ -71,10 +70,14 @@ final class ForeignWrites {
       }
       Key guard = guardOf.apply(write.key());
       Version version = versions.get(guard);
-      boolean hasChanged = staged == null ? version == null : version != null && version.time().compareTo(staged) > 0;
+      boolean hasChanged =
+          staged == null
+              ? version == null
+              : version != null && version.time().compareTo(staged) > 0;
       if (!hasChanged) {
         writes.add(write);
-        conditions.put(guard, version == null ? new Condition.Absent() : new Condition.VersionIs(version));
+        conditions.put(
+            guard, version == null ? new Condition.Absent() : new Condition.VersionIs(version));
         if (staged == null) {
           writes.add(ItemWrite.delete(guard));
         }

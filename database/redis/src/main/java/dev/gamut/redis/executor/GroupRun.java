@@ -190,6 +190,9 @@ final class GroupRun {
         state.sweeper.add(set.dropped());
         yield true;
       }
+      case TableAccess.Commit.Conflict _
+          when attempt.foreign.stream().anyMatch(state.access::hasChanged) ->
+          reject(attempt, Resp.NIL_ARRAY);
       case TableAccess.Commit.Conflict _ -> conflict(attempt);
       case TableAccess.Commit.Rejected rejected -> reject(attempt, notExecuted(rejected));
     };
@@ -231,7 +234,7 @@ final class GroupRun {
     TableAccess.Commit outcome =
         all.size() + ItemWrite.OVERHEAD * 2 > state.tuning.entryBytes()
             ? new TableAccess.Commit.Rejected("the commit is too large", true)
-            : state.access.commit(all.writes(), all.conditions());
+            : state.access.commit(all.writes(), all.conditions(), attempt.foreign);
     if (attempt.count <= 1
         && outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize)
         && isForSize) {

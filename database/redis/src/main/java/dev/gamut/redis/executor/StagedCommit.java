@@ -1,6 +1,5 @@
 package dev.gamut.redis.executor;
 
-import dev.gamut.wire.RedisItems;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -10,13 +9,13 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
-import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.WriteSet;
+import dev.gamut.wire.RedisItems;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -40,8 +39,8 @@ import java.util.stream.Collectors;
 /// If only its replies or conditions make a commit large, the deciding entry writes its keys, so
 /// that they remain isolated from other interfaces.
 final class StagedCommit {
-  private static final Bytes UNDECIDED = new ByteWriter().u8(StagedWrites.FORMAT_WITH_LOCKS).varint(0).varint(0).take();
-
+  private static final Bytes UNDECIDED =
+      new ByteWriter().u8(StagedWrites.FORMAT_WITH_LOCKS).varint(0).varint(0).take();
 
   private final TableAccess access;
   private final int entryBytes;
@@ -100,7 +99,8 @@ final class StagedCommit {
       out = new ByteWriter().raw(buffered.slice(size, buffered.length()));
     }
     if (hasLocks && isApplied(outcome)) {
-      outcome = foreign.lock(set.writes(), ItemWrite.put(InternalKeys.PENDING, UNDECIDED), entryBytes);
+      outcome =
+          foreign.lock(set.writes(), ItemWrite.put(InternalKeys.PENDING, UNDECIDED), entryBytes);
     }
     outcome = isApplied(outcome) ? decide(deciding, set.conditions(), chunks) : outcome;
     try {
@@ -135,8 +135,7 @@ final class StagedCommit {
   private ItemWrite marker(int chunks, int applied) {
     int format = hasLocks ? StagedWrites.FORMAT_WITH_LOCKS : StagedWrites.FORMAT;
     return ItemWrite.put(
-        InternalKeys.PENDING,
-        new ByteWriter().u8(format).varint(chunks).varint(applied).take());
+        InternalKeys.PENDING, new ByteWriter().u8(format).varint(chunks).varint(applied).take());
   }
 
   private static ItemWrite absolute(ItemWrite write, long stampMillis) {

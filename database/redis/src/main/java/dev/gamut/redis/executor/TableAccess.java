@@ -23,6 +23,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
@@ -306,7 +307,12 @@ final class TableAccess {
   }
 
   /// Commits writes and checks conditions in one log entry.
-  Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions) {
+  Commit commit(List<ItemWrite> writes, Map<Key, Condition> conditions) {
+    return commit(writes, conditions, List.of());
+  }
+
+  /// Also checks keys of other tables, if a transaction across tables can include them.
+  Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions, List<ForeignWatch> foreign) {
     // A write carries the fencing token, so there must be one.
     List<ItemWrite> writes = given.isEmpty() ? List.of(NO_CHANGE) : given;
     if (isDiskFull()) {
@@ -331,7 +337,22 @@ final class TableAccess {
               write.call(table.name(), parts.isEmpty() ? fenced(always) : always, terms)));
     }
     unwritten.forEach((key, read) -> parts.add(new Call.Part(table.name(), key, read, null)));
+    if (!foreign.isEmpty()
+        && !isDiskFull()
+        && ForeignWatch.addTo(parts, foreign, valueBytes(writes), host.catalog())) {
+      terms = terms(Intent.INTERNAL);
+    }
     return outcome(await(new Call.Transact(parts, terms)), writes);
+  }
+
+  /// Returns whether a watched key of another table is known to have changed.
+  boolean hasChanged(ForeignWatch watch) {
+    ReadTerms terms =
+        new ReadTerms(Level.linearizable(), false, timeoutNanos()).withIntent(Intent.INTERNAL);
+    Call get = new Call.Get(watch.table(), Key.of(watch.key()), terms);
+    Reply reply = host.steps().await(done -> host.call(RedisHost.NODE, get, done));
+    return reply instanceof Reply.Read(Item item, _)
+        && !watch.matches(item == null ? null : item.latest().single());
   }
 
   private boolean storesData(ItemWrite write) {

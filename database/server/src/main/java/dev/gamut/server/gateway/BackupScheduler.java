@@ -1,10 +1,10 @@
 package dev.gamut.server.gateway;
 
-import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.archive.ScheduleHost;
 import dev.gamut.backup.archive.ScheduleRun;
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.client.DistributedLock;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;

@@ -60,7 +60,10 @@ public final class ConsumerLagCache {
   private Consumers measure() {
     Consumers consumers =
         ConsumerLagReader.read(
-            client::askForNode, catalog.get(), TIMEOUT_NANOS + client.distanceNanos(), System.currentTimeMillis());
+            client::askForNode,
+            catalog.get(),
+            TIMEOUT_NANOS + client.distanceNanos(),
+            System.currentTimeMillis());
     last = new Measured(consumers, System.nanoTime());
     return consumers;
   }

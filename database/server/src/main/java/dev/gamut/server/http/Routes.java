@@ -1,6 +1,5 @@
 package dev.gamut.server.http;
 
-import dev.gamut.channel.RoundTripEstimate;
 import com.linecorp.armeria.common.ContentTooLargeException;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
@@ -13,6 +12,7 @@ import com.linecorp.armeria.server.ServiceBindingBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import dev.gamut.api.v1.GamutGrpc;
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Refusal;
@@ -171,13 +171,20 @@ final class Routes {
 
   /// Runs the handler of a request, which may also throw what is wrong with the request.
   static CompletableFuture<HttpResponse> respond(Exchange exchange) {
-    return exchange.endpoint().handler().handle(exchange).thenApply(response -> withRoundTrip(exchange.tellIgnored(response), exchange));
+    return exchange
+        .endpoint()
+        .handler()
+        .handle(exchange)
+        .thenApply(response -> withRoundTrip(exchange.tellIgnored(response), exchange));
   }
 
   /// Lets clients extend their default timeouts as this node does.
   private static HttpResponse withRoundTrip(HttpResponse response, Exchange exchange) {
     long millis = exchange.distanceNanos() / RoundTripEstimate.PER_DEFAULT_TIMEOUT / 1_000_000;
-    return millis == 0 ? response : response.mapHeaders(headers -> headers.toBuilder().setLong("gamut-round-trip-millis", millis).build());
+    return millis == 0
+        ? response
+        : response.mapHeaders(
+            headers -> headers.toBuilder().setLong("gamut-round-trip-millis", millis).build());
   }
 
   /// Gives the place free when the answer is sent or broken off.

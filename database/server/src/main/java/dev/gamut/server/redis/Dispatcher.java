@@ -132,7 +132,7 @@ final class Dispatcher {
         multi = new MultiBlock();
         done.accept(Resp.OK);
       }
-      default -> router.submit(session.table(), job, received.size(), done);
+      default -> multi.runWatching(router, session.table(), job, received.size(), done);
     }
   }
 

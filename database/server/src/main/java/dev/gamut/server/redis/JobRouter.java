@@ -1,5 +1,7 @@
 package dev.gamut.server.redis;
 
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Right;
 import dev.gamut.redis.Privileges;
 import dev.gamut.redis.cluster.Ticket;
@@ -7,7 +9,9 @@ import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the jobs of one connection to the executor of their database or, if it has none, to this
@@ -42,6 +46,17 @@ final class JobRouter {
     return forwardedCount + queuedCount > 0
         && (node.shared.service.restriction(session.table()) == null ? queuedCount : forwardedCount)
             > 0;
+  }
+
+  /// Returns whether every node can run a job that watches keys of other databases.
+  boolean supportsForeignWatches() {
+    return node.tables.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  /// Returns the command `EXISTS` for some keys.
+  Job.Command exists(List<Bytes> keys) {
+    return node.shared.commands.job(
+        Stream.concat(Stream.of(Bytes.utf8("exists")), keys.stream()).toList());
   }
 
   int queuedCount() {

@@ -15,12 +15,15 @@ record KeyJob(String principal, String table, Set<KeyName> names, Job job, Consu
   static KeyJob of(String principal, String table, Job job, Consumer<Resp> done) {
     Set<KeyName> names = new LinkedHashSet<>();
     job.keys().forEach(key -> names.add(new KeyName(table, key)));
+    job.foreign().forEach(watch -> names.add(KeyName.of(watch)));
     return new KeyJob(principal, table, names, job, done);
   }
 
   /// Returns whether its keys are read before it runs; otherwise only if it asks for them.
   boolean reads() {
-    return job instanceof Job.Command only ? !only.command().replaces() : job instanceof Job.Watch;
+    return job instanceof Job.Command only
+        ? !only.command().replaces()
+        : job instanceof Job.Watch || !job.foreign().isEmpty();
   }
 
   /// See [RedisCommand#isDivisible].

@@ -11,6 +11,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.redis.command.Execution;
+import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.KeySlot;
 import dev.gamut.redis.data.Keyspace;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,8 +90,10 @@ final class KeyTransaction {
       for (KeyJob job : jobs) {
         keys.beginJob();
         answers.add(
-            new Execution(keys, tables.commands(), Execution.Environment.NONE, null)
-                .run(job.job()));
+            read != null && !matchesForeign(job, read)
+                ? Resp.NIL_ARRAY
+                : new Execution(keys, tables.commands(), Execution.Environment.NONE, null)
+                    .run(job.job()));
       }
       next = commit(keys);
     } catch (ItemSource.NotRead _) {
@@ -101,6 +105,15 @@ final class KeyTransaction {
       next = () -> refuse(new Resp.Fault("ERR the node failed: " + e));
     }
     next.run();
+  }
+
+  private static boolean matchesForeign(KeyJob job, Map<KeyName, Item.Sibling> read) {
+    for (ForeignWatch watch : job.job().foreign()) {
+      if (!watch.matches(read.get(KeyName.of(watch)))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private void read(List<KeyName> names, Consumer<Map<KeyName, Item.Sibling>> done) {
@@ -178,19 +191,29 @@ final class KeyTransaction {
     slots.removeIf(slot -> !slot.isUsed() && !slot.needsWrite());
     List<KeySlot> written = new ArrayList<>(slots);
     written.removeIf(slot -> !slot.needsWrite());
+    List<ForeignWatch> foreign = first.job().foreign();
     if (written.isEmpty()) {
-      return slots.size() <= 1 ? this::answer : () -> confirm(slots);
+      return slots.size() <= (foreign.isEmpty() ? 1 : 0) ? this::answer : () -> confirm(slots);
     }
     WriteTerms terms = WriteTerms.within(leftNanos());
     Function<KeySlot, Call.ItemWrite> plain = slot -> slot.toCall(new Condition.Always(), terms);
+    if (!foreign.isEmpty()) {
+      List<Call.Part> parts =
+          new ArrayList<>(slots.stream().map(slot -> part(slot, plain)).toList());
+      if (ForeignWatch.addTo(parts, foreign, sizeOf(written), tables.catalog())) {
+        Call checked =
+            new Call.Transact(
+                parts, terms.withIntent(slots.size() == 1 ? Intent.INTERNAL : Intent.EXPLICIT));
+        return () -> tables.askAll(first.principal(), List.of(checked), this::written);
+      }
+    }
     List<Call> calls;
     if (slots.size() == 1) {
       KeySlot only = slots.getFirst();
       calls = List.of(only.toCall(only.condition(), terms));
     } else if (first.isDivisible()
         && (slots.size() > Limits.TRANSACTION_KEY_COUNT_MAX
-            || written.stream().mapToLong(slot -> slot.toWrite().size()).sum()
-                > Limits.TRANSACTION_SIZE_MAX
+            || sizeOf(written) > Limits.TRANSACTION_SIZE_MAX
             || !tables.hasTransactions(first.table()))) {
       calls = written.stream().<Call>map(plain).toList();
     } else {
@@ -200,6 +223,10 @@ final class KeyTransaction {
       calls = List.of(new Call.Transact(parts, terms.withIntent(intent)));
     }
     return () -> tables.askAll(first.principal(), calls, this::written);
+  }
+
+  private static long sizeOf(List<KeySlot> written) {
+    return written.stream().mapToLong(slot -> slot.toWrite().size()).sum();
   }
 
   private KeyName name(KeySlot slot) {
@@ -215,9 +242,13 @@ final class KeyTransaction {
   /// If a second read finds the same versions, all keys had them at one moment between the two.
   private void confirm(List<KeySlot> slots) {
     read(
-        slots.stream().map(this::name).toList(),
+        Stream.concat(
+                slots.stream().map(this::name), first.job().foreign().stream().map(KeyName::of))
+            .toList(),
         again -> {
-          boolean isSame = slots.stream().allMatch(slot -> slot.isAsRead(again.get(name(slot))));
+          boolean isSame =
+              matchesForeign(first, again)
+                  && slots.stream().allMatch(slot -> slot.isAsRead(again.get(name(slot))));
           if (isSame
               || (first.isDivisible()
                   && System.nanoTime() - begunNanos

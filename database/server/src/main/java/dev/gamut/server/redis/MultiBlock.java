@@ -1,6 +1,8 @@
 package dev.gamut.server.redis;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Version;
+import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
 import dev.gamut.redis.command.Scripts;
@@ -18,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The transaction of a connection: the keys that it watches, and its commands since `MULTI`.
 final class MultiBlock {
@@ -33,6 +36,10 @@ final class MultiBlock {
   /// The scripts that the queued commands keep in memory.
   private final Set<LuaScript> scripts = Collections.newSetFromMap(new IdentityHashMap<>(1));
 
+  /// The keys of other tables that `EXEC` has found unchanged so far.
+  private final List<ForeignWatch> foreign = new ArrayList<>();
+
+  private boolean hasSeenChange;
   private boolean isOpen;
   private boolean isSpoiled;
   private long size;
@@ -106,6 +113,55 @@ final class MultiBlock {
     watched.computeIfAbsent(table, _ -> new LinkedHashMap<>()).putIfAbsent(state.key(), state);
   }
 
+  /// Runs a command before `MULTI`, and notes whether it finds a key that was watched as missing.
+  /// That key may be deleted again before `EXEC`, which would not notice the change.
+  void runWatching(
+      JobRouter router, String table, Job.Command job, long jobSize, Consumer<Resp> done) {
+    Map<Bytes, Job.Watched> states = watched.get(table);
+    RedisCommand command = job.command();
+    List<Bytes> missing =
+        states == null || command.writes() || command.isScript() || command.mayBlock()
+            ? List.of()
+            : job.keys().stream().filter(key -> isMissing(states.get(key))).toList();
+    if (missing.isEmpty()) {
+      router.submit(table, job, jobSize, done);
+    } else if (command.name().equals("mget")) {
+      // As a transaction, it could fail under contention.
+      router.submit(
+          table,
+          job,
+          jobSize,
+          reply -> {
+            List<Resp> values =
+                reply instanceof Resp.Aggregate(_, List<Resp> all) ? all : List.of();
+            for (int i = 0; i < values.size(); i++) {
+              hasSeenChange |=
+                  values.get(i) instanceof Resp.Bulk
+                      && isMissing(Objects.requireNonNull(states).get(job.words().get(i + 1)));
+            }
+            done.accept(reply);
+          });
+    } else {
+      Job both = new Job.Transaction(List.of(), List.of(router.exists(missing), job));
+      router.submit(
+          table,
+          both,
+          jobSize,
+          reply -> {
+            if (reply instanceof Resp.Aggregate(_, List<Resp> replies)) {
+              hasSeenChange |= replies.getFirst() instanceof Resp.Int(long count) && count > 0;
+              done.accept(replies.getLast());
+            } else {
+              done.accept(reply);
+            }
+          });
+    }
+  }
+
+  private static boolean isMissing(Job.@Nullable Watched state) {
+    return state != null && state.version().equals(Version.NONE);
+  }
+
   /// Returns whether keys of another table are watched, which takes a job of its own to check.
   boolean spansTables(String table) {
     return watched.size() > (watched.containsKey(table) ? 1 : 0);
@@ -119,6 +175,10 @@ final class MultiBlock {
       throw new RedisError(
           "EXECABORT Transaction discarded because WATCH failed: repeat it from WATCH");
     }
+    if (hasSeenChange) {
+      done.accept(Resp.NIL_ARRAY);
+      return;
+    }
     String next =
         watched.keySet().stream().filter(each -> !each.equals(table)).findFirst().orElse(table);
     List<Job.Watched> keys =
@@ -126,8 +186,12 @@ final class MultiBlock {
             Objects.requireNonNullElse(watched.remove(next), Map.<Bytes, Job.Watched>of())
                 .values());
     if (next.equals(table)) {
-      router.submit(table, new Job.Transaction(keys, queued), size, done);
+      router.submit(table, new Job.Transaction(keys, queued, foreign), size, done);
     } else {
+      // The version of a stream also changes when a consumer group reads it.
+      keys.stream()
+          .filter(each -> router.supportsForeignWatches() && (each.mark() == 0 || isMissing(each)))
+          .forEach(each -> foreign.add(new ForeignWatch(next, each.key(), each.version())));
       router.submit(
           next,
           new Job.Transaction(keys, List.of()),

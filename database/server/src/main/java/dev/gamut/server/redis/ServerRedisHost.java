@@ -1,6 +1,5 @@
 package dev.gamut.server.redis;
 
-import dev.gamut.model.Table;
 import com.sun.management.ThreadMXBean;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
@@ -12,6 +11,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Right;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.request.Mode;
 import dev.gamut.real.RealClock;

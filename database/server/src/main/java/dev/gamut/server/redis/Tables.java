@@ -3,6 +3,7 @@ package dev.gamut.server.redis;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
@@ -84,6 +85,10 @@ final class Tables implements AutoCloseable {
   /// Returns the timeout of a command, which a Redis client cannot choose.
   long timeoutNanos() {
     return withRoundTrips(GatewayClient.TIMEOUT_NANOS_DEFAULT, 20);
+  }
+
+  Catalog catalog() {
+    return shared.host.catalog();
   }
 
   long withRoundTrips(long nanos, int count) {

@@ -3,21 +3,29 @@ package dev.gamut.server.redis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The parts of `MULTI` and `EXEC` that the client's node handles.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RedisTransactionsTest {
+  private static final String CONFLICT = "*-1";
+
   private final RealRedisNode node;
 
   RedisTransactionsTest(@TempDir Path directory) throws IOException {
     node = RealRedisNode.start(directory);
+    node.gamut().createTable(TableSpec.consensus("carts").withPartitions(2));
   }
 
   @AfterAll
@@ -74,6 +82,39 @@ final class RedisTransactionsTest {
       assertTrue(client.ask("watch guard " + "k".repeat(5_000)).startsWith("-"));
       client.pipeline(List.of(commands));
       return client.ask("exec");
+    }
+  }
+
+  /// Database 2 has no executor.
+  @ParameterizedTest
+  @CsvSource({"redis, 0, get brief", "redis, 0, mget other brief", "carts, 2, strlen brief"})
+  void aWatchedKeyThatWasReadWhileItExistedIsAConflict(String table, int database, String read)
+      throws IOException {
+    List<String> exec = List.of("multi", "set copy 1", "exec");
+    try (RespClient client = node.connect()) {
+      client.pipeline(List.of("select " + database, "watch brief"));
+      assertEquals(lastReply("select " + database, read), client.ask(read));
+      assertEquals("[+OK]", client.pipeline(exec).getLast());
+      client.ask("watch brief");
+      assertTrue(node.gamut().table(table).put("brief", "1").isApplied());
+      assertEquals(lastReply("select " + database, read), client.ask(read));
+      assertTrue(node.gamut().table(table).delete("brief").isApplied());
+      assertEquals(CONFLICT, client.pipeline(exec).getLast());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void onlyOneOfTwoTransactionsThatWatchEachOthersDatabaseCommits(int database) throws IOException {
+    try (RespClient first = node.connect();
+        RespClient second = node.connect()) {
+      for (int round = 0; round < 20; round++) {
+        first.pipeline(List.of("select 0", "watch k", "select " + database, "multi", "set k 1"));
+        second.pipeline(List.of("select " + database, "watch k", "select 0", "multi", "set k 1"));
+        first.sendRaw("exec\r\n");
+        List<String> replies = List.of(second.ask("exec"), first.next());
+        assertEquals(Set.of(CONFLICT, "[+OK]"), Set.copyOf(replies));
+      }
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.gamut.simulation.redis;
 
-import dev.gamut.model.Table;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -11,6 +10,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Right;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.Node;
 import dev.gamut.node.request.Mode;

@@ -45,7 +45,10 @@ final class RedisLargeCommitTest {
   void noWriteOfEitherSideIsLost(boolean isMigrated) {
     RedisScenario.run(
         it -> {
-          var _ = it.admin.await(new Call.CreateTable(TableSpec.consensus("other").withPartitions(1).withReplicas(3), SECOND));
+          var _ =
+              it.admin.await(
+                  new Call.CreateTable(
+                      TableSpec.consensus("other").withPartitions(1).withReplicas(3), SECOND));
           RedisScenariosTest.interruptLargeCommit(it);
           if (isMigrated) {
             it.convert(1);
@@ -90,7 +93,9 @@ final class RedisLargeCommitTest {
   void theLocksOfAnUndecidedCommitAreReleased() {
     RedisScenario.run(
         it -> {
-          var _ = it.leader().send("eval", "for i = 1, 3000 do redis.call('set', 'b' .. i, i) end", "0");
+          var _ =
+              it.leader()
+                  .send("eval", "for i = 1, 3000 do redis.call('set', 'b' .. i, i) end", "0");
           while (it.get(RedisItems.PENDING) == null) {
             it.world.runFor(1_000);
           }

@@ -91,7 +91,10 @@ public final class ClusterObserver {
   public static ObservedCluster withConsumers(TcpClient client, ObservedCluster facts) {
     return facts.withConsumers(
         ConsumerLagReader.read(
-            client::submit, facts.catalog(), CONSUMERS_NANOS + client.distanceNanos(), System.currentTimeMillis()));
+            client::submit,
+            facts.catalog(),
+            CONSUMERS_NANOS + client.distanceNanos(),
+            System.currentTimeMillis()));
   }
 
   private static @Nullable Catalog catalog(TcpClient client, List<NodeReach> nodes)
