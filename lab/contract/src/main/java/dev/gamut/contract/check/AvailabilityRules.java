@@ -52,7 +52,7 @@ final class AvailabilityRules {
             && (mayBeRetry(call)
                 || isContended(call)
                 || isInterrupted(call, faults)
-                || CausalPast.mayBeUnreachable(call, accesses, faults)
+                || lacksCausalPast(call, faults)
                 || accesses.mayHaveLostPast(call)))) {
       return;
     }
@@ -78,6 +78,14 @@ final class AvailabilityRules {
             quorums.placements.getFirst());
       }
     }
+  }
+
+  private boolean lacksCausalPast(Exchange call, List<Fault> faults) {
+    boolean isUnreachable = CausalPast.mayBeUnreachable(call, accesses, faults);
+    if (isUnreachable && !faults.isEmpty() && new Quorums(timeline, call, faults).areConnected()) {
+      findings.covered(Situation.CAUSAL_PAST_UNREACHABLE);
+    }
+    return isUnreachable;
   }
 
   /// A transaction with an operation ID reports an unavailable partition as a conflict, because its

@@ -89,6 +89,10 @@ final class Caller {
     }
     if (draws.chance(0.03)) {
       readAsAnotherSession();
+    } else if (table.current.strategy().equals("leaderless")
+        && table.current.writeQuorum() > 1
+        && draws.chance(0.1)) {
+      readAfterWeakWrite();
     } else if (table.current.isOrdered() && draws.chance(0.03)) {
       writeDuringSnapshot();
     } else if (table.current.hasTransactions() && draws.chance(0.2)) {
@@ -113,6 +117,23 @@ final class Caller {
       switchDriver();
       get(slot, "causal");
     }
+  }
+
+  /// Writes one copy of a key, and then a second key through another node, where another session
+  /// reads both. A network partition between the nodes separates that session from the first write.
+  private void readAfterWeakWrite() {
+    List<Slot> slots = List.of(table.newKey(draws), table.newKey(draws));
+    startSession(true);
+    for (Slot slot : slots) {
+      driver = draws.pick(drivers);
+      int quorum = slot.equals(slots.getFirst()) ? 1 : 0;
+      callInSession(
+          new Request.Write(
+              name(), Form.SINGLE, List.of(newValue(slot, Guard.NONE, "")), quorum, token, null),
+          null);
+    }
+    startSession(true);
+    slots.reversed().forEach(slot -> get(slot, "causal"));
   }
 
   /// Alternates between keys, and thus between partitions, for as long as a snapshot takes. Each
