@@ -53,7 +53,7 @@ final class Quorums {
     boolean needsCatalog =
         timeline.mayBe(call, each -> each.isOrdered() && !each.isLocal())
             || mayBeLocked()
-            || mayNeedIdDuringUpgrade();
+            || needsCatalogDuringUpgrade();
     if (needsCatalog && !reachesCatalog(call.node())) {
       return false;
     }
@@ -83,13 +83,17 @@ final class Quorums {
     return links.reaches(node, nodes, isScaled ? nodes.size() - 1 : nodes.size() / 2 + 1);
   }
 
-  /// Until the cluster version rises, only the catalog grants client IDs, as in 0.5.0. A client
-  /// needs one to write to an ordered table.
-  private boolean mayNeedIdDuringUpgrade() {
-    return (call.request() instanceof Request.NewClient
+  /// Until the cluster version rises, only the catalog's majority can confirm a restarted node's
+  /// catalog or grant client IDs, as in 0.5.0. A client needs an ID to write to an ordered table.
+  private boolean needsCatalogDuringUpgrade() {
+    boolean hasRestarted =
+        environment.faults().stream()
+            .anyMatch(each -> each.nodes().contains(call.node()) && each.fromNanos() < call.end());
+    boolean needsId =
+        call.request() instanceof Request.NewClient
             || (call.request() instanceof Request.Write
-                && timeline.mayBe(call, Settings::isOrdered)))
-        && environment.isUpgrading(call);
+                && timeline.mayBe(call, Settings::isOrdered));
+    return environment.isUpgrading(call) && (hasRestarted || needsId);
   }
 
   /// Trade-off 12: a replica that is isolated during a cutover waits for its result.

@@ -131,11 +131,17 @@ final class Script {
         new Fault(Fault.Kind.MAINTENANCE, time * MILLI, ++time * MILLI, List.of("n2"), List.of()));
   }
 
-  /// Upgrades the cluster for a second.
+  /// Upgrades the cluster for a minute.
   void upgrade() {
     faults.add(
         new Fault(
-            Fault.Kind.MAINTENANCE, time * MILLI, (time + 1_000) * MILLI, List.of(), List.of()));
+            Fault.Kind.MAINTENANCE, time * MILLI, (time + 60_000) * MILLI, List.of(), List.of()));
+  }
+
+  /// Restarts n1.
+  void restart() {
+    faults.add(
+        new Fault(Fault.Kind.NETWORK, time * MILLI, ++time * MILLI, List.of("n1"), List.of()));
   }
 
   /// Empties the disk of n2.

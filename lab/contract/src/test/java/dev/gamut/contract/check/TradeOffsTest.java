@@ -281,7 +281,7 @@ final class TradeOffsTest {
     script.upgrade();
     script.cutFrom("n2", "n3");
     failedGrant.run();
-    script.time += 1_000;
+    script.time += 60_000;
     script.assertViolatedBy(Guarantee.AVAILABILITY, failedGrant);
   }
 
@@ -293,7 +293,7 @@ final class TradeOffsTest {
       script.put("before");
       script.cutFrom("n2");
       script.put("during");
-      script.time += 1_000;
+      script.time += 60_000;
       script.put("after");
       script.delete();
       script.get("", "during");
@@ -319,6 +319,20 @@ final class TradeOffsTest {
     siblings.get("");
     assertEquals(List.of(), siblings.check().violations());
     async.assertViolatedBy(Guarantee.STRONG_READS, () -> async.get(""));
+  }
+
+  @Test
+  void aRestartedNodeNeedsTheCatalogOnlyDuringAnUpgrade() {
+    siblings.describe("n1", "n2", "n3");
+    siblings.upgrade();
+    siblings.cutFrom("n2", "n3");
+    siblings.restart();
+    siblings.time = 30_000;
+    siblings.status = Status.UNAVAILABLE;
+    siblings.get("eventual");
+    siblings.time = 90_000;
+    siblings.status = Status.UNAVAILABLE;
+    siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.get("eventual"));
   }
 
   @Test
