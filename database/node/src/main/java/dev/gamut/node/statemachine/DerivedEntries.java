@@ -10,6 +10,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.storage.Store;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -52,6 +53,9 @@ public final class DerivedEntries {
   private long generation;
 
   private long generationWithoutMarkers = -1;
+
+  /// Items from this key on may lack their marker, which release 0.5.0 did not write; usually null.
+  private @Nullable Bytes unmarkedFrom;
 
   private DerivedEntries(@Nullable IndexSpec spec, @Nullable Bytes builtTo) {
     this.spec = spec;
@@ -120,6 +124,30 @@ public final class DerivedEntries {
     return () -> generationWithoutMarkers = searched;
   }
 
+  @Nullable Bytes unmarkedFrom() {
+    return unmarkedFrom;
+  }
+
+  /// Adds the markers of the items from [#unmarkedFrom] on. The index remains available meanwhile.
+  ///
+  /// @param next the store key of the next item; null at the end
+  void addMarkers(
+      PartitionDescriptor partition,
+      List<Store.Entry> items,
+      @Nullable Bytes next,
+      Store.Batch batch) {
+    Bytes marker = IndexOverflow.marker(spec());
+    for (Store.Entry item : items) {
+      Bytes earlier = entriesOf(ItemWriter.decode(item.value())).earlier().get(marker);
+      if (earlier != null) {
+        Bytes encodedKey = StoreKeys.encodedKeyOf(item.key());
+        put(partition, new Entries(Map.of(marker, earlier)), Entries.NONE, encodedKey, batch);
+      }
+    }
+    unmarkedFrom = next == null ? null : StoreKeys.encodedKeyOf(next);
+    putProgress(partition, batch);
+  }
+
   Bytes key(PartitionDescriptor partition, Bytes entry, Bytes encodedKey) {
     return StoreKeys.derivedEntry(partition, id(), Bytes.concat(entry, encodedKey));
   }
@@ -166,6 +194,9 @@ public final class DerivedEntries {
   void putProgress(PartitionDescriptor partition, Store.Batch batch) {
     Bytes place = builtTo;
     ByteWriter out = new ByteWriter(32).u8(FORMAT).bool(place == null).varint(itemCount);
+    if (place == null && spec != null && unmarkedFrom == null) {
+      out.bool(true);
+    }
     batch.put(StoreKeys.progress(partition, id()), (place == null ? out : out.raw(place)).take());
   }
 
@@ -178,6 +209,7 @@ public final class DerivedEntries {
       }
       boolean isBuilt = in.bool();
       long items = in.varint();
+      unmarkedFrom = spec == null || (isBuilt && in.remaining() > 0) ? null : Bytes.EMPTY;
       builtTo(isBuilt ? null : in.rest(), items);
     } catch (MalformedException e) {
       throw new IllegalStateException("how far an index is built cannot be read", e);

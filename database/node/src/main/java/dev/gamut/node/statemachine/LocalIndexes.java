@@ -220,7 +220,7 @@ public final class LocalIndexes {
         return index;
       }
     }
-    return null;
+    return indexes.stream().filter(index -> index.unmarkedFrom() != null).findFirst().orElse(null);
   }
 
   /// Deletes what is left of indexes that are no more.
@@ -235,7 +235,10 @@ public final class LocalIndexes {
   /// Where the next items are that an index lacks; null when none lacks any.
   public @Nullable Bytes nextToBuild() {
     building = unbuilt();
-    Bytes place = building == null ? null : building.builtTo();
+    if (building == null) {
+      return null;
+    }
+    Bytes place = building.isBuilt() ? building.unmarkedFrom() : building.builtTo();
     if (place == null) {
       return null;
     }
@@ -254,6 +257,9 @@ public final class LocalIndexes {
     }
     if (index.isExpiry()) {
       lowerFirstNote(0);
+    } else if (index.isBuilt()) {
+      index.addMarkers(partition, items, next, batch);
+      return;
     }
     for (Store.Entry entry : items) {
       Bytes encodedKey = StoreKeys.encodedKeyOf(entry.key());

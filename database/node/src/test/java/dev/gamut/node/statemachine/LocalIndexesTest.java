@@ -1,10 +1,13 @@
 package dev.gamut.node.statemachine;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
@@ -15,6 +18,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.storage.Store;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -48,6 +52,27 @@ final class LocalIndexesTest {
     assertFalse(indexes.all().getFirst().isBuilt());
     indexes.pageWritten();
     assertTrue(indexes.all().getFirst().isBuilt());
+  }
+
+  @Test
+  void anIndexOfAnEarlierReleaseGetsItsMarkersOnceWhileItServes() {
+    LocalIndexes indexes = new LocalIndexes(PARTITION, List.of(FIRST), 5);
+    DerivedEntries index = indexes.all().getFirst();
+    index.load(Bytes.wrap(HexFormat.of().parseHex("010107")));
+    assertTrue(index.isBuilt() && indexes.hasWork());
+
+    assertEquals(StoreKeys.itemsFrom(PARTITION), indexes.nextToBuild());
+    Value document = Value.document("{\"a\":[" + "0,".repeat(1_000) + "1]}");
+    Item item = Item.of(new Version(HybridTime.ofMillis(1), new Dot(1, 1)), document);
+    Bytes key = StoreKeys.item(PARTITION.table(), Bytes.utf8("k"));
+    Store.Batch batch = new Store.Batch();
+    indexes.build(List.of(new Store.Entry(key, item.encode())), null, batch);
+    assertEquals("f06b", StoreKeys.positionOf(batch.changes().getFirst().key()).toHex());
+
+    Bytes progress = requireNonNull(batch.changes().getLast().value());
+    assertEquals("01010701", progress.toHex());
+    index.load(progress);
+    assertFalse(indexes.hasWork());
   }
 
   @Test

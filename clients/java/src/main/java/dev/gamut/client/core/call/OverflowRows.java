@@ -12,7 +12,6 @@ import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.model.Limits;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -22,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class OverflowRows {
   /// Marked documents can be large, so few are read at a time.
   private static final int PAGE_COUNT = 16;
+
+  private static final int PAGE_BYTES = 32 << 10;
 
   private final GlobalCursor cursor;
   private final IndexRange range;
@@ -43,7 +44,7 @@ final class OverflowRows {
   }
 
   static PageRequest headerPage(@Nullable Bytes resume) {
-    return new PageRequest(PAGE_COUNT, Limits.PAGE_SIZE_MAX, resume);
+    return new PageRequest(PAGE_COUNT, PAGE_BYTES, resume);
   }
 
   /// Evaluates the documents that are marked on a page of [IndexRows#HEADER] and on all later ones.
