@@ -1,6 +1,7 @@
 package dev.gamut.client;
 
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.SessionView;
@@ -32,6 +33,11 @@ record SessionPair(SessionView session, SessionView other) implements Delegating
   public void updateCausalPast(CausalPast removed, CausalPast added) {
     session.updateCausalPast(removed, added);
     other.updateCausalPast(removed, added);
+  }
+
+  @Override
+  public Frontier gaps() {
+    return session.gaps().meet(other.gaps());
   }
 
   @Override

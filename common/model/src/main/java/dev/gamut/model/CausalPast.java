@@ -29,7 +29,7 @@ public record CausalPast(SessionMark own, SessionMark inherited) {
   public static final int DOTS_MAX = 1024;
 
   /// The offset of the origins in a receipt; see [#embed].
-  private static final long IN_RECEIPT = 1L << 62;
+  private static final long IN_RECEIPT = SessionGaps.IN_RECEIPT + SessionGaps.WORDS;
 
   /// In a receipt, reports that the item has an unconverged write that the mark does not list,
   /// because a later one has the same origin. That write can have fewer copies than the later one.
@@ -103,12 +103,12 @@ public record CausalPast(SessionMark own, SessionMark inherited) {
     return extract(receipt.seen(), IN_RECEIPT);
   }
 
-  /// Reverses [#addTo], and removes [#HAS_EARLIER_WRITE].
+  /// Reverses [#addTo], and removes [#HAS_EARLIER_WRITE] and [SessionGaps].
   public static Receipt removeFrom(Receipt receipt) {
     SessionMark seen = receipt.seen();
-    return isBelow(seen, IN_RECEIPT)
+    return isBelow(seen, SessionGaps.IN_RECEIPT)
         ? receipt
-        : receipt.seeing(seen.filter(dot -> dot.origin() < IN_RECEIPT));
+        : receipt.seeing(seen.filter(dot -> dot.origin() < SessionGaps.IN_RECEIPT));
   }
 
   /// Appends this past to an encoded [SessionNeed]. It requires cluster version 0.6.

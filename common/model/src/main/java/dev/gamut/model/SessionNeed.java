@@ -3,13 +3,15 @@ package dev.gamut.model;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a request says of its session: `stamp i64 · known bool · mark`. A [CausalPast] can follow.
+/// What a request says of its session: `stamp i64 · known bool · mark`. A [CausalPast] and
+/// [SessionGaps] can follow.
 ///
 /// @param stamp the latest that the session has seen, in any table: what it writes is stamped later
 /// @param mark what it has seen of the request's partition; null when that is not known any more
@@ -35,7 +37,13 @@ public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {
     return accepted(encoded).past();
   }
 
-  private record Fields(SessionNeed need, List<NodeId> holders, @Nullable CausalPast past) {}
+  /// Returns the gaps in a need that [#decode] has accepted.
+  public static Frontier gaps(Bytes encoded) {
+    return accepted(encoded).gaps();
+  }
+
+  private record Fields(
+      SessionNeed need, List<NodeId> holders, @Nullable CausalPast past, Frontier gaps) {}
 
   private static Fields accepted(Bytes encoded) {
     try {
@@ -72,7 +80,8 @@ public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {
     SessionMark mark = form == 1 ? SessionMark.read(in) : null;
     List<NodeId> holders = form == WITH_HOLDERS ? in.list(1, SessionNeed::readNode) : List.of();
     CausalPast past = in.remaining() > 0 ? CausalPast.read(in) : null;
+    Frontier gaps = in.remaining() > 0 ? Frontier.read(in) : Frontier.EMPTY;
     in.finish();
-    return new Fields(new SessionNeed(stamp, mark), holders, past);
+    return new Fields(new SessionNeed(stamp, mark), holders, past, gaps);
   }
 }

@@ -2,15 +2,16 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
+import dev.gamut.model.SessionGaps;
 import dev.gamut.model.SessionMark;
 import java.util.Map;
 
 /// Stores a [CausalPast] in a token's mark of the catalog. One that is too large is replaced by a
 /// shorter description of more writes.
 final class CausalPastCodec {
-  /// Follows the origins of [OriginFilter]. A dot of this origin includes all marks of the token in
+  /// Follows the origins of [SessionGaps]. A dot of this origin includes all marks of the token in
   /// the session's own past.
-  private static final long ALL_MARKS = 1L << 21;
+  private static final long ALL_MARKS = SessionMarks.FIRST_GAPS_ORIGIN + SessionGaps.WORDS;
 
   private static final int OWN_DOTS_MAX = 8;
   private static final int INHERITED_DOTS_MAX = 16;

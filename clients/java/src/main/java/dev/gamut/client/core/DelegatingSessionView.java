@@ -2,6 +2,7 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
@@ -82,6 +83,20 @@ public interface DelegatingSessionView extends SessionView {
     SessionView session = session();
     if (session != null) {
       session.updateCausalPast(removed, added);
+    }
+  }
+
+  @Override
+  default Frontier gaps() {
+    SessionView session = session();
+    return session != null ? session.gaps() : Frontier.EMPTY;
+  }
+
+  @Override
+  default void sawGaps(Receipt receipt, Frontier unseen) {
+    SessionView session = session();
+    if (session != null) {
+      session.sawGaps(receipt, unseen);
     }
   }
 

@@ -3,10 +3,12 @@ package dev.gamut.client.core;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionGaps;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.SessionToken;
@@ -22,6 +24,9 @@ public final class SessionMarks implements SessionView {
   /// In the mark of the catalog, the sequence of this origin identifies the cluster.
   private static final long CLUSTER_ORIGIN = 2;
 
+  /// Follows the origins of [OriginFilter] in that mark.
+  static final long FIRST_GAPS_ORIGIN = 1L << 21;
+
   /// Those seen last at the end.
   private final LinkedHashMap<PartitionId, SessionMark> marks;
 
@@ -34,6 +39,7 @@ public final class SessionMarks implements SessionView {
   private SessionTables tables = SessionTables.NONE;
   private OriginFilter holders = OriginFilter.EMPTY;
   private CausalPast past = CausalPast.EMPTY;
+  private Frontier gaps = Frontier.EMPTY;
   private boolean isCut;
   private boolean hasTransacted;
   private HybridTime stamp;
@@ -46,6 +52,12 @@ public final class SessionMarks implements SessionView {
       cluster = ofCatalog.sequenceOf(CLUSTER_ORIGIN);
       tables = SessionTables.decode(ofCatalog);
       holders = OriginFilter.decode(ofCatalog);
+      // An earlier release does not update the gaps, and moves the marks that it changes to the
+      // end.
+      if (token.marks().lastEntry().getKey().equals(PartitionId.CATALOG)) {
+        gaps = SessionGaps.extract(ofCatalog, FIRST_GAPS_ORIGIN);
+      }
+
       past = CausalPastCodec.decode(ofCatalog, marks, token.isCut());
       visited(new PartitionId(ofCatalog.sequenceOf(CATALOG_ORIGIN)));
     }
@@ -70,6 +82,7 @@ public final class SessionMarks implements SessionView {
     }
     if (cluster != 0 && cluster != entered) {
       marks.clear();
+      gaps = Frontier.EMPTY;
       past = CausalPast.EMPTY;
       holders = OriginFilter.EMPTY;
       tables = SessionTables.NONE;
@@ -113,6 +126,23 @@ public final class SessionMarks implements SessionView {
   @Override
   public void updateCausalPast(CausalPast removed, CausalPast added) {
     past = (removed.isEmpty() ? past : past.without(removed)).and(added);
+  }
+
+  @Override
+  public Frontier gaps() {
+    return gaps;
+  }
+
+  @Override
+  public void sawGaps(Receipt receipt, Frontier unseen) {
+    if (gaps.isEmpty() && unseen.isEmpty()) {
+      return;
+    }
+    SessionMark before = markOf(receipt.partition());
+    Frontier added = before == null ? Frontier.EMPTY : unseen.minus(SessionGaps.upTo(before));
+    Frontier all = gaps.minus(SessionGaps.upTo(receipt.seen()).minus(unseen)).join(added);
+    boolean fits = !SessionGaps.embed(all, FIRST_GAPS_ORIGIN).isEmpty();
+    gaps = fits ? all : all.meet(unseen);
   }
 
   @Override
@@ -188,6 +218,7 @@ public final class SessionMarks implements SessionView {
                       : tables
                           .encode()
                           .and(holders.words())
+                          .and(SessionGaps.embed(gaps, FIRST_GAPS_ORIGIN))
                           .and(CausalPastCodec.encode(past, marks))));
     }
     return new SessionToken(stamp, all, isCut, hasTransacted);

@@ -2,6 +2,7 @@ package dev.gamut.client.core;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
@@ -55,6 +56,14 @@ public interface SessionView {
 
   /// Replaces a part of [#causalPast].
   default void updateCausalPast(CausalPast removed, CausalPast added) {}
+
+  /// Returns the session's [dev.gamut.model.SessionGaps].
+  default Frontier gaps() {
+    return Frontier.EMPTY;
+  }
+
+  /// Records the gaps in the mark of a receipt, even if there are none. Call it before [#saw].
+  default void sawGaps(Receipt receipt, Frontier unseen) {}
 
   /// What a request to a partition says of the session: a [dev.gamut.model.SessionNeed].
   Bytes needOf(PartitionId partition);

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -50,7 +51,7 @@ public final class CausalRequests {
   private List<Waiting> waiting = new ArrayList<>();
   private Loop.@Nullable Timer timer;
 
-  private record Waiting(NodeCall call, CausalPast sent, SessionMark past, long sinceNanos) {}
+  private record Waiting(NodeCall call, CausalPast sent, long sinceNanos) {}
 
   /// @param checkCatalog finds out whether this node has the latest catalog
   public CausalRequests(
@@ -120,8 +121,8 @@ public final class CausalRequests {
   }
 
   private void write(NodeCall call, CausalPast sent) {
-    SessionMark past = confirmations.remainder(sent.own().and(sent.inherited()));
-    Waiting write = new Waiting(call, sent, past, first.monotonicNanos());
+
+    Waiting write = new Waiting(call, sent, first.monotonicNanos());
     List<Dot> awaited = awaited(write);
     if (awaited.isEmpty()) {
       // An earlier write of the session may be waiting for the same dots.
@@ -137,13 +138,24 @@ public final class CausalRequests {
   /// Returns the dots that may be confirmed soon, unlike those that are already recorded.
   private List<Dot> awaited(Waiting write) {
     List<Dot> recorded = registry.current().dots();
-    return write.past().dots().stream()
-        .filter(
-            dot ->
-                dot.origin() != CausalPast.WILDCARD
-                    && !recorded.contains(dot)
-                    && !confirmations.isConfirmed(dot))
+    return remainder(write).dots().stream()
+        .filter(dot -> dot.origin() != CausalPast.WILDCARD && !recorded.contains(dot))
         .toList();
+  }
+
+  private SessionMark remainder(Waiting write) {
+    CausalPast rest = remainder(write.call(), write.sent());
+    return rest.own().and(rest.inherited());
+  }
+
+  private CausalPast remainder(NodeCall call, CausalPast sent) {
+    Frontier gaps =
+        sent.own().isEmpty()
+            ? Frontier.EMPTY
+            : SessionNeed.gaps(call.request().envelope().session());
+    return new CausalPast(
+        confirmations.remainder(sent.own().filter(dot -> !confirmations.lacksOnly(gaps, dot))),
+        confirmations.remainder(sent.inherited()));
   }
 
   private void schedulePoll() {
@@ -175,7 +187,7 @@ public final class CausalRequests {
 
   private void proceed(Waiting write) {
     Request request = write.call().request();
-    SessionMark remainder = confirmations.remainder(write.past());
+    SessionMark remainder = remainder(write);
     if (!remainder.isEmpty()) {
       registry.add(confirmations.index().scopesOf(request), remainder);
     }
@@ -267,11 +279,8 @@ public final class CausalRequests {
     private CausalPast past() {
       Operation operation = request.operation();
       boolean observes = operation instanceof Operation.Update || !operation.isUnconditionalWrite();
-      return new CausalPast(
-          confirmations.remainder(sent.own()),
-          confirmations
-              .remainder(sent.inherited())
-              .and(observes ? dependenciesOf(request) : SessionMark.NONE));
+      CausalPast rest = remainder(call, sent);
+      return observes ? rest.and(new CausalPast(SessionMark.NONE, dependenciesOf(request))) : rest;
     }
   }
 }

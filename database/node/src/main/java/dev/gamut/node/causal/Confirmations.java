@@ -48,6 +48,9 @@ final class Confirmations {
   /// them.
   private final SequencedSet<Dot> lost = new LinkedHashSet<>();
 
+  /// By origin, the last poll to which a quorum responded without confirming its dot.
+  private final Map<Long, Poll> inconclusive = new HashMap<>();
+
   private final Map<Long, Poll> polls = new LinkedHashMap<>();
   private @Nullable CatalogIndex index;
   private @Nullable Sweep sweep;
@@ -99,16 +102,18 @@ final class Confirmations {
             && index().partitionOf(dot) == null);
   }
 
+  /// Returns whether a dot is unconfirmed only because of gaps that a session has not seen.
+  boolean lacksOnly(Frontier gaps, Dot dot) {
+    Poll poll = inconclusive.get(dot.origin());
+    return poll != null && hasQuorum(poll, upTo(dot).minus(gaps));
+  }
+
   /// Returns the unconfirmed part of what a client has sent. An origin that this node does not know
   /// may never exist, so it becomes a wildcard.
   SessionMark remainder(SessionMark sent) {
-    SessionMark remainder = SessionMark.NONE;
-    for (Dot dot : sent.dots()) {
-      if (!isConfirmed(dot)) {
-        remainder = remainder.and(index().knows(dot) ? dated(dot) : wildcard());
-      }
-    }
-    return remainder;
+    SessionMark rest = sent.filter(dot -> !isConfirmed(dot));
+    SessionMark exact = rest.filter(dot -> index().knows(dot) && dated(dot).equals(dot));
+    return exact.equals(rest) ? rest : exact.and(wildcard());
   }
 
   /// Asks the replicas of some dots once.
@@ -179,6 +184,9 @@ final class Confirmations {
     for (Dot dot : poll.dots()) {
       if (hasQuorum(poll, upTo(dot))) {
         confirmed.merge(dot.origin(), dot.sequence(), Math::max);
+        inconclusive.remove(dot.origin());
+      } else if (hasQuorum(poll, Frontier.EMPTY)) {
+        inconclusive.put(dot.origin(), poll);
       }
     }
     if (poll.responses().keySet().containsAll(poll.partition().participants())) {

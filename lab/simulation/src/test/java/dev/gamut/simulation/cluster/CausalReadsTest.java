@@ -276,6 +276,44 @@ final class CausalReadsTest {
   }
 
   @Test
+  void onlyASessionThatHasSeenAWriteInAGapWaitsForIt() {
+    writeCause(leaderless("effects", 1));
+    Key later = Key.of("later");
+    world.network().mend(cuts.removeLast());
+    long causes = cluster.table("causes").partitions().getFirst().id().value();
+    WireFormat format = new WireFormat(id -> id == causes ? Boolean.TRUE : null);
+    world
+        .network()
+        .dropFrames(
+            frame ->
+                format.split(MessageFormat.Traffic.PEER, frame).stream()
+                    .map(MessageFormat.Message::type)
+                    .anyMatch(type -> type.matches(".*(Fetch|FullSync|Merkle|Channel16).*")));
+    world.runFor(15 * SECOND);
+    author.write(ISOLATED, new Call.Put("causes", later, VALUE, ALWAYS, author.writing(3)));
+    cut();
+    for (Level level : List.of(Level.session(), Level.regular(), Level.session())) {
+      assertEquals("found", reader.get(MAJORITY, "causes", later, level));
+      Call scan =
+          new Call.Scan(
+              "causes",
+              new ScanRange.All(),
+              new PageRequest(10, 4096, null),
+              reader.reading(Level.session()));
+      assertEquals(
+          1, assertInstanceOf(Reply.Page.class, reader.call(MAJORITY, scan)).rows().size());
+    }
+    reader.put(MAJORITY, "effects", KEY);
+    assertEquals(SessionMark.NONE, reader.session.causalPast().own());
+    assertEquals("found", reader.get(ISOLATED, "causes", KEY, Level.session()));
+    for (User user : List.of(reader, author)) {
+      assertEquals("found", user.get(MAJORITY, "causes", later, Level.eventual()));
+      assertEquals("UNAVAILABLE", user.get(MAJORITY, "causes", KEY, Level.session()));
+      assertEquals("UNAVAILABLE", user.get(MAJORITY, "causes", KEY, Level.regular()));
+    }
+  }
+
+  @Test
   void aCauseWithAQuorumOfCopiesIsNotInherited() {
     isolate(1, leaderless("effects", 1));
     author.write(MAJORITY, new Call.Put("causes", KEY, VALUE, ALWAYS, author.writing(1)));

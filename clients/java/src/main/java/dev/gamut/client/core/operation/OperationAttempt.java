@@ -3,6 +3,7 @@ package dev.gamut.client.core.operation;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -18,6 +19,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionGaps;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Table;
@@ -57,6 +59,7 @@ final class OperationAttempt extends ChannelRequest {
   private boolean omitsMark;
 
   private CausalPast sentPast = CausalPast.EMPTY;
+  private Frontier sentGaps = Frontier.EMPTY;
 
   OperationAttempt(
       PendingOperation pending, RequestChannel peer, @Nullable Route route, boolean passOn) {
@@ -166,14 +169,18 @@ final class OperationAttempt extends ChannelRequest {
     } else if (pending.terms.level().rungs().getFirst().kind() == Level.Kind.CAUSAL) {
       sentPast = new CausalPast(SessionMark.NONE, session.causalPast().inherited());
     }
-    return sentPast.appendTo(need);
+    sentGaps = session.gaps();
+    return SessionGaps.appendTo(sentPast.appendTo(need), sentGaps);
   }
 
   /// Records a response in its session, and returns the receipt for the caller.
   Receipt record(Receipt received, SessionView session) {
     Receipt receipt = CausalPast.removeFrom(received);
-    session.updateCausalPast(sentPast, CausalPast.of(received));
+    // The node has not confirmed the gaps, and a concurrent read may have seen one of them.
+    boolean isCurrent = session.gaps().coversAll(sentGaps);
+    session.updateCausalPast(isCurrent ? sentPast : CausalPast.EMPTY, CausalPast.of(received));
     recordHolders(receipt, received.seen().dots().contains(CausalPast.HAS_EARLIER_WRITE));
+    session.sawGaps(receipt, SessionGaps.extract(received.seen(), SessionGaps.IN_RECEIPT));
     session.saw(forSession(receipt));
     return receipt;
   }

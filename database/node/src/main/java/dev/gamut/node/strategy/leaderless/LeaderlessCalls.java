@@ -98,7 +98,7 @@ final class LeaderlessCalls {
     this.sync = new QuorumSync(host, descriptor, machine, rounds, asked.keySet());
     this.terms = sync.follow(table, descriptor);
     this.scans = scans(descriptor);
-    this.receipts = new LeaderlessReceipts(host.self(), descriptor, expiry, this.common);
+    this.receipts = new LeaderlessReceipts(host, descriptor, machine, expiry, this.common);
   }
 
   private LeaderlessScans scans(PartitionDescriptor of) {
@@ -120,7 +120,7 @@ final class LeaderlessCalls {
     rounds.reconfigure(LeaderlessRoles.members(table, next));
     terms = sync.follow(table, next);
     scans = scans(next);
-    receipts = new LeaderlessReceipts(host.self(), next, expiry, common);
+    receipts = new LeaderlessReceipts(host, next, machine, expiry, common);
   }
 
   /// Calls that come from now on are for other quorums.

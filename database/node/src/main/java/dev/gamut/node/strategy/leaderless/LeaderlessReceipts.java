@@ -13,8 +13,10 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param common what every replica has seen, as far as is known: a session need not remember that
 record LeaderlessReceipts(
-    NodeId self, PartitionDescriptor descriptor, Expiry expiry, Supplier<Frontier> common) {
+    ReplicaHost host,
+    PartitionDescriptor descriptor,
+    LeaderlessStateMachine machine,
+    Expiry expiry,
+    Supplier<Frontier> common) {
   /// @param answered those that counted
   @Nullable Receipt of(
       NodeCall call, Level.Kind level, List<NodeId> asked, List<NodeId> answered, Version version) {
@@ -35,7 +41,7 @@ record LeaderlessReceipts(
     List<NodeId> standIns = new ArrayList<>(answered);
     standIns.retainAll(descriptor.peers().fallbacks());
     Receipt receipt =
-        new Receipt(level, 0, self, descriptor.id(), asked, answered, standIns, 0, version);
+        new Receipt(level, 0, host.self(), descriptor.id(), asked, answered, standIns, 0, version);
     boolean isSeen = version.dot().sequence() > 0 && isOfSession(call);
     return isSeen ? receipt.seeing(SessionMark.NONE.and(version.dot())) : receipt;
   }
@@ -89,6 +95,8 @@ record LeaderlessReceipts(
         Dot dot = sibling.version().dot();
         seen = dot.sequence() <= everywhere.base(dot.origin()) ? seen : seen.and(dot);
       }
+      ReplicaGaps gaps = new ReplicaGaps(host, descriptor, machine);
+      seen = !seen.isEmpty() && gaps.appliesTo(call) ? gaps.addTo(seen, stored) : seen;
       if (stored.siblings().size() > 1
           && hasEarlierWrite(stored, seen, everywhere)
           && SessionNeed.causalPast(call.request().envelope().session()) != null) {

@@ -186,8 +186,8 @@ record SessionPastReads(
     }
 
     private boolean covers(Dot last, List<NodeId> missing) {
-      long origin = last.origin();
-      return Math.max(machine.seen().base(origin), found.context().base(origin)) >= last.sequence()
+      return ReplicaGaps.covers(machine.seen(), last, call)
+          || found.context().base(last.origin()) >= last.sequence()
           || (!isLost(last)
               && partition.participants().stream()
                   .anyMatch(node -> hasAssigned(node, last) && !missing.contains(node)));

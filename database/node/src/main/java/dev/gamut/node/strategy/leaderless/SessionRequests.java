@@ -9,9 +9,11 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionGaps;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -22,6 +24,7 @@ import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// Requests of sessions to a leaderless replica. What a session writes is stamped later than all
 /// that it has seen, in any table; and a replica that lacks something of that turns its reads away:
@@ -48,7 +51,7 @@ record SessionRequests(
             || (mark != null
                 && level != Level.Kind.EVENTUAL
                 && call.request().operation() instanceof Operation.PagedRead);
-    boolean hasAll = mark == null || has(mark);
+    boolean hasAll = mark == null || has(mark, call);
     if (mark == null
         && isOfSession
         && machine.table().strategy().isOfSites()
@@ -97,15 +100,11 @@ record SessionRequests(
     }
     SessionNeed need = call.sessionNeed();
     SessionMark mark = need == null ? null : need.mark();
-    Frontier past = Frontier.EMPTY;
-    if (mark != null
-        && policy != ConflictPolicy.COUNTER
-        && replacesPast(call.request().operation(), policy)) {
-      for (Dot last : mark.dots()) {
-        past = past.join(Frontier.ofRange(last.origin(), 1, last.sequence()));
-      }
-    }
-    return past;
+    return mark != null
+            && policy != ConflictPolicy.COUNTER
+            && replacesPast(call.request().operation(), policy)
+        ? SessionGaps.upTo(mark)
+        : Frontier.EMPTY;
   }
 
   /// Redirects a delete that needs [SessionPastReads], which a handoff node cannot store.
@@ -127,15 +126,26 @@ record SessionRequests(
   }
 
   /// Makes a session's later writes win against the deletes that a scan or query reflects. A page
-  /// omits them, so its receipt reports the latest timestamp of the replica.
+  /// omits them, so its receipt reports the latest timestamp of the replica, and its gaps.
   NodeCall observingDeletes(NodeCall call) {
     if (!(call.request().operation() instanceof Operation.PagedRead)
-        || machine.rules().conflict() != ConflictPolicy.LAST_WRITER_WINS
         || call.sessionNeed() == null) {
       return call;
     }
+    ReplicaGaps gaps = new ReplicaGaps(host, descriptor, machine);
+    NodeCall withGaps =
+        gaps.appliesTo(call)
+            ? withReceipt(call, page -> page.seeing(gaps.addTo(page.seen(), Item.NOTHING)))
+            : call;
+    return machine.rules().conflict() == ConflictPolicy.LAST_WRITER_WINS
+        ? withReceipt(withGaps, this::stamped)
+        : withGaps;
+  }
+
+  private static NodeCall withReceipt(NodeCall call, UnaryOperator<Receipt> change) {
     return OwnCall.of(
-        call, (result, receipt) -> call.answer(result, receipt == null ? null : stamped(receipt)));
+        call,
+        (result, receipt) -> call.answer(result, receipt == null ? null : change.apply(receipt)));
   }
 
   private Receipt stamped(Receipt page) {
@@ -174,10 +184,10 @@ record SessionRequests(
     return true;
   }
 
-  private boolean has(SessionMark mark) {
+  private boolean has(SessionMark mark, NodeCall call) {
     Frontier seen = machine.seen();
     for (Dot dot : mark.dots()) {
-      if (seen.base(dot.origin()) < dot.sequence()) {
+      if (!ReplicaGaps.covers(seen, dot, call)) {
         return false;
       }
     }

@@ -1,0 +1,44 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.model.Item;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SessionGaps;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+
+/// Reports [SessionGaps] while a node is unreachable. Otherwise, anti-entropy closes them soon.
+record ReplicaGaps(
+    ReplicaHost host, PartitionDescriptor partition, LeaderlessStateMachine machine) {
+  /// Returns whether the receipt of a call can report gaps.
+  boolean appliesTo(NodeCall call) {
+    Bytes session = call.request().envelope().session();
+    return !session.isEmpty()
+        && Contexts.hasUnreachableNode(partition, host)
+        && SessionNeed.causalPast(session) != null;
+  }
+
+  /// Adds to a mark the earlier writes that neither this replica nor the item that was read has.
+  SessionMark addTo(SessionMark mark, Item read) {
+    if (machine.hasUnlistedDots()) {
+      return mark;
+    }
+    Frontier gaps = SessionGaps.upTo(mark).minus(machine.seen());
+    for (Item.Sibling sibling : read.siblings()) {
+      gaps = gaps.minus(Frontier.of(sibling.dot()));
+    }
+    return mark.and(SessionGaps.embed(gaps, SessionGaps.IN_RECEIPT));
+  }
+
+  /// Returns whether a frontier has every write up to a dot, except the gaps of a call's session.
+  static boolean covers(Frontier writes, Dot last, NodeCall call) {
+    return writes.base(last.origin()) >= last.sequence()
+        || writes.join(SessionNeed.gaps(call.request().envelope().session())).base(last.origin())
+            >= last.sequence();
+  }
+}
