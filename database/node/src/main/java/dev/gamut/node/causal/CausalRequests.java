@@ -11,6 +11,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
@@ -187,15 +188,17 @@ public final class CausalRequests {
 
   private void proceed(Waiting write) {
     Request request = write.call().request();
-    SessionMark remainder = remainder(write);
-    if (!remainder.isEmpty()) {
-      registry.add(confirmations.index().scopesOf(request), remainder);
-    }
+
     if (request.operation().isUnconditionalWrite()) {
       // Another attempt may have been executed during the wait.
       request = request.late(first.monotonicNanos() - write.call().arrivedNanos());
     }
-    router.accept(new Tracked(write.call(), request, write.sent()), first);
+    Tracked tracked = new Tracked(write.call(), request, write.sent());
+    SessionMark remainder = remainder(write);
+    if (!remainder.isEmpty()) {
+      tracked.attempt = registry.add(confirmations.index().scopesOf(request), remainder);
+    }
+    router.accept(tracked, first);
   }
 
   /// Adds the inherited writes to a read's mark. If no mark can list them, it needs all replicas.
@@ -251,6 +254,9 @@ public final class CausalRequests {
     private final Request request;
     private final CausalPast sent;
 
+    /// Identifies the dependencies that this call has recorded; 0 for none.
+    private long attempt;
+
     Tracked(NodeCall call, Request request, CausalPast sent) {
       this.call = call;
       this.request = request;
@@ -269,11 +275,21 @@ public final class CausalRequests {
 
     @Override
     public void answer(Result result, @Nullable Receipt receipt) {
+      if (attempt != 0 && isRejection(result)) {
+        first.run(() -> registry.withdraw(attempt));
+      }
       if (receipt == null || (sent.isEmpty() && !hasDependencies())) {
         call.answer(result, receipt);
       } else {
         first.run(() -> call.answer(result, past().addTo(receipt)));
       }
+    }
+
+    private static boolean isRejection(Result result) {
+      return result instanceof Result.Refused
+          || (result instanceof Result.Written(Outcome outcome)
+              && outcome.written() == null
+              && !(outcome instanceof Outcome.Unknown));
     }
 
     private CausalPast past() {

@@ -12,11 +12,11 @@ import java.util.function.UnaryOperator;
 
 /// The unconfirmed writes on which the writes of some keys depend. Immutable.
 ///
-///     count varint · (table varint · key hash varint · origin varint · sequence varint)…
+///     count · (table · key hash · origin · sequence · attempt · is withdrawn u8)…
 record Dependencies(List<Entry> entries) {
   static final Dependencies NONE = new Dependencies(List.of());
 
-  /// Limits what is added to each peer frame, and to the journal, to about 1 kB.
+  /// Limits what is added to each peer frame, and to the journal, to about 2 kB.
   static final int ENTRIES_MAX = 96;
 
   /// One key, all keys of a table, or everything.
@@ -34,40 +34,66 @@ record Dependencies(List<Entry> entries) {
   }
 
   /// Readers of the scope inherit the dot, and the earlier dots of its origin.
-  record Entry(Scope scope, Dot dot) {
+  ///
+  /// @param attempt a random number for the request that added it; 0 if it stands for several
+  /// @param isWithdrawn whether that request was rejected. The entry then only cancels its copies
+  record Entry(Scope scope, Dot dot, long attempt, boolean isWithdrawn) {
+    Entry(Scope scope, Dot dot) {
+      this(scope, dot, 0, false);
+    }
+
     boolean implies(Entry other) {
       return dot.origin() == other.dot.origin()
           && dot.sequence() >= other.dot.sequence()
-          && scope.contains(other.scope);
+          && scope.contains(other.scope)
+          && (attempt == 0 || (attempt == other.attempt && (isWithdrawn || !other.isWithdrawn)));
     }
   }
 
-  /// Adds entries. If there are too many, it first forgets their keys, then their dots, and then
-  /// their tables.
+  /// Adds entries. While there are too many, it forgets the withdrawn ones, and then the attempts,
+  /// keys, dots and tables of the others.
   ///
   /// @param wildcard stands for all writes so far
   Dependencies and(List<Entry> added, Dot wildcard) {
     List<Entry> all = new ArrayList<>(entries);
     all.addAll(added);
+    all = distinct(all, entry -> entry);
+    if (all.size() > ENTRIES_MAX) {
+      all.removeIf(Entry::isWithdrawn);
+    }
     List<UnaryOperator<Entry>> precisions =
         List.of(
-            entry -> entry,
+            entry -> new Entry(entry.scope(), entry.dot()),
             entry -> new Entry(entry.scope().wholeTable(), entry.dot()),
-            entry -> new Entry(entry.scope().wholeTable(), wildcard));
-    for (UnaryOperator<Entry> precision : precisions) {
-      List<Entry> kept = new ArrayList<>();
-      for (int i = 0; i < all.size() && kept.size() <= ENTRIES_MAX; i++) {
-        Entry next = precision.apply(all.get(i));
-        if (kept.stream().noneMatch(each -> each.implies(next))) {
-          kept.removeIf(next::implies);
-          kept.add(next);
-        }
-      }
-      if (kept.size() <= ENTRIES_MAX) {
-        return new Dependencies(kept);
+            entry -> new Entry(entry.scope().wholeTable(), wildcard),
+            _ -> new Entry(Scope.EVERYTHING, wildcard));
+    for (int i = 0; all.size() > ENTRIES_MAX; i++) {
+      all = distinct(all, precisions.get(i));
+    }
+    return new Dependencies(all);
+  }
+
+  private static List<Entry> distinct(List<Entry> entries, UnaryOperator<Entry> precision) {
+    List<Entry> kept = new ArrayList<>();
+    for (Entry entry : entries) {
+      Entry next = precision.apply(entry);
+      if (kept.stream().noneMatch(each -> each.implies(next))) {
+        kept.removeIf(next::implies);
+        kept.add(next);
       }
     }
-    return new Dependencies(List.of(new Entry(Scope.EVERYTHING, wildcard)));
+    return kept;
+  }
+
+  Dependencies withdraw(long attempt) {
+    return new Dependencies(
+        entries.stream()
+            .map(
+                each ->
+                    each.attempt() == attempt
+                        ? new Entry(each.scope(), each.dot(), attempt, true)
+                        : each)
+            .toList());
   }
 
   Dependencies without(Predicate<Dot> isConfirmed) {
@@ -79,7 +105,7 @@ record Dependencies(List<Entry> entries) {
   SessionMark of(Scope read) {
     SessionMark inherited = SessionMark.NONE;
     for (Entry entry : entries) {
-      if (entry.scope().contains(read) || read.contains(entry.scope())) {
+      if (!entry.isWithdrawn() && (entry.scope().contains(read) || read.contains(entry.scope()))) {
         inherited = inherited.and(entry.dot());
       }
     }
@@ -97,7 +123,9 @@ record Dependencies(List<Entry> entries) {
             out.varint(each.scope().table())
                 .varint(each.scope().keyHash())
                 .varint(each.dot().origin())
-                .varint(each.dot().sequence()));
+                .varint(each.dot().sequence())
+                .varint(each.attempt())
+                .bool(each.isWithdrawn()));
   }
 
   static Dependencies read(ByteReader in) throws MalformedException {
@@ -107,6 +135,8 @@ record Dependencies(List<Entry> entries) {
             each ->
                 new Entry(
                     new Scope(each.natural(), each.natural()),
-                    new Dot(each.varint(), each.varint()))));
+                    new Dot(each.varint(), each.varint()),
+                    each.varint(),
+                    each.bool())));
   }
 }

@@ -44,7 +44,13 @@ final class DependencyRegistry {
         current.and(
             groups.stream()
                 .flatMap(group -> DependencyJournal.decode(group.state()).entries().stream())
-                .map(each -> new Dependencies.Entry(each.scope(), confirmations.dated(each.dot())))
+                .map(
+                    each ->
+                        new Dependencies.Entry(
+                            each.scope(),
+                            confirmations.dated(each.dot()),
+                            each.attempt(),
+                            each.isWithdrawn()))
                 .toList(),
             confirmations.wildcard());
     node.shards()
@@ -58,15 +64,35 @@ final class DependencyRegistry {
   }
 
   /// Records the dependencies of a write. Call it before the write is passed to its loop.
-  void add(List<Dependencies.Scope> scopes, SessionMark past) {
+  ///
+  /// @return the number for [#withdraw], never 0
+  long add(List<Dependencies.Scope> scopes, SessionMark remainder) {
+    long attempt = 1 + (node.world().entropy().nextLong() >>> 23);
+    SessionMark past =
+        remainder.dots().size() > Dependencies.ENTRIES_MAX
+            ? SessionMark.NONE.and(confirmations.wildcard())
+            : remainder;
     boolean fits = scopes.size() * past.dots().size() <= Dependencies.ENTRIES_MAX;
     List<Dependencies.Entry> added =
         scopes.stream()
             .map(scope -> fits ? scope : scope.wholeTable())
             .distinct()
-            .flatMap(scope -> past.dots().stream().map(dot -> new Dependencies.Entry(scope, dot)))
+            .flatMap(
+                scope ->
+                    past.dots().stream()
+                        .map(dot -> new Dependencies.Entry(scope, dot, attempt, false)))
             .toList();
-    if (update(current.and(added, confirmations.wildcard()))) {
+    announce(current.and(added, confirmations.wildcard()));
+    return attempt;
+  }
+
+  /// Cancels the dependencies of a request that has written nothing.
+  void withdraw(long attempt) {
+    announce(current.withdraw(attempt));
+  }
+
+  private void announce(Dependencies next) {
+    if (update(next)) {
       for (Member member : node.catalog().get().members()) {
         if (!member.id().equals(node.settings().self())) {
           network.send(member.id(), Bytes.EMPTY);

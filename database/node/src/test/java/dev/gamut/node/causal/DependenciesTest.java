@@ -44,9 +44,21 @@ final class DependenciesTest {
   }
 
   @Test
+  void aWithdrawalCancelsOnlyTheCopiesOfItsOwnAttempt() {
+    Scope key = new Scope(3, 1);
+    Dependencies first = new Dependencies(List.of(new Entry(key, DOT, 1, false)));
+    Dependencies withdrawn = first.withdraw(1);
+    assertEquals(SessionMark.NONE, withdrawn.and(first.entries(), WILDCARD).of(key));
+    assertEquals(withdrawn, first.and(withdrawn.entries(), WILDCARD));
+    Dependencies both = first.and(List.of(new Entry(key, DOT, 2, false)), WILDCARD);
+    assertEquals(first.of(key), both.withdraw(1).of(key));
+    assertEquals(first.of(key), both.withdraw(2).of(key));
+  }
+
+  @Test
   void theJournalFormatIsStable() {
-    Dependencies sample = new Dependencies(List.of(new Entry(new Scope(3, 300), DOT)));
-    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103ac020507"));
+    Dependencies sample = new Dependencies(List.of(new Entry(new Scope(3, 300), DOT, 9, true)));
+    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103ac0205070901"));
     assertEquals(golden, DependencyJournal.encode(sample));
     assertEquals(sample, DependencyJournal.decode(golden));
     for (int length = 1; length < golden.length(); length++) {

@@ -152,6 +152,9 @@ final class CausalReadsTest {
   void onlyTheReadersOfAnEffectWaitForItsCause(int node) {
     writeCause(leaderless("effects", 1));
     author.put(node, "effects", KEY);
+    Call rejected =
+        new Call.Put("effects", Key.of("old"), VALUE, new Condition.Absent(), author.writing(0));
+    assertFalse(NodeClient.isApplied(author.call(node, rejected)));
     reader.observe(node, Key.of("old"));
     assertEquals("missing", reader.readCause());
     reader.observe(node, KEY);
