@@ -363,7 +363,10 @@ public final class Leaderless {
               wanted, config.page(bytesMax), new Continuation.Missed(from, id));
       case LeaderlessMessage.FullSyncRequest(long id, Bytes encodedKey, int bytesMax) ->
           new LeaderlessEffect.ReadAll(
-              encodedKey, config.page(bytesMax), new Continuation.Walk(from, id));
+              encodedKey,
+              config.page(bytesMax),
+              config.window(bytesMax),
+              new Continuation.Walk(from, id));
     };
   }
 

@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads items of a leaderless partition in the form in which other replicas get them: with all
@@ -91,9 +92,26 @@ final class ItemTransferReader {
     return held;
   }
 
+  /// Reads consecutive pages of items until the window is full.
+  void readAll(LeaderlessEffect.ReadAll walk, Walked answer) {
+    readPage(
+        walk,
+        (items, next) -> {
+          int room = walk.windowBytes() - items.stream().mapToInt(TransferredItem::sizeBytes).sum();
+          if (next == null || items.isEmpty() || room < walk.bytesMax()) {
+            answer.take(items, next);
+            return;
+          }
+          readAll(
+              new LeaderlessEffect.ReadAll(next, walk.bytesMax(), room, walk.purpose()),
+              (more, end) ->
+                  answer.take(Stream.concat(items.stream(), more.stream()).toList(), end));
+        });
+  }
+
   /// Reads items in key order, up to a byte limit. As in [#item], an item that changes during the
   /// scan is read again.
-  void readAll(LeaderlessEffect.ReadAll walk, Walked answer) {
+  private void readPage(LeaderlessEffect.ReadAll walk, Walked answer) {
     Bytes from =
         walk.from().isEmpty()
             ? StoreKeys.itemsFrom(descriptor)

@@ -53,6 +53,7 @@ final class CatchUpBoundsTest {
   private final ArrayDeque<Response> responses = new ArrayDeque<>();
   private final List<Fetch> fetches = new ArrayList<>();
   private final List<NodeId> pageSources = new ArrayList<>();
+  private final List<Integer> requestedBytes = new ArrayList<>();
   private int ticks;
   private int latencyTicks;
   private int gapCountMax;
@@ -124,6 +125,7 @@ final class CatchUpBoundsTest {
             .filter(item -> seen.coversAll(item.dots()))
             .toList();
     pageSources.add(peer);
+    requestedBytes.add(request.bytesMax());
     respond(
         peer,
         new LeaderlessMessage.FullSyncResponse(request.id(), items, to < ITEMS ? key(to) : null));
@@ -220,6 +222,17 @@ final class CatchUpBoundsTest {
   void aPeerThatIsSlowerThanTheTimeoutIsStillUsed() {
     runHalfway();
     latencyTicks = 30;
+    assertCompletesWithoutStartingOver();
+  }
+
+  @Test
+  void aDistantPeerIsAskedForSeveralPagesUntilARequestTimesOut() {
+    latencyTicks = 4;
+    runHalfway();
+    assertEquals(4 * requestedBytes.getFirst(), requestedBytes.getLast());
+    responses.clear();
+    runUntil(() -> !responses.isEmpty());
+    assertEquals(requestedBytes.getFirst(), requestedBytes.getLast());
     assertCompletesWithoutStartingOver();
   }
 

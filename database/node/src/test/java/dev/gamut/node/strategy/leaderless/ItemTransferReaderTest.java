@@ -24,6 +24,7 @@ import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// The source of a full sync reads a page with one scan.
@@ -60,7 +61,7 @@ final class ItemTransferReaderTest {
     new ItemTransferReader(home.host, PARTITION, home.machine)
         .readAll(
             new LeaderlessEffect.ReadAll(
-                Bytes.EMPTY, 1_000, new Continuation.Walk(new NodeId(3), 1)),
+                Bytes.EMPTY, 1_000, 0, new Continuation.Walk(new NodeId(3), 1)),
             (items, _) -> page.addAll(items));
     home.store.readsLate(false);
   }
@@ -85,6 +86,26 @@ final class ItemTransferReaderTest {
     assertEquals(count, page.size());
     assertEquals(count, disk.reads());
     assertTrue(rounds <= 10, rounds + " rounds");
+  }
+
+  @Test
+  void aWindowHasMoreItemsThanAPage() {
+    List<Bytes> keys = IntStream.range(1_000, 2_500).mapToObj(i -> Bytes.utf8("k" + i)).toList();
+    for (int i = 1; i <= keys.size(); i++) {
+      apply(i, TransferredItem.of(keys.get(i - 1), item(i)));
+    }
+    int windowBytes = 220_000;
+    var purpose = new Continuation.Walk(new NodeId(3), 1);
+    new ItemTransferReader(home.host, PARTITION, home.machine)
+        .readAll(
+            new LeaderlessEffect.ReadAll(Bytes.EMPTY, 100_000, windowBytes, purpose),
+            (items, next) -> {
+              page.addAll(items);
+              assertEquals(keys.get(items.size()), next);
+            });
+    home.endTurn();
+    assertEquals(keys.subList(0, 1_024), page.stream().map(TransferredItem::encodedKey).toList());
+    assertTrue(page.stream().mapToInt(TransferredItem::sizeBytes).sum() <= windowBytes);
   }
 
   @Test

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// are added to the frontier only at its end. Memory use therefore depends neither on the size of
 /// the partition nor on the speed of the store. During a full sync, the replica also fetches the
 /// new writes that it misses, because the dot logs may drop them before the sync ends. From a
-/// replica in another site, each origin is fetched by a separate request.
+/// replica in another site, each origin is fetched by a separate request. A distant source of a
+/// full sync sends a *window* of several pages in one response.
 public final class CatchUp {
   /// The number of request timeouts without progress after which a full sync yields to other
   /// transfers.
@@ -54,6 +55,8 @@ public final class CatchUp {
   private int fetchCount;
 
   private int pageBytesMax;
+  private int windowBytesMax;
+  private boolean isLatencyBound;
   private long receivedBytes;
   private @Nullable NodeId latestSource;
 
@@ -64,6 +67,7 @@ public final class CatchUp {
     this.requests = new TransferRequests(state);
     this.unlistedScan = new UnlistedDotScan(state, peers);
     this.pageBytesMax = state.start().config().fetchBytesMax();
+    this.windowBytesMax = pageBytesMax;
   }
 
   void restore(@Nullable SyncPosition position) {
@@ -93,6 +97,7 @@ public final class CatchUp {
   /// Limits the size of the responses that are requested from now on.
   public void limitPages(int bytesMax) {
     pageBytesMax = state.start().config().page(bytesMax);
+    windowBytesMax = state.start().config().window(bytesMax);
   }
 
   /// Returns the approximate size of all items that were accepted since the replica started.
@@ -146,7 +151,7 @@ public final class CatchUp {
     NodeId source = current.chooseSource(peers, seen, state.unresponsive());
     if (source != null) {
       DefensiveBranch.FULL_SYNC_RESUMED.taken();
-      requestPage(source, current);
+      requestPage(source, current, pageBytesMax);
     } else if (replicaSet.sourceReplicas().stream().allMatch(this::hasReported)) {
       suspend(current);
     }
@@ -166,7 +171,7 @@ public final class CatchUp {
       suspended = null;
     }
     sync = new FullSync(source, peer.replica, start, state.nowNanos());
-    requestPage(source, sync);
+    requestPage(source, sync, pageBytesMax);
   }
 
   private boolean hasReported(NodeId replica) {
@@ -260,10 +265,10 @@ public final class CatchUp {
     }
   }
 
-  private void requestPage(NodeId source, FullSync current) {
+  private void requestPage(NodeId source, FullSync current, int bytesMax) {
     long id = requests.add(source, Frontier.EMPTY);
     Bytes from = current.position().next();
-    state.send(source, new LeaderlessMessage.FullSyncRequest(id, from, pageBytesMax));
+    state.send(source, new LeaderlessMessage.FullSyncRequest(id, from, bytesMax));
   }
 
   /// What was fetched arrived; it is merged, and then the next is fetched.
@@ -320,19 +325,36 @@ public final class CatchUp {
         || believed.size() < page.items().size()) {
       return;
     }
+    isLatencyBound = requests.isLatencyBound(page.id());
     accept(from, page.id(), believed);
     if (believed.isEmpty()) {
       proceed(page.id(), page.next());
-      return;
+    } else {
+      logPages(page, current);
     }
+  }
+
+  /// Logs one record per page, because a whole window can exceed the size limit of a record.
+  private void logPages(LeaderlessMessage.FullSyncResponse response, FullSync current) {
+    List<TransferredItem> page = new ArrayList<>();
+    long bytes = 0;
+    for (TransferredItem item : response.items()) {
+      if (bytes >= state.start().config().fetchBytesMax()) {
+        logPage(page, current.resumableAt(item.encodedKey()), new Continuation.Housekeeping());
+        page = new ArrayList<>();
+        bytes = 0;
+      }
+      page.add(item);
+      bytes += item.sizeBytes();
+    }
+    Bytes next = response.next();
+    logPage(page, current.resumableAt(next), new Continuation.Walked(response.id(), next));
+  }
+
+  private void logPage(List<TransferredItem> items, @Nullable SyncPosition end, Continuation then) {
     Frontier listed =
-        Defect.LIST_DOTS_OF_FULL_SYNC.isPlanted()
-            ? TransferredItem.dotsOf(believed)
-            : Frontier.EMPTY;
-    state.add(
-        new LeaderlessEffect.Log(
-            new LogRecord.PartialMerge(believed, listed, current.resumableAt(page.next())),
-            new Continuation.Walked(page.id(), page.next())));
+        Defect.LIST_DOTS_OF_FULL_SYNC.isPlanted() ? TransferredItem.dotsOf(items) : Frontier.EMPTY;
+    state.add(new LeaderlessEffect.Log(new LogRecord.PartialMerge(items, listed, end), then));
   }
 
   /// A page of the full sync is durable and applied.
@@ -343,7 +365,8 @@ public final class CatchUp {
     }
     if (next != null && !Defect.END_WALK_EARLY.isPlanted()) {
       current.advance(next, state.nowNanos());
-      requestPage(Objects.requireNonNull(requests.remove(id)).peer(), current);
+      NodeId source = Objects.requireNonNull(requests.remove(id)).peer();
+      requestPage(source, current, isLatencyBound ? windowBytesMax : pageBytesMax);
       return;
     }
     sync = null;

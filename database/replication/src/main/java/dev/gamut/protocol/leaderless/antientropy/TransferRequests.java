@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 final class TransferRequests {
   private static final int TIMEOUT_FACTOR_MAX = 32;
 
+  /// The response time above which round trips, not the stores, limit a full sync.
+  private static final long DISTANT_NANOS = 10_000_000;
+
   private final LeaderlessState state;
   private final Map<Long, Request> requests = new TreeMap<>();
   private int timeoutFactor = 1;
@@ -79,6 +82,15 @@ final class TransferRequests {
       expiredId = 0;
     }
     return request != null && request.peer().equals(from) && !request.isReceived();
+  }
+
+  /// Returns whether the response that has just arrived shows that a larger one would save time.
+  /// That is not so on a link that is too slow for the usual timeout.
+  boolean isLatencyBound(long id) {
+    Request request = requests.get(id);
+    return request != null
+        && timeoutFactor == 1
+        && state.nowNanos() - request.sentNanos() >= DISTANT_NANOS;
   }
 
   /// Records that the response is being applied.

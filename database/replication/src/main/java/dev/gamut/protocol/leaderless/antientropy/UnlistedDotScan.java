@@ -78,7 +78,7 @@ public final class UnlistedDotScan {
     if (next != null) {
       Continuation.Walk purpose = new Continuation.Walk(state.start().replicaSet().self(), 0);
       state.add(
-          new LeaderlessEffect.ReadAll(next, state.start().config().fetchBytesMax(), purpose));
+          new LeaderlessEffect.ReadAll(next, state.start().config().fetchBytesMax(), 0, purpose));
       return;
     }
     state.add(new LeaderlessEffect.Log(new LogRecord.AllListed(), new Continuation.Housekeeping()));

@@ -28,7 +28,11 @@ public sealed interface LeaderlessEffect {
 
   /// Reads items in the order of their places, as many as there is room for. Answered with
   /// [LeaderlessEvent.WalkRead].
-  record ReadAll(Bytes from, int bytesMax, Continuation.Walk purpose) implements LeaderlessEffect {}
+  ///
+  /// @param bytesMax the size of a page
+  /// @param windowBytes further pages are added while the result has room for a full one
+  record ReadAll(Bytes from, int bytesMax, int windowBytes, Continuation.Walk purpose)
+      implements LeaderlessEffect {}
 
   /// Reads which values some keys hold. Answered with [LeaderlessEvent.KeysRead].
   record ReadKeys(KeyQuery query, Continuation.OfKeys purpose) implements LeaderlessEffect {}

@@ -36,6 +36,9 @@ public record LeaderlessConfig(
     ConsistencyCheckConfig comparing) {
   private static final long MILLISECOND = 1_000_000;
 
+  /// The maximum size of a full sync response, in pages.
+  private static final int WINDOW_PAGES = 4;
+
   /// Longer than clients repeat a call.
   public static final long NAMES_KEPT_NANOS = 30_000 * MILLISECOND;
 
@@ -98,6 +101,11 @@ public record LeaderlessConfig(
   /// How much is handed over at once to who asks for so much.
   public int page(int bytesMax) {
     return Math.clamp(bytesMax, 1, fetchBytesMax);
+  }
+
+  /// Returns the size of a full sync response for a receiver that has room for `bytesMax`.
+  public int window(int bytesMax) {
+    return Math.clamp(bytesMax, 1, WINDOW_PAGES * fetchBytesMax);
   }
 
   /// Returns the number of gaps in a frontier beyond which merged items leave their dots unlisted.
