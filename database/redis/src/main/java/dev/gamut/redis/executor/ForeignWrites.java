@@ -16,9 +16,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// Keeps a staged commit from overwriting what other interfaces write after it was staged. Such a
 /// write is ordered after the commit, so the commit skips its key.
@@ -42,45 +41,57 @@ final class ForeignWrites {
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
     while (keys.hasNext() && outcome instanceof TableAccess.Commit.Applied) {
       List<ItemWrite> locks = new ArrayList<>(List.of(marker));
-      Map<Key, Condition> awaited = new LinkedHashMap<>();
-      for (long size = 0; size < entryBytes / 2 && keys.hasNext(); ) {
-        Key key = keys.next();
-        locks.add(ItemWrite.put(RedisItems.lockOf(key), Bytes.EMPTY));
-        // Naming the key makes the entry wait for a prepared transaction that writes it.
-        awaited.put(key, new Condition.Always());
-        size += locks.getLast().size() + ItemWrite.sizeOf(key);
+      for (long size = 0; size < entryBytes / 2 && keys.hasNext(); size += locks.getLast().size()) {
+        locks.add(ItemWrite.put(RedisItems.lockOf(keys.next()), Bytes.EMPTY));
       }
-      outcome = access.commit(locks, awaited);
+      outcome = access.commit(locks, Map.of());
     }
     return outcome;
   }
 
-  /// Commits a marker, and the writes whose keys have not changed since they were staged.
-  ///
-  /// @param staged the time of a commit without locks; null if a changed key has lost its lock
-  TableAccess.Commit commit(List<ItemWrite> slice, @Nullable HybridTime staged, ItemWrite marker) {
-    UnaryOperator<Key> guardOf = staged == null ? RedisItems::lockOf : key -> key;
-    Map<Key, Version> versions = read(clientKeys(slice).map(guardOf).toList());
+  /// Commits a marker, and the writes whose keys are still locked. Usually all are.
+  TableAccess.Commit commitLocked(List<ItemWrite> slice, ItemWrite marker) {
+    TableAccess.Commit outcome = commitLocked(slice, marker, _ -> true);
+    return outcome instanceof TableAccess.Commit.Conflict
+        ? commitLocked(
+            slice, marker, read(clientKeys(slice).map(RedisItems::lockOf).toList())::containsKey)
+        : outcome;
+  }
+
+  private TableAccess.Commit commitLocked(
+      List<ItemWrite> slice, ItemWrite marker, Predicate<Key> exists) {
     List<ItemWrite> writes = new ArrayList<>();
     Map<Key, Condition> conditions = new LinkedHashMap<>();
     for (ItemWrite write : slice) {
-      if (InternalKeys.isInternal(write.key())) {
-        writes.add(write);
+      if (!InternalKeys.isInternal(write.key())) {
+        Key lock = RedisItems.lockOf(write.key());
+        if (!exists.test(lock)) {
+          continue;
+        }
+        conditions.put(lock, new Condition.Present());
+        writes.add(ItemWrite.delete(lock));
+      }
+      writes.add(write);
+    }
+    writes.add(marker);
+    return access.commit(writes, conditions);
+  }
+
+  /// For a commit without locks: commits a marker, and the writes whose keys have no newer items.
+  TableAccess.Commit commitOlder(List<ItemWrite> slice, HybridTime staged, ItemWrite marker) {
+    Map<Key, Version> versions = read(clientKeys(slice).toList());
+    List<ItemWrite> writes = new ArrayList<>();
+    Map<Key, Condition> conditions = new LinkedHashMap<>();
+    for (ItemWrite write : slice) {
+      Version version = versions.get(write.key());
+      if (version != null && version.time().compareTo(staged) > 0) {
         continue;
       }
-      Key guard = guardOf.apply(write.key());
-      Version version = versions.get(guard);
-      boolean hasChanged =
-          staged == null
-              ? version == null
-              : version != null && version.time().compareTo(staged) > 0;
-      if (!hasChanged) {
-        writes.add(write);
+      writes.add(write);
+      if (!InternalKeys.isInternal(write.key())) {
         conditions.put(
-            guard, version == null ? new Condition.Absent() : new Condition.VersionIs(version));
-        if (staged == null) {
-          writes.add(ItemWrite.delete(guard));
-        }
+            write.key(),
+            version == null ? new Condition.Absent() : new Condition.VersionIs(version));
       }
     }
     writes.add(marker);

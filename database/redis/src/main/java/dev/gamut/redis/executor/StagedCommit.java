@@ -214,7 +214,9 @@ final class StagedCommit {
               ? ItemWrite.delete(InternalKeys.PENDING)
               : marker(chunks, first + end);
       TableAccess.Commit outcome =
-          foreign.commit(writes.subList(from, end), hasLocks ? null : staged.time(), progress);
+          hasLocks
+              ? foreign.commitLocked(writes.subList(from, end), progress)
+              : foreign.commitOlder(writes.subList(from, end), staged.time(), progress);
       if (isApplied(outcome)) {
         from = end;
         bytesMax = Math.min(entryBytes / 2, 2 * bytesMax + 1);
