@@ -14,6 +14,7 @@ import dev.gamut.jobs.turn.Backfill;
 import dev.gamut.jobs.turn.BuildProgress;
 import dev.gamut.jobs.turn.TablePages;
 import dev.gamut.jobs.turn.Turn;
+import dev.gamut.model.ChangePosition;
 import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.PartitionBy;
 import java.util.ArrayList;
@@ -124,6 +125,18 @@ final class IndexBuild implements Backfill.Target {
 
   @Override
   public void finished(BuildProgress progress) {
+    // The last page can reflect deletes after the progress's position.
+    turn.reader.findEnd(
+        end -> {
+          if (end.kind() != ChangePosition.Kind.OF_TABLE) {
+            turn.turn.pause(() -> finished(progress));
+          } else {
+            turn.extendHorizon(end, () -> publish(progress));
+          }
+        });
+  }
+
+  private void publish(BuildProgress progress) {
     turn.note(
         new IndexState(progress.position(), progress.knownMillis()),
         () ->

@@ -134,11 +134,15 @@ final class IndexTurn {
   private void writeUpTo(ChangePosition position, Collection<Call> writes, Runnable then) {
     if (writes.stream().noneMatch(Call.Delete.class::isInstance)) {
       write(writes, then);
-      return;
+    } else {
+      extendHorizon(position, () -> write(writes, then));
     }
+  }
+
+  void extendHorizon(ChangePosition position, Runnable then) {
     try {
       horizon.include(position);
-      askRows(put(IndexRows.HORIZON, horizon.encode()), _ -> write(writes, then));
+      askRows(put(IndexRows.HORIZON, horizon.encode()), _ -> then.run());
     } catch (MalformedException _) {
       end();
     }

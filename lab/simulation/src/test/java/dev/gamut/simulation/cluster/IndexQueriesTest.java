@@ -13,6 +13,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Condition;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
@@ -104,6 +105,22 @@ final class IndexQueriesTest {
     ReadTerms session = inNewSession();
     assertEquals(List.of(), query(1, 2, 9, session));
     var _ = ThreeSites.expect(Reply.Failed.class, isolated, get(session));
+  }
+
+  @Test
+  void aBuildRecordsItsHorizonBeforeTheIndexServes() {
+    List<Key> written = new ArrayList<>();
+    sites.workerReplies =
+        (call, reply) -> {
+          if (call instanceof TableBoundCall(_, Call.Put put)) {
+            written.add(put.key());
+          }
+          return reply;
+        };
+    create(IndexSpec.Scope.GLOBAL);
+    sites.world.runFor(5 * SECOND);
+    assertEquals(
+        List.of(IndexRows.STATE, IndexRows.HORIZON, IndexRows.STATE), written.subList(0, 3));
   }
 
   private static ReadTerms inNewSession() {

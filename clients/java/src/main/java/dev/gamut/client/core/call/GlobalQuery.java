@@ -274,8 +274,11 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   }
 
   private void waitFor(String why) {
-    if (asked.deadlineNanos() - dispatcher.now() > 2 * PAUSE_NANOS) {
-      dispatcher.queue().set(this, dispatcher.now() + PAUSE_NANOS);
+    long now = dispatcher.now();
+    long left = asked.deadlineNanos() - now;
+    if (left > 2 * PAUSE_NANOS) {
+      long pause = Math.clamp((now - startNanos) / 10, PAUSE_NANOS, 20 * PAUSE_NANOS);
+      dispatcher.queue().set(this, now + Math.min(pause, left / 2));
     } else {
       asked.answer(
           Reply.Failed.of(
