@@ -8,11 +8,10 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.TableSpec;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.StoredDots;
-import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
-import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -59,7 +58,7 @@ final class Confirmations {
 
   private record Poll(
       PartitionDescriptor partition,
-      ReplicaSet replicas,
+      TableSpec table,
       List<Dot> dots,
       long startNanos,
       Map<NodeId, StoredDots> responses) {}
@@ -136,9 +135,11 @@ final class Confirmations {
     long id = lastId == 0 ? 1 + (node.world().entropy().nextLong() >>> 16) : lastId + 1;
     lastId = id;
     NodeId self = node.settings().self();
-    ReplicaSet replicas =
-        new ReplicaSet(self, LeaderlessRoles.members(index().specOf(partition), partition));
-    polls.put(id, new Poll(partition, replicas, dots, first.monotonicNanos(), new TreeMap<>()));
+
+    polls.put(
+        id,
+        new Poll(
+            partition, index().specOf(partition), dots, first.monotonicNanos(), new TreeMap<>()));
     for (NodeId replica : partition.participants()) {
       if (replica.equals(self)) {
         read(partition.id(), stored -> responded(self, id, stored));
@@ -226,15 +227,7 @@ final class Confirmations {
   }
 
   private static boolean hasQuorum(Poll poll, Frontier writes) {
-    int quorum = 1;
-    List<NodeId> holders = new ArrayList<>();
-    for (Map.Entry<NodeId, StoredDots> each : poll.responses().entrySet()) {
-      quorum = Math.max(quorum, each.getValue().writeQuorum());
-      if (each.getValue().dots().coversAll(writes)) {
-        holders.add(each.getKey());
-      }
-    }
-    return poll.replicas().isQuorum(holders, quorum, false);
+    return StoredDots.isQuorum(poll.responses(), writes, poll.table(), poll.partition());
   }
 
   void runMaintenance() {

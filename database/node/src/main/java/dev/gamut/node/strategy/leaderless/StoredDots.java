@@ -4,7 +4,15 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableSpec;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.protocol.leaderless.state.ReplicaSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The writes that a leaderless replica has stored durably.
@@ -21,6 +29,25 @@ public record StoredDots(long epoch, int writeQuorum, boolean isComplete, Fronti
             !open.machine.hasUnlistedDots(),
             open.machine.seen())
         : null;
+  }
+
+  /// Returns whether the replicas that have all of some writes form a write quorum.
+  public static boolean isQuorum(
+      Map<NodeId, StoredDots> replicas,
+      Frontier writes,
+      TableSpec table,
+      PartitionDescriptor partition) {
+    int quorum = 1;
+    List<NodeId> holders = new ArrayList<>();
+    for (Map.Entry<NodeId, StoredDots> each : replicas.entrySet()) {
+      quorum = Math.max(quorum, each.getValue().writeQuorum());
+      if (each.getValue().dots().coversAll(writes)) {
+        holders.add(each.getKey());
+      }
+    }
+    return new ReplicaSet(
+            partition.replicas().getFirst(), LeaderlessRoles.members(table, partition))
+        .isQuorum(holders, quorum, false);
   }
 
   public void write(ByteWriter out) {
