@@ -121,8 +121,11 @@ public sealed interface Operation
     return this instanceof Get || this instanceof Write;
   }
 
+  /// Returns whether this is a put or delete that a leaderless table applies whatever it stores.
   default boolean isUnconditionalWrite() {
-    return this instanceof Write write && !write.isConditional();
+    return this instanceof Write write
+        && (!write.isConditional()
+            || (write.condition() instanceof Condition.Seen && !(this instanceof Update)));
   }
 
   /// Whether a node takes it however busy it is.

@@ -294,7 +294,7 @@ public final class CausalRequests {
 
     private CausalPast past() {
       Operation operation = request.operation();
-      boolean observes = operation instanceof Operation.Update || !operation.isUnconditionalWrite();
+      boolean observes = !(operation instanceof Operation.Write write) || write.isConditional();
       CausalPast rest = remainder(call, sent);
       return observes ? rest.and(new CausalPast(SessionMark.NONE, dependenciesOf(request))) : rest;
     }

@@ -73,7 +73,11 @@ final class CopyGate {
     isReplaced = TableCopy.isReplaced(changed);
     List<Held> all = held;
     held = new ArrayList<>();
-    all.forEach(each -> again.accept(each.call()));
+    for (Held each : all) {
+      if (!isOpen() || !WriteAttempts.rejectIfOvertaken(each.call(), host.monotonicNanos())) {
+        again.accept(each.call());
+      }
+    }
   }
 
   TableSpec table() {

@@ -151,8 +151,9 @@ final class LeaderlessCalls {
     sync.start();
     long keptMillis = host.limits().namesKeptNanos() / 1_000_000;
     machine.sequences().rememberSince(() -> host.wallMillis() - keptMillis);
-    List<NodeCall> now = early;
+    List<NodeCall> now = new ArrayList<>(early);
     early = List.of();
+    now.removeIf(call -> WriteAttempts.rejectIfOvertaken(call, host.monotonicNanos()));
     return now;
   }
 

@@ -10,6 +10,7 @@ import dev.gamut.protocol.leaderless.message.Marking;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 
 /// Determines whether a write that arrives as a first attempt may have been executed before.
@@ -53,6 +54,22 @@ final class WriteAttempts {
     return call.request().operation() instanceof Operation.Write
         && envelope.attempts().ageNanos() == 0
         && core.mayBeForgotten(call.arrivedNanos() - envelope.attempts().transitNanos());
+  }
+
+  /// Rejects a first attempt that has waited for a closed replica for so long that a retry may have
+  /// been acknowledged elsewhere. Returns whether it did.
+  static boolean rejectIfOvertaken(NodeCall call, long nowNanos) {
+    Request request = call.request();
+    boolean isOvertaken =
+        request.envelope().attempts().ageNanos() == 0
+            && !WriteName.of(request.envelope().operation()).isNone()
+            && request.operation().isUnconditionalWrite()
+            && nowNanos - call.arrivedNanos() >= Request.SENT_AGAIN_NANOS;
+    if (isOvertaken) {
+      call.refuseForNow(
+          Result.Reason.RECOVERING, "the write waited for this replica to open: send it again");
+    }
+    return isOvertaken;
   }
 
   /// Returns whether a request is a delete that replaces whatever precedes its execution.

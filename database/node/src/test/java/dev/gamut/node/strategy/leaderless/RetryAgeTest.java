@@ -6,19 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Context;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRequest;
 import dev.gamut.wire.Attempts;
+import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -72,6 +78,29 @@ final class RetryAgeTest {
     pass(2);
     var refused = assertInstanceOf(Result.Refused.class, answers.getFirst());
     assertEquals(Result.Reason.QUORUM_NOT_REACHED, refused.reason());
+  }
+
+  @Test
+  void aDelayedWriteWithAContextIsNotExecutedWithoutALookup() {
+    Operation delete =
+        new Operation.Delete(
+            Key.of("k").place(PartitionBy.RANGE), new Condition.Seen(Context.NOTHING));
+    home.replica().handle(call(put(0).with(delete).late(SECOND / 5)));
+    pass(50);
+    assertInstanceOf(Result.Refused.class, answers.getFirst());
+  }
+
+  @Test
+  void aWriteThatACutoverHasDelayedIsReturnedToItsClient() {
+    Operation lock = new Operation.OfCopy(new CopyRequest.LockAll(1, 2_048, WriteName.NONE));
+    home.replica().handle(OwnCall.of(home.host, home.replica().descriptor(), lock, _ -> {}));
+    home.replica().handle(call(put(0)));
+    pass(2);
+    assertEquals(List.of(), answers);
+    home.replica().alter(TableCopy.givenUp(TableCopy.switching(home.machine.table(), 1)));
+    pass(2);
+    assertEquals(1, answers.size(), "responses");
+    assertInstanceOf(Result.Refused.class, answers.getFirst());
   }
 
   @Test
