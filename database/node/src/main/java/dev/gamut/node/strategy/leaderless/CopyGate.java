@@ -71,13 +71,9 @@ final class CopyGate {
     table = changed;
     isBeingFilled = TableCopy.isCopy(changed);
     isReplaced = TableCopy.isReplaced(changed);
-    List<Held> all = held;
+    List<NodeCall> all = held.stream().map(Held::call).toList();
     held = new ArrayList<>();
-    for (Held each : all) {
-      if (!isOpen() || !WriteAttempts.rejectIfOvertaken(each.call(), host.monotonicNanos())) {
-        again.accept(each.call());
-      }
-    }
+    (isOpen() ? WriteAttempts.withoutOvertaken(all, host.monotonicNanos()) : all).forEach(again);
   }
 
   TableSpec table() {

@@ -151,9 +151,8 @@ final class LeaderlessCalls {
     sync.start();
     long keptMillis = host.limits().namesKeptNanos() / 1_000_000;
     machine.sequences().rememberSince(() -> host.wallMillis() - keptMillis);
-    List<NodeCall> now = new ArrayList<>(early);
+    List<NodeCall> now = WriteAttempts.withoutOvertaken(early, host.monotonicNanos());
     early = List.of();
-    now.removeIf(call -> WriteAttempts.rejectIfOvertaken(call, host.monotonicNanos()));
     return now;
   }
 

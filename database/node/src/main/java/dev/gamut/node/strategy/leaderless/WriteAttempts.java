@@ -12,6 +12,8 @@ import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
 
 /// Determines whether a write that arrives as a first attempt may have been executed before.
 final class WriteAttempts {
@@ -56,20 +58,23 @@ final class WriteAttempts {
         && core.mayBeForgotten(call.arrivedNanos() - envelope.attempts().transitNanos());
   }
 
-  /// Rejects a first attempt that has waited for a closed replica for so long that a retry may have
-  /// been acknowledged elsewhere. Returns whether it did.
-  static boolean rejectIfOvertaken(NodeCall call, long nowNanos) {
-    Request request = call.request();
-    boolean isOvertaken =
-        request.envelope().attempts().ageNanos() == 0
-            && !WriteName.of(request.envelope().operation()).isNone()
-            && request.operation().isUnconditionalWrite()
-            && nowNanos - call.arrivedNanos() >= Request.SENT_AGAIN_NANOS;
-    if (isOvertaken) {
-      call.refuseForNow(
-          Result.Reason.RECOVERING, "the write waited for this replica to open: send it again");
+  /// Rejects the first attempts that have waited for a closed replica for so long that a retry may
+  /// have been acknowledged elsewhere, and returns the other calls.
+  static List<NodeCall> withoutOvertaken(List<NodeCall> calls, long nowNanos) {
+    List<NodeCall> remaining = new ArrayList<>();
+    for (NodeCall call : calls) {
+      Request request = call.request();
+      if (request.envelope().attempts().ageNanos() == 0
+          && !WriteName.of(request.envelope().operation()).isNone()
+          && request.operation().isUnconditionalWrite()
+          && nowNanos - call.arrivedNanos() >= Request.SENT_AGAIN_NANOS) {
+        call.refuseForNow(
+            Result.Reason.RECOVERING, "the write waited for this replica to open: send it again");
+      } else {
+        remaining.add(call);
+      }
     }
-    return isOvertaken;
+    return remaining;
   }
 
   /// Returns whether a request is a delete that replaces whatever precedes its execution.
