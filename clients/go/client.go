@@ -13,7 +13,6 @@ import (
 	"fmt"
 	"io/fs"
 	"maps"
-	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/url"
@@ -89,7 +88,7 @@ func Connect(config Config) (*Client, error) {
 			return dialer.DialContext(ctx, network, address)
 		}
 	}
-	c.node.Store(rand.Int32N(int32(len(c.bases))))
+	c.nodes = newNodes(len(c.bases))
 	return &Client{cluster: c}, nil
 }
 

@@ -49,7 +49,7 @@ type cluster struct {
 	transport       *http.Transport
 	credentials     atomic.Pointer[credentials]
 	attemptTimeout  time.Duration
-	node            atomic.Int32
+	nodes           *nodes
 	roundTripMillis atomic.Int64
 	id              atomic.Pointer[clientID]
 	// locks has a key for each *Lock that is held or awaited.
@@ -178,7 +178,7 @@ func (r *request) wait() time.Duration {
 func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*response, error) {
 	deadline := c.deadline(ctx, r, start)
 	limit := r.attemptTimeout
-	node, isLost, failures, reloads := int(c.node.Load()), false, 0, 0
+	node, isLost, failures, reloads := c.nodes.preferred(), false, 0, 0
 	// effectiveAt is when the first attempt was sent that may have been applied, also in part.
 	var effectiveAt time.Time
 	untrusted := map[int]bool{}
@@ -209,6 +209,9 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			timeout = silence
 		}
 		received, failure := c.attempt(ctx, c.bases[node], r, timeout)
+		if received != nil {
+			c.nodes.responded(node)
+		}
 		if c.open.Err() != nil && r.writeCount == 0 && !r.isRelease {
 			return nil, c.ended(ctx)
 		}
@@ -223,7 +226,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 		r.header = r.header.Clone()
 		if isProbed && received == nil && time.Since(now) >= silence && ctx.Err() == nil {
 			if r.probe(); time.Now().Before(deadline) {
-				node = int(c.node.Load())
+				node = c.nodes.preferred()
 				continue
 			}
 		}
@@ -249,8 +252,8 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			isRetried = false
 		}
 		isCanceled := errors.Is(ctx.Err(), context.Canceled)
-		if isCanceled && received == nil && time.Since(now) >= wait+slow {
-			c.node.CompareAndSwap(int32(node), int32((node+1)%len(c.bases)))
+		if isCanceled && received == nil && time.Since(now) >= wait+slow && c.nodes.preferred() == node {
+			c.nodes.leave(node, true)
 		}
 		if !isRetried {
 			return nil, failure.final(isLost)
@@ -258,8 +261,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 		if isCanceled {
 			return nil, c.ended(ctx).final(isLost)
 		}
-		node = (node + 1) % len(c.bases)
-		c.node.Store(int32(node))
+		node = c.nodes.leave(node, received == nil)
 		if time.Since(now) >= wait+budget/10*9 {
 			limit = min(2*limit, attemptMax)
 		}

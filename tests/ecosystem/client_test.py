@@ -124,6 +124,25 @@ class SharedTest(unittest.TestCase):
         self.cluster.script = lambda call: left.pop(0) if left and part in call.path else None
 
     @each_client()
+    def test_a_failed_call_does_not_send_the_next_one_to_a_frozen_node(self):
+        frozen, healthy, gate = self.cluster.node(), self.cluster.node(), self.cluster.gate()
+        overloaded = (*error(429, "overloaded", "too many requests"), ("Retry-After", "600"))
+        self.respond("/items/", error(503, "unavailable", "no leader"), overloaded)
+        others = self.cluster.script
+
+        def script(call):
+            if frozen.endswith(f":{call.port}"):
+                gate.wait()
+            return others(call)
+
+        self.cluster.script = script
+        d = self.driver(frozen, healthy)
+        self.assertEqual(d.submit("put", **ITEM, value=1).result(60)["outcome"], "unknown")
+        self.cluster.calls.clear()
+        d.ok("put", **ITEM, value=2)
+        self.assertEqual(f"127.0.0.1:{self.cluster.calls[0].port}", healthy)
+
+    @each_client()
     def test_a_retry_has_an_age_only_if_an_earlier_attempt_may_have_been_applied(self):
         def have_age(part):
             return [call.headers["Gamut-Attempt-Age-Millis"] != "0" for call in self.calls(part)]

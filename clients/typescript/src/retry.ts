@@ -13,6 +13,7 @@ import {
 } from "./errors.js";
 import type { Address, Attempt, ConnectOptions, NoResponse, Pool } from "./http.js";
 import { parse } from "./json.js";
+import { Nodes } from "./nodes.js";
 import { type Response, retryAfterMs } from "./response.js";
 import { Semaphore } from "./semaphore.js";
 
@@ -103,7 +104,7 @@ export class Cluster {
   /** The locks that are held or awaited. */
   readonly locks = new Set<{ revoke(): Promise<void> }>();
   private readonly calls = new Semaphore(CALLS_MAX);
-  private node: number;
+  private readonly nodes: Nodes;
   private id?: ClientId;
   private roundTripMs = 0;
   private granting?: Promise<ClientId>;
@@ -118,7 +119,7 @@ export class Cluster {
     if (!(this.timeoutMs > 0 && this.timeoutMs <= 300_000 && this.attemptTimeoutMs > 0)) {
       throw new RangeError("timeouts must be positive and at most 300,000 ms");
     }
-    this.node = Math.floor(Math.random() * pool.addresses.length);
+    this.nodes = new Nodes(pool.addresses.length);
   }
 
   /** The time for a call. The default grows with the distance between the nodes. */
@@ -212,7 +213,7 @@ export class Cluster {
   async send(request: Request, start = performance.now()): Promise<Response> {
     const { addresses } = this.pool;
     const waitEnd = Math.max(start, request.waitUntil ?? 0);
-    let [now, node, isLost, failures] = [performance.now(), this.node, false, 0];
+    let [now, node, isLost, failures] = [performance.now(), this.nodes.preferred, false, 0];
     let deadline = Math.max(now + 1, waitEnd + (request.timeoutMs ?? this.timeoutMs));
     let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs;
     // When the first attempt was sent that may have been applied, also in part.
@@ -233,19 +234,21 @@ export class Cluster {
       const result = await this.pool.send(address, request, timeout);
       if (request.signal?.aborted) {
         const isSlow = performance.now() - now >= wait + SLOW_MS;
-        if (isSlow && this.node === node) this.node = (node + 1) % addresses.length;
+        if (isSlow && this.nodes.preferred === node) this.nodes.leave(node, true);
         throw request.signal.reason;
       }
       if (!request.isWrite && !request.isRelease) this.checkOpen();
-      if ("headers" in result)
+      if ("headers" in result) {
+        this.nodes.responded(node);
         this.roundTripMs = Number(result.headers["gamut-round-trip-millis"]) || this.roundTripMs;
+      }
       deadline = Math.max(deadline, waitEnd + (request.timeoutMs ?? this.timeoutMs));
       const error = failure(request, address, result, isLost);
       if (error === undefined) return result as Response;
       const isTimedOut = "cause" in result && performance.now() - now >= timeout * 0.9;
       if (probe && isTimedOut) {
         await probe().catch(() => undefined);
-        [node, now] = [this.node, performance.now()];
+        [node, now] = [this.nodes.preferred, performance.now()];
         if (now >= deadline) throw final(error, isLost);
         continue;
       }
@@ -271,7 +274,7 @@ export class Cluster {
       if (reloadPause !== undefined) pause = reloadPause;
       else if (!isRetryable(error) || (request.isWrite && isClientIdExpired(error)))
         throw final(error, isLost);
-      this.node = node = (node + 1) % addresses.length;
+      node = this.nodes.leave(node, "cause" in result);
       if (performance.now() + pause >= deadline) throw final(error, isLost);
       if (performance.now() - now >= wait + budget * 0.9) limit *= 2;
       do await sleep(Math.min(pause, PAUSE_SLICE_MS), request.signal);

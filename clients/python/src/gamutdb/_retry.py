@@ -30,6 +30,7 @@ from ._errors import (
     is_retryable,
 )
 from ._http import Attempt, NoResponse
+from ._nodes import Nodes
 from ._responses import Response
 from ._values import plain
 
@@ -150,7 +151,7 @@ class Cluster:
     def __init__(self, config: Config):
         self.config = config
         self.loads = _json.decoder(config.decimals)
-        self._node = random.randrange(len(config.addresses))
+        self._nodes = Nodes(len(config.addresses))
         self._id: _ClientId | None = None
         self._granting_until = 0.0
         self._round_trip = 0.0
@@ -234,7 +235,7 @@ class Cluster:
         start = max(start or now, request.wait_until)
         deadline = max(now + 0.001, start + (request.timeout or self.timeout))
         limit = request.attempt_timeout or self.config.attempt_timeout
-        node, failures, is_lost = self._node, 0, False
+        node, failures, is_lost = self._nodes.preferred, 0, False
         untrusted: set[int] = set()
         reload_pauses = list(_RELOAD_PAUSES) if self.config.credentials is not None else []
         # When the first attempt was sent that may have been applied, also in part.
@@ -255,10 +256,12 @@ class Cluster:
             try:
                 result = yield Attempt(addresses[node], data, timeout, outlasts_close, bool(probe))
             except GeneratorExit:  # The call was cancelled or interrupted.
-                if monotonic() - now >= wait + _SLOW_SECONDS and self._node == node:
-                    self._node = (node + 1) % len(addresses)
+                if monotonic() - now >= wait + _SLOW_SECONDS and self._nodes.preferred == node:
+                    self._nodes.leave(node, is_silent=True)
                 raise
             assert result is not None
+            if isinstance(result, Response):
+                self._nodes.responded(node)
             if not outlasts_close:
                 self.check_open()
             error = self._failure(request, addresses[node], result, is_lost)
@@ -269,7 +272,7 @@ class Cluster:
             if probe and isinstance(result, NoResponse) and monotonic() - now >= timeout * 0.9:
                 with suppress(GamutError):
                     yield from probe()
-                node, now = self._node, monotonic()
+                node, now = self._nodes.preferred, monotonic()
                 if now >= deadline:
                     raise _final(error, is_lost)
                 continue
@@ -294,7 +297,7 @@ class Cluster:
             if error.code == "unauthenticated" and reload_pauses:
                 is_retried, pause = True, reload_pauses.pop(0)
             if is_retried:
-                self._node = node = (node + 1) % len(addresses)
+                node = self._nodes.leave(node, is_silent=isinstance(result, NoResponse))
             if not is_retried or monotonic() + pause >= deadline:
                 raise _final(error, is_lost)
             if monotonic() - now >= wait + budget * 0.9:

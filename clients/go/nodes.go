@@ -1,0 +1,40 @@
+package gamutdb
+
+import (
+	"math/rand/v2"
+	"sync/atomic"
+)
+
+// nodes chooses the node for a call's first attempt. It avoids silent nodes, because a write that
+// one receives can keep an unknown outcome. Retries still go to every node in turn, and so discover
+// that a node has recovered.
+type nodes struct {
+	first    atomic.Int32
+	isSilent []atomic.Bool
+}
+
+func newNodes(count int) *nodes {
+	n := &nodes{isSilent: make([]atomic.Bool, count)}
+	n.first.Store(rand.Int32N(int32(count)))
+	return n
+}
+
+func (n *nodes) preferred() int { return int(n.first.Load()) }
+
+func (n *nodes) responded(node int) {
+	if n.isSilent[node].CompareAndSwap(true, false) {
+		n.first.Store(int32(node))
+	}
+}
+
+// leave records a failed attempt, and returns the node for its retry.
+func (n *nodes) leave(node int, isSilent bool) int {
+	n.isSilent[node].Store(isSilent)
+	count := len(n.isSilent)
+	step := 1
+	for step <= count && n.isSilent[(node+step)%count].Load() {
+		step++
+	}
+	n.first.Store(int32((node + step) % count))
+	return (node + 1) % count
+}

@@ -1,0 +1,26 @@
+/**
+ * Chooses the node for a call's first attempt. It avoids silent nodes, because a write that one
+ * receives can keep an unknown outcome. Retries still go to every node in turn, and so discover
+ * that a node has recovered.
+ */
+export class Nodes {
+  preferred: number;
+  private readonly silent = new Set<number>();
+
+  constructor(private readonly count: number) {
+    this.preferred = Math.floor(Math.random() * count);
+  }
+
+  responded(node: number): void {
+    if (this.silent.delete(node)) this.preferred = node;
+  }
+
+  /** Records a failed attempt, and returns the node for its retry. */
+  leave(node: number, isSilent: boolean): number {
+    if (isSilent) this.silent.add(node);
+    const next = (node + 1) % this.count;
+    const following = Array.from({ length: this.count }, (_, step) => (next + step) % this.count);
+    this.preferred = following.find((each) => !this.silent.has(each)) ?? next;
+    return next;
+  }
+}
