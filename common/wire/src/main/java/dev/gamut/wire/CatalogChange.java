@@ -269,7 +269,11 @@ public sealed interface CatalogChange extends Operation
   record ForgetTable(TableId id) implements OfNodes {}
 
   /// Gives a table an index, which each replica builds by itself: a query before that waits.
-  record CreateIndex(String table, IndexSpec index) implements CatalogChange {}
+  record CreateIndex(String table, IndexSpec index) implements CatalogChange {
+    void writeTo(ByteWriter out) {
+      index.write(out.u8(index.scope() == IndexSpec.Scope.GLOBAL ? 43 : 18).text(table));
+    }
+  }
 
   record DropIndex(String table, String index) implements CatalogChange {}
 

@@ -50,6 +50,23 @@ public sealed interface Operation
       case CloseView unused -> OperationKind.CUT;
       case ReadView unused -> OperationKind.READ_VIEW;
       case ReadViewChanges unused -> OperationKind.READ_VIEW;
+      case OfCopy(CopyRequest.Adopt unused) -> OperationKind.ADOPT;
+      case OfCopy unused -> OperationKind.SWITCH_TABLE;
+      case GetCatalog unused -> OperationKind.GET_CATALOG;
+      case NewestCatalog unused -> OperationKind.GET_CATALOG;
+      case FindFormerWrite unused -> OperationKind.GET_STATUS;
+      case GetStatus unused -> OperationKind.GET_STATUS;
+      case GetConflicts unused -> OperationKind.GET_CONFLICTS;
+      case FindLatestWrite unused -> OperationKind.GET_CONFLICTS;
+      case OfLocks unused -> OperationKind.LOCK;
+      case OfTransaction(TransactionRequest request) -> OperationKind.of(request);
+      case ChooseLeader unused -> OperationKind.CHOOSE_LEADER;
+      case CatalogChange change -> kindOf(change);
+    };
+  }
+
+  private static OperationKind kindOf(CatalogChange operation) {
+    return switch (operation) {
       case BackupChange unused -> OperationKind.SCHEDULE_BACKUPS;
       case CatalogChange.CreateIndex unused -> OperationKind.CREATE_INDEX;
       case CatalogChange.DropIndex unused -> OperationKind.DROP_INDEX;
@@ -61,8 +78,6 @@ public sealed interface Operation
       case CatalogChange.OfRestore unused -> OperationKind.RESTORE_TABLE;
       case CatalogChange.CopyTable unused -> OperationKind.COPY_TABLE;
       case CatalogChange.ProceedCopy unused -> OperationKind.PROCEED_COPY;
-      case OfCopy(CopyRequest.Adopt unused) -> OperationKind.ADOPT;
-      case OfCopy unused -> OperationKind.SWITCH_TABLE;
       case CatalogChange.AlterTable unused -> OperationKind.ALTER_TABLE;
       case CatalogChange.SetFlag unused -> OperationKind.SET_FLAG;
       case CatalogChange.RemoveFlag unused -> OperationKind.REMOVE_FLAG;
@@ -83,15 +98,6 @@ public sealed interface Operation
       case CatalogChange.RaiseClusterVersion unused -> OperationKind.ANNOUNCE_MEMBER;
       case CatalogChange.MemberChange change -> OperationKind.of(change);
       case CatalogChange.GrantClient unused -> OperationKind.GRANT_CLIENT;
-      case GetCatalog unused -> OperationKind.GET_CATALOG;
-      case NewestCatalog unused -> OperationKind.GET_CATALOG;
-      case FindFormerWrite unused -> OperationKind.GET_STATUS;
-      case GetStatus unused -> OperationKind.GET_STATUS;
-      case GetConflicts unused -> OperationKind.GET_CONFLICTS;
-      case FindLatestWrite unused -> OperationKind.GET_CONFLICTS;
-      case OfLocks unused -> OperationKind.LOCK;
-      case OfTransaction(TransactionRequest request) -> OperationKind.of(request);
-      case ChooseLeader unused -> OperationKind.CHOOSE_LEADER;
     };
   }
 

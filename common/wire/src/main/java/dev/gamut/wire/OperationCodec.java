@@ -59,8 +59,7 @@ final class OperationCodec {
       case Operation.ScanReplica scan -> ViewCodec.write(scan, out);
       case Operation.CloseView of -> out.u8(48).varint(of.partition().value()).i64(of.view());
       case CatalogChange.CreateTable(TableSpec spec) -> writeCreate(spec, out);
-      case CatalogChange.CreateIndex(String table, IndexSpec index) ->
-          index.write(out.u8(index.scope() == IndexSpec.Scope.GLOBAL ? 43 : 18).text(table));
+      case CatalogChange.CreateIndex of -> of.writeTo(out);
       case CatalogChange.DropIndex of -> out.u8(19).text(of.table()).text(of.index());
       case CatalogChange.DropTable(String name) -> out.u8(6).text(name);
       case CatalogChange.CountFrom of -> writeNumbers(of, out.u8(49));

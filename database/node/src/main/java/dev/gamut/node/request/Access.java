@@ -35,7 +35,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowTable;
-import dev.gamut.wire.TransactionRequest;
+import dev.gamut.wire.TransactionRequest.Commit;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.world.Caller;
 import java.util.HashMap;
@@ -289,8 +289,7 @@ public final class Access {
       case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
       case Operation.OfLocks(LockRequest asked) -> ofLocks(user, asked);
-      case Operation.OfTransaction(TransactionRequest.Commit(List<Step> steps)) ->
-          ofSteps(user, partition, steps);
+      case Operation.OfTransaction(Commit(List<Step> steps)) -> ofSteps(user, partition, steps);
       case Operation.KeepChanges _, Operation.ScanStored _, Operation.OfTransaction _ -> NODES_ONLY;
       case CatalogChange.CreateTable(var spec) -> of(user, toCreate(spec), spec.name());
       case CatalogChange.CopyTable(var wanted) -> of(user, Right.ADMINISTER, wanted.name());
