@@ -207,7 +207,8 @@ final class AlterCommand extends DataCommand.OfTable {
     if (change.options().containsKey("writeQuorum") && !isSynchronized(client)) {
       warnings.add(
           "until all replicas have synchronized, quorum reads, backups and rebuilds assume the"
-              + " lower of the old and the new W");
+              + " lower of the old and the new W, and fail if the replicas that it needs are"
+              + " unreachable");
     }
     String replicas = change.options().get("replicas");
     boolean isDone = replicas == null || isResized(client, replicas);
