@@ -140,7 +140,10 @@ final class CoordinatorFailover {
     PendingOperation pending = attempt.pending;
     pending.needsNewId |= FORGOTTEN.equals(result) && isFailedLookup(attempt, result);
     boolean isBlocked = Result.Refused.LOOKUP_BLOCKED.equals(result);
-    pending.isLookupBlocked |= isBlocked && pending.operation.isUnconditionalWrite();
+    if (isBlocked && pending.operation.isUnconditionalWrite()) {
+      long nanos = Math.max(1, pending.dispatcher.now() - attempt.sentAtNanos());
+      pending.blockedLookupNanos = Math.max(pending.blockedLookupNanos, nanos);
+    }
     // A node that forwarded the attempt can report an unknown outcome while it is still in transit.
     pending.hasSoleAttempt &= attempt.passOn && !(result instanceof Result.Refused);
     return isBlocked && !pending.isCallersFirst() ? NOT_FOUND_YET : meant;

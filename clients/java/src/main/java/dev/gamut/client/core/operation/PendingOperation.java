@@ -108,8 +108,9 @@ public final class PendingOperation extends CatalogWaiter {
   /// Whether a node has rejected an attempt for lack of a quorum.
   boolean hasLackedQuorum;
 
-  /// Whether a node could not look up this write's other attempts, so that a retry would fail.
-  boolean isLookupBlocked;
+  /// The longest time that a node took to report that it cannot look up this write's other
+  /// attempts, so that a retry would fail; 0 if none has.
+  long blockedLookupNanos;
 
   /// Whether an attempt that must not be overtaken has had no response; see [#transitNanos].
   boolean hasSoleAttempt;
@@ -271,7 +272,7 @@ public final class PendingOperation extends CatalogWaiter {
   void sent(long nowNanos) {
     if (outcome.isCertain()) {
       firstSentNanos = nowNanos;
-      hasSoleAttempt = isLookupBlocked && age == null;
+      hasSoleAttempt = blockedLookupNanos > 0 && age == null;
     }
     outcome.sent();
   }
@@ -302,7 +303,7 @@ public final class PendingOperation extends CatalogWaiter {
       return 0;
     }
     if (age == null) {
-      return isLookupBlocked ? 1 : 0;
+      return blockedLookupNanos > 0 ? 1 : 0;
     }
     return name == null ? 1 : Math.max(1, age.nanos() + nowNanos - begunNanos);
   }

@@ -123,11 +123,13 @@ final class RetryHandler {
   /// nothing, nor any that works.
   void unresponsive(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
-    if (!pending.isDone() && (attempt.passOn || CoordinatorFailover.isIrreplaceable(attempt))) {
+    boolean isAwaited = dispatcher.timeouts().awaitsRejection(attempt, dispatcher.now());
+    if (!pending.isDone()
+        && (isAwaited || attempt.passOn || CoordinatorFailover.isIrreplaceable(attempt))) {
       // The node may only be waiting for others. Any response keeps the connection open.
       dispatcher.probe(attempt.peer, dispatcher.now());
     }
-    if (pending.isDone() || !isCurrent(attempt) || pending.node != null) {
+    if (pending.isDone() || isAwaited || !isCurrent(attempt) || pending.node != null) {
       return;
     }
     pending.lastError = ErrorMessages.noAnswer(attempt.peer, true);

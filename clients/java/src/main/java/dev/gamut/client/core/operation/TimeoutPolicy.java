@@ -178,22 +178,28 @@ final class TimeoutPolicy {
     dispatcher.send(pending, another, route, nowNanos);
   }
 
+  /// Returns whether an attempt must not be overtaken yet. A write whose lookups are blocked can
+  /// start again only between attempts, and a lookup can outlast the attempt timeout.
+  boolean awaitsRejection(OperationAttempt attempt, long nowNanos) {
+    long lookupNanos = attempt.pending.blockedLookupNanos;
+    return lookupNanos > 0
+        && attempt.isSent()
+        && !attempt.pending.outcome.hasLostAttempt()
+        && nowNanos - attempt.sentAtNanos()
+            < PATIENT_TIMEOUTS * Math.max(lookupNanos, attemptNanos());
+  }
+
   private void attemptTimedOut(PendingOperation pending, OperationAttempt attempt, long nowNanos) {
     pending.attemptAtNanos = nowNanos;
     dispatcher.waitUntil(pending, nowNanos + attemptNanos());
     boolean isSilent = attempt.peer.isUnresponsiveFor(attempt);
     attempt.peer.suspect(nowNanos);
-    if (attempt.isEnded() || !RetryHandler.isCurrent(attempt)) {
+    if (attempt.isEnded()
+        || !RetryHandler.isCurrent(attempt)
+        || awaitsRejection(attempt, nowNanos)) {
       return;
     }
     boolean wasSent = attempt.isSent();
-    if (wasSent
-        && pending.isLookupBlocked
-        && !pending.outcome.hasLostAttempt()
-        && nowNanos - attempt.sentAtNanos() < 2 * attemptNanos()) {
-      // The write can start again only between attempts, and a lookup can outlast the timeout.
-      return;
-    }
     if (wasSent
         ? pending.outcome.outstanding() < OUTSTANDING_MAX && (isSilent || budget.take(nowNanos))
         : !attempt.peer.isOpen()) {

@@ -361,8 +361,9 @@ final class SitesTest {
     assertInstanceOf(Reply.Written.class, cluster.onlyReply());
   }
 
-  @Test
-  void aWriteStartsAgainAlthoughEachBlockedLookupOutlastsTheAttemptTimeout() {
+  @ParameterizedTest
+  @ValueSource(ints = {12, 21})
+  void aWriteStartsAgainAlthoughEachBlockedLookupOutlastsTheAttemptTimeout(int lookupTicks) {
     assertEquals("[4]", served(() -> put("profiles", 1)));
     cluster.replies.clear();
     List<ToyNode.Received> lookups = new ArrayList<>();
@@ -380,8 +381,8 @@ final class SitesTest {
     }
 
     put("profiles", 1);
-    // The number of lookups at each tick, delayed by 1.2 seconds.
-    List<Integer> counts = new ArrayList<>(Collections.nCopies(13, 0));
+    // The number of lookups at each tick, delayed by their duration.
+    List<Integer> counts = new ArrayList<>(Collections.nCopies(lookupTicks + 1, 0));
     for (int tick = 0; tick < 90; tick++) {
       counts.add(lookups.size());
       lookups
