@@ -244,6 +244,7 @@ final class ReplicaRegistry {
 
   /// Whoever leads the catalog moves replicas to nodes that join, and from those that leave.
   void rebalance() {
+    switches.timeLocks(node.catalog().get());
     if (memory.isThere() && proposals.isLeader()) {
       Catalog catalog = node.catalog().get();
       shards.first().run(() -> dropped.proceed(catalog));

@@ -55,6 +55,9 @@ final class TableSwitches {
   /// Replaced tables whose items go, or have gone.
   private final Set<TableId> emptied = new HashSet<>();
 
+  /// When this node first saw each lock for a change of a table's name.
+  private final Map<Long, Long> lockSeenNanos = new HashMap<>();
+
   private Catalog catalog;
 
   TableSwitches(Shard first, CatalogProposals proposals, Catalog catalog) {
@@ -67,6 +70,7 @@ final class TableSwitches {
   void proceed(Catalog latest) {
     logFailures(latest);
     catalog = latest;
+    timeLocks(latest);
     Set<Long> there = new HashSet<>();
     for (Table table : latest.tables().values()) {
       long switching = TableCopy.switching(table.spec());
@@ -116,10 +120,22 @@ final class TableSwitches {
     }
   }
 
+  /// Starts the time of new locks. Followers do so too, so that an election extends no lock.
+  void timeLocks(Catalog latest) {
+    Set<Long> locks = new HashSet<>();
+    for (TableHistory.Fence fence : latest.history().fences().values()) {
+      locks.add(fence.lock());
+    }
+    lockSeenNanos.keySet().retainAll(locks);
+    locks.forEach(lock -> lockSeenNanos.putIfAbsent(lock, first.monotonicNanos()));
+  }
+
   /// Schedules the release of a lock for a change of a table's name, whose client may have stopped.
   private void expireLock(TableHistory.Fence fence) {
     if (fence.lock() != 0 && seen.add(fence.lock())) {
-      releaseAfter(fence.lockMillis() * 1_000_000, fence.lock());
+      long now = first.monotonicNanos();
+      long ageNanos = now - lockSeenNanos.getOrDefault(fence.lock(), now);
+      releaseAfter(Math.max(0, fence.lockMillis() * 1_000_000 - ageNanos), fence.lock());
     }
   }
 

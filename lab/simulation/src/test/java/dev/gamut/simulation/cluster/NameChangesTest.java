@@ -282,6 +282,17 @@ final class NameChangesTest {
         count == 1, results.stream().anyMatch(Result.Changed.class::isInstance), results::toString);
   }
 
+  @Test
+  void aNewCatalogLeaderDoesNotExtendTheLockOfAnAbandonedChange() {
+    cluster.create(TABLE);
+    cluster.world.runFor(5 * SECOND);
+    cluster.change(new CatalogChange.PrepareNameChange(prepare("drop"), 20_000));
+    cluster.world.runFor(15 * SECOND);
+    cluster.stop(new NodeId(1));
+
+    assertTrue(cluster.holdsWithin(() -> cluster.catalog().history().fences().isEmpty(), 8));
+  }
+
   /// A drop as release 0.5.0 sends it: without a probe, and without a catalog format.
   private static final class ReleasedDrop extends ChannelRequest {
     private final List<Result> results;
