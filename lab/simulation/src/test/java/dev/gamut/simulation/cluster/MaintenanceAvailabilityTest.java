@@ -22,6 +22,7 @@ import dev.gamut.model.Flag;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Move;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.Table;
@@ -179,6 +180,20 @@ final class MaintenanceAvailabilityTest {
         .between(cluster.machine(ends.getFirst()), cluster.machine(ends.getLast()), slow);
     assertCompletes();
     assertEquals(List.of(ends.getLast()), partition().replicas());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COPYING, BC", "CUTOVER, AB"})
+  void theNewReplicaOfAMoveDoesNotBlockADeleteWithoutAnAge(HeldMaintenance stage, String stopped) {
+    create(TableSpec.leaderless("t"), 3, 2, 2);
+    nodes(startMove(stage), stopped).forEach(cluster::stop);
+    cluster.world.runFor(10 * SECOND);
+    write(cluster.client, put(Key.of("k"), ALWAYS));
+    Reply.Granted id =
+        expect(Reply.Granted.class, cluster.client, new Call.GrantClient(600_000, LIMIT_NANOS));
+
+    Call delete = new Call.Delete("t", Key.of("k"), ALWAYS, WriteTerms.within(LIMIT_NANOS));
+    write(cluster.client, new Call.Named(delete, new OperationId(id.client(), 1, 1, id.expires())));
   }
 
   private void create(TableSpec table, int count, int read, int write) {

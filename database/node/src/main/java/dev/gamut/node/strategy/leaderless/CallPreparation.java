@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.Move;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -80,7 +81,21 @@ final class CallPreparation {
     }
     int own = call.request().envelope().quorum();
     return WriteAttempts.deletesLatest(call, machine.rules())
-        && copiesAmong(missing) >= (own == 0 ? terms.copies() : own);
+        && copiesAmong(withoutSurplusGuest(missing)) >= (own == 0 ? terms.copies() : own);
+  }
+
+  /// The two nodes of a move never count toward the same quorum, and a joining node counts toward
+  /// none before the cutover.
+  private List<NodeId> withoutSurplusGuest(List<NodeId> nodes) {
+    Move move = replica.terms().descriptor().peers().move();
+    if (move == null || move.resizes() || machine.table().quorums().sloppy()) {
+      return nodes;
+    }
+    boolean precedesCutover =
+        move.stage() == Move.Stage.JOINING && machine.identity().cutover().isOpen();
+    return precedesCutover || nodes.containsAll(List.of(move.from(), move.to()))
+        ? nodes.stream().filter(node -> !node.equals(move.guest())).toList()
+        : nodes;
   }
 
   /// Returns how many of some nodes count toward one write quorum, in any site.
