@@ -109,7 +109,7 @@ final class CoordinatorFailover {
   /// After a failed lookup, only the earlier attempts can determine a write's outcome. Their nodes
   /// may merely be waiting, as during a cutover, and any response keeps their connections open.
   private static void probeEarlierCoordinators(OperationAttempt lookup) {
-    if (!lookup.followsOwnAttempt || !lookup.pending.isOfLeaderless()) {
+    if (!lookup.followsOwnAttempt || !lookup.pending.isOfLeaderless() || isConditional(lookup)) {
       return;
     }
     OperationDispatcher dispatcher = lookup.pending.dispatcher;
