@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -22,13 +23,17 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Requests that need few replicas are served correctly while the others are unreachable.
 final class PartialOutageTest {
@@ -127,6 +132,26 @@ final class PartialOutageTest {
     cluster.world.runFor(10 * SECOND);
 
     write(client, put("after", new Condition.Absent()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1", "1, 2"})
+  void anIsolatedCoordinatorDoesNotBlockAWriteAfterAChangeOfTheQuorum(int before, int after) {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withReplicas(3)
+            .withPartitions(1)
+            .with(new Quorums(2, before, false, ConflictPolicy.SIBLINGS)));
+    NodeId node = new NodeId(3);
+    var _ = cluster.cutFromPeers(node);
+    cluster.world.runFor(5 * SECOND);
+    var quorum = TableAlteration.parse(Map.of("writeQuorum", after));
+    cluster.change(new CatalogChange.AlterTable("t", quorum));
+    ProgramClient client =
+        cluster.newClient(ClientConfig.of(List.of("n1:1")).withSite(node + ":1"));
+
+    WriteTerms terms = new WriteTerms(false, after == 1 ? 0 : after, LIMIT_NANOS);
+    write(client, new Call.Put("t", Key.of("k"), Value.text("v"), ALWAYS, terms));
   }
 
   /// Creates a sloppy table with the converged item `k`, whose replicas are far from the client.

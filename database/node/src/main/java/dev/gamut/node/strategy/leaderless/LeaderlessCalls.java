@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// The callers of a leaderless replica: what they ask in the terms of the protocol, and what it
 /// answers in theirs.
 final class LeaderlessCalls {
+  private static final String TOO_FEW_WRITERS = "%d of %d replicas are reachable, too few to write";
   private static final String TOO_FEW_READERS =
       "%d of %d replicas responded in time, too few for the read";
 
@@ -224,6 +225,12 @@ final class LeaderlessCalls {
             ReplicaPages.readableBy(call, table), (Operation.Read) call.request().operation());
         yield null;
       }
+      case Operation.Write _
+          when WriteAttempts.blocksRetries(call, terms, host)
+              && !rounds.reaches(terms.writeQuorum(call)) -> {
+        quorumMissing(call, TOO_FEW_WRITERS, rounds.reachable());
+        yield null;
+      }
       case Operation.Put(var encodedKey, Condition.Always(), Value value, _)
           when isAddOnHandoffNode(call) ->
           admitWithView(call, new Draft(encodedKey, value));
@@ -233,12 +240,6 @@ final class LeaderlessCalls {
           admitWithView(call, new Draft(encodedKey, Value.TOMBSTONE));
       case Operation.Delete(var encodedKey, Condition condition) ->
           admitWrite(call, condition, new Draft(encodedKey, Value.TOMBSTONE));
-      case Operation.Update _ when !rounds.reaches(terms.writeQuorum(call)) -> {
-        // Once this replica had counted it, no other could execute a retry.
-        quorumMissing(
-            call, "%d of %d replicas are reachable, too few to write", rounds.reachable());
-        yield null;
-      }
       case Operation.Update update ->
           admitWrite(
               call,
@@ -463,9 +464,8 @@ final class LeaderlessCalls {
   }
 
   private void quorumMissing(NodeCall call, String why, List<NodeId> there) {
-    call.refuseForNow(
-        Result.Reason.QUORUM_NOT_REACHED,
-        String.format(Locale.ROOT, why, there.size(), terms.replicaCount()));
+    String message = String.format(Locale.ROOT, why, there.size(), terms.replicaCount());
+    call.refuseForNow(Result.Reason.QUORUM_NOT_REACHED, message);
   }
 
   /// A plain write is carried out now. A conditional one is not: an earlier attempt may be under
