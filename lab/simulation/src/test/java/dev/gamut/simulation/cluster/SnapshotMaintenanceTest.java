@@ -12,6 +12,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ViewAddress;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
@@ -100,6 +101,26 @@ final class SnapshotMaintenanceTest {
     assertInstanceOf(Reply.Failed.class, read(view));
   }
 
+  @Test
+  void followersRetainAsManyViewsAsTheLeader() {
+    Reply.PartitionView oldest = open(TableSpec.consensus("t"));
+    for (int cut = 2; cut <= 100; cut++) {
+      var _ = openView(cut);
+    }
+    cluster.stop(oldest.opened().node());
+    cluster.world.runFor(SECOND);
+    assertUnchanged(oldest);
+  }
+
+  @Test
+  void aSynchronousTableHasSnapshotsWithoutAFollower() {
+    Reply.PartitionView view = open(TableSpec.singleLeader("t").with(Acknowledgement.SYNC));
+    put("before");
+    cluster.stop(ViewAddress.replicasOf(view).getLast().node());
+    cluster.world.runFor(10 * SECOND);
+    assertUnchanged(openView(2));
+  }
+
   private long openViews() {
     return assertInstanceOf(Reply.Statuses.class, cluster.call(new Call.GetStatus(TIMEOUT_NANOS)))
         .members()
@@ -112,8 +133,13 @@ final class SnapshotMaintenanceTest {
   private Reply.PartitionView open(TableSpec table) {
     cluster.create(table.withPartitions(1).forNodes(3));
     put("before");
-    Reply reply = cluster.call(new BackupCall.OpenViews(List.of("t"), 1, 60 * SECOND));
+    Reply.PartitionView view = openView(1);
     put("after");
+    return view;
+  }
+
+  private Reply.PartitionView openView(long cut) {
+    Reply reply = cluster.call(new BackupCall.OpenViews(List.of("t"), cut, 60 * SECOND));
     return assertInstanceOf(Reply.Views.class, reply).views().getFirst();
   }
 

@@ -41,7 +41,6 @@ public final class OpenViews {
   /// Beyond [#COUNT_MAX], the backups of each user may have this many views.
   private static final int RESERVED_COUNT = 10;
 
-  private static final int STANDBY_COUNT_MAX = 32;
   private static final int CLOSED_COUNT_MAX = 1_024;
   private static final long IDLE_NANOS = 300_000_000_000L;
 
@@ -134,8 +133,10 @@ public final class OpenViews {
       return;
     }
     List<OpenView> standbys = views.values().stream().filter(each -> each.isStandby).toList();
-    if (standbys.size() >= STANDBY_COUNT_MAX) {
-      closeIf(Collections.min(standbys, Comparator.comparingLong(each -> each.millis))::equals);
+    if (standbys.size() >= COUNT_MAX) {
+      OpenView oldest = Collections.min(standbys, Comparator.comparingLong(each -> each.millis));
+      views.values().remove(oldest);
+      oldest.close();
     }
     view.isStandby = true;
     add(id, view);
