@@ -3,7 +3,6 @@ package dev.gamut.client.core;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.GuaranteedCopies;
-import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import java.util.Collection;
@@ -24,9 +23,7 @@ public record ReplicaCoverage(TableSpec spec, PartitionDescriptor partition) {
   /// Returns whether a complete read would need a replica that is being rebuilt. That replica has
   /// no more than all other nodes together, provided that the reader confirms the epoch afterward.
   public boolean needsRebuiltReplica() {
-    Move move = partition.peers().move();
-    return (move == null || move.stage() != Move.Stage.JOINING)
-        && !hasQuorums(partition.peers().rebuilding(), partition.replicas());
+    return !hasQuorums(partition.peers().rebuilding(), partition.replicas());
   }
 
   private boolean hasAllOthers(Collection<NodeId> unread, Collection<NodeId> settled) {

@@ -19,6 +19,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
@@ -30,12 +31,15 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ReadChangedKeys;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A quorum scan returns every acknowledged write while a leaderless replica moves.
 final class ScanDuringMoveTest {
@@ -66,6 +70,7 @@ final class ScanDuringMoveTest {
         TableSpec.leaderless("t")
             .withReplicas(replicas)
             .withPartitions(1)
+            .withChanges(Duration.ofHours(1))
             .with(new Quorums(read, write, false, ConflictPolicy.SIBLINGS)));
     cluster.world.runFor(2 * SECOND);
     return partition();
@@ -139,6 +144,67 @@ final class ScanDuringMoveTest {
             assertFalse(
                 assertInstanceOf(Reply.MergedPage.class, reader.await(mergedScan())).isComplete(),
                 "backup"));
+  }
+
+  /// Holds a move and a rebuild of a table with W = 1, and returns the rebuilding replica.
+  private NodeId rebuildDuringMove(int replica) {
+    PartitionDescriptor before = create(3, 3, 1);
+    put("k");
+    cluster.world.runFor(2 * SECOND);
+    HeldMaintenance.COPYING.hold(cluster, before);
+    startMove(before, false);
+    NodeId node = before.replicas().get(replica);
+    cluster.change(
+        new CatalogChange.RebuildReplica(before.id(), node, before.originOf(node), true));
+    cluster.world.runFor(5 * SECOND);
+    assertTrue(partition().isRebuilding(node) && partition().peers().move() != null);
+    return node;
+  }
+
+  /// Separates a new client and the partition's nodes, except for some, from the catalog leader.
+  private ProgramClient isolatedReader(List<NodeId> unreachable) {
+    ProgramClient reader = reader();
+    assertInstanceOf(Reply.CatalogIs.class, reader.await(new Call.GetCatalog(TIMEOUT_NANOS)));
+    List<NodeId> reachable = new ArrayList<>(partition().participants());
+    reachable.removeAll(unreachable);
+    List<SimulatedMachine> all = cluster.world.machines();
+    for (SimulatedMachine machine : all) {
+      List<SimulatedMachine> others = new ArrayList<>(all);
+      others.remove(machine);
+      if (reachable.stream().map(cluster::machine).anyMatch(machine::equals)) {
+        others.remove(reader.machine());
+      }
+      if (machine != reader.machine()) {
+        cut(List.of(machine), others);
+      }
+    }
+    cluster.world.runFor(5 * SECOND);
+    return reader;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void readsAreCompleteWhileARebuildOverlapsAMove(int replica) {
+    var _ = rebuildDuringMove(replica);
+    Call backup = mergedScan();
+    ProgramClient reader = isolatedReader(List.of());
+    FeedMirror mirror = new FeedMirror(cluster.world);
+    assertAll(
+        () -> assertTrue(ThreeSites.expect(Reply.MergedPage.class, reader, backup).isComplete()),
+        () -> assertEquals(1, ThreeSites.expect(Reply.Page.class, reader, SCAN).rows().size()),
+        () -> {
+          var _ = mirror.catchUp(reader, ChangePosition.START);
+          assertEquals(Map.of("k", List.of("v")), mirror.items);
+        });
+  }
+
+  @Test
+  void aJoiningNodeCannotConfirmThatARebuildContinues() {
+    NodeId rebuilt = rebuildDuringMove(2);
+    Call backup = mergedScan();
+    ProgramClient reader = isolatedReader(List.of(rebuilt));
+    assertFalse(ThreeSites.expect(Reply.MergedPage.class, reader, backup).isComplete());
+    assertInstanceOf(Reply.Failed.class, reader.await(SCAN));
   }
 
   @Test

@@ -233,8 +233,7 @@ final class ConfirmedRead {
 
   /// A replica that is being rebuilt has no more than all the others together.
   private int needed() {
-    int quorum = quorum(table.table().spec(), partition);
-    return epoch.replaced() == null ? Math.min(quorum, site.size()) : quorum;
+    return Math.min(quorum(table.table().spec(), partition), site.size());
   }
 
   /// Returns the number of replicas whose writes a frontier covers.
@@ -247,10 +246,11 @@ final class ConfirmedRead {
   /// Runs an action if the quorum whose writes a frontier covers is one of the current epoch.
   private void inEpoch(Frontier frontier, Runnable action) {
     isReading = true;
-    if (covered(frontier, epoch.replaced()) >= quorum(table.table().spec(), partition)) {
+    int quorum = quorum(table.table().spec(), partition);
+    if (covered(frontier, epoch.replaced()) >= quorum) {
       action.run();
     } else {
-      epoch.confirm(deadlineNanos, action, () -> fail(MOVED), this::finish);
+      epoch.confirm(needed() < quorum, deadlineNanos, action, () -> fail(MOVED), this::finish);
     }
   }
 

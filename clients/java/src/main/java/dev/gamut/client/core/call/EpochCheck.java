@@ -54,7 +54,14 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
 
   /// Requests a confirmation from every node that may give one, and runs exactly one of the
   /// actions.
-  void confirm(long deadlineNanos, Runnable valid, Runnable changed, Consumer<Reply> failed) {
+  ///
+  /// @param needsRebuilt whether the read had too few replicas because of a rebuild
+  void confirm(
+      boolean needsRebuilt,
+      long deadlineNanos,
+      Runnable valid,
+      Runnable changed,
+      Consumer<Reply> failed) {
     List<PendingOperation> pending = new ArrayList<>();
     Consumer<Boolean> finish =
         isConfirmed -> {
@@ -80,7 +87,8 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
     CatalogView.TableView routes = view == null || table == null ? null : view.table(table.name());
     ReadTerms terms =
         new ReadTerms(Level.eventual(), false, Math.max(1, deadlineNanos - dispatcher.now()));
-    for (NodeId node : witnesses()) {
+    List<List<NodeId>> awaited = witnesses(needsRebuilt);
+    for (NodeId node : awaited.stream().flatMap(List::stream).toList()) {
       if (routes != null && !leader.isDone()) {
         PendingOperation request =
             dispatcher.prepare(
@@ -88,7 +96,8 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
                     .spec(partition.from(), new Operation.NewestCatalog(0), terms, deadlineNanos)
                     .at(node),
                 reply -> {
-                  if (reply instanceof Reply.Read || hasChanged()) {
+                  awaited.removeIf(group -> reply instanceof Reply.Read && group.contains(node));
+                  if (awaited.isEmpty() || hasChanged()) {
                     finish.accept(true);
                   }
                 });
@@ -98,12 +107,18 @@ record EpochCheck(OperationDispatcher dispatcher, PartitionDescriptor partition)
     }
   }
 
-  /// A rebuilding replica can confirm only that its own rebuild is incomplete.
-  private List<NodeId> witnesses() {
+  /// Returns groups of nodes. One node of each must confirm the epoch, because a rebuild and a move
+  /// end independently. A rebuilding replica can confirm only that its own rebuild is incomplete.
+  private List<List<NodeId>> witnesses(boolean needsRebuilt) {
     List<NodeId> rebuilding = partition.peers().rebuilding();
-    if (replaced() == null) {
-      return rebuilding.size() == 1 ? rebuilding : List.of();
+    List<List<NodeId>> groups = new ArrayList<>();
+    if (needsRebuilt) {
+      groups.add(rebuilding.size() == 1 ? rebuilding : List.of());
     }
-    return partition.participants().stream().filter(node -> !rebuilding.contains(node)).toList();
+    if (replaced() != null) {
+      groups.add(
+          partition.participants().stream().filter(node -> !rebuilding.contains(node)).toList());
+    }
+    return groups;
   }
 }

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
@@ -108,7 +110,7 @@ final class QuorumPage {
     end = null;
     failure = null;
     List<NodeId> complete = nearest(completeSites(plan.table().table().spec(), partition));
-    needed = epoch.replaced() == null ? Math.min(readers, complete.size()) : readers;
+    needed = Math.min(readers, complete.size());
     awaited.clear();
     awaited.addAll(matching(complete, node -> isInReach(node) && node.isFit(dispatcher.now())));
     checksSession = needsSessionPast(partition) && !readsEveryCopy(partition);
@@ -233,12 +235,13 @@ final class QuorumPage {
       compare();
     } else if (pages.size() >= needed) {
       epoch.confirm(
+          needed < readers,
           asked.deadlineNanos(),
           () -> unlessDone(this::compare),
           () -> unlessDone(this::ask),
           failed -> unlessDone(() -> end(failed)));
     } else {
-      end(failure == null ? reply : unavailable(failure));
+      end(unavailable(requireNonNull(failure)));
     }
   }
 

@@ -86,6 +86,7 @@ final class ReplicaMerge {
       start(dispatcher, asked, call, view);
     } else if (reply instanceof Reply.MergedPage page && page.isComplete() && dependsOnEpoch()) {
       epoch.confirm(
+          new ReplicaCoverage(spec, partition).needsRebuiltReplica(),
           asked.deadlineNanos(),
           () -> asked.answer(reply),
           () -> answer(asked, reply),
@@ -98,12 +99,11 @@ final class ReplicaMerge {
   private boolean dependsOnEpoch() {
     ReplicaCoverage coverage = new ReplicaCoverage(spec, partition);
     NodeId replaced = epoch.replaced();
-    if (replaced == null) {
-      return coverage.needsRebuiltReplica();
-    }
     List<NodeId> excluded = new ArrayList<>(unread);
-    excluded.add(replaced);
-    return !coverage.isComplete(excluded, settled);
+    if (replaced != null) {
+      excluded.add(replaced);
+    }
+    return coverage.needsRebuiltReplica() || !coverage.isComplete(excluded, settled);
   }
 
   static void listChangedKeys(
@@ -116,9 +116,9 @@ final class ReplicaMerge {
       return;
     }
     EpochCheck epoch = new EpochCheck(dispatcher, table.table().locate(call.from()));
-    boolean dependsOnEpoch =
-        call.node().equals(epoch.replaced())
-            || new ReplicaCoverage(table.table().spec(), epoch.partition()).needsRebuiltReplica();
+    boolean needsRebuilt =
+        new ReplicaCoverage(table.table().spec(), epoch.partition()).needsRebuiltReplica();
+    boolean dependsOnEpoch = needsRebuilt || call.node().equals(epoch.replaced());
     Reply moved =
         Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the partition's replicas have changed");
     ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
@@ -127,7 +127,7 @@ final class ReplicaMerge {
         reply -> {
           Runnable answer = () -> asked.answer(epoch.isAt(call.epoch()) ? reply : moved);
           if (reply instanceof Reply.Part && dependsOnEpoch) {
-            epoch.confirm(asked.deadlineNanos(), answer, answer, asked::answer);
+            epoch.confirm(needsRebuilt, asked.deadlineNanos(), answer, answer, asked::answer);
           } else {
             answer.run();
           }

@@ -215,6 +215,7 @@ final class ScanRun {
       return;
     }
     epoch.confirm(
+        false,
         deadlineNanos,
         () -> unlessDone(() -> answered(step, reply)),
         () -> unlessDone(() -> ask(step)),
