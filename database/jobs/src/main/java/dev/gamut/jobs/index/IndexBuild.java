@@ -131,7 +131,7 @@ final class IndexBuild implements Backfill.Target {
           if (end.kind() != ChangePosition.Kind.OF_TABLE) {
             turn.turn.pause(() -> finished(progress));
           } else {
-            turn.extendHorizon(end, () -> publish(progress));
+            turn.recordBuild(progress.build(), end, () -> publish(progress));
           }
         });
   }

@@ -139,7 +139,12 @@ final class IndexTurn {
     }
   }
 
-  void extendHorizon(ChangePosition position, Runnable then) {
+  void recordBuild(long build, ChangePosition end, Runnable then) {
+    horizon.setBuild(build);
+    extendHorizon(end, then);
+  }
+
+  private void extendHorizon(ChangePosition position, Runnable then) {
     try {
       horizon.include(position);
       askRows(put(IndexRows.HORIZON, horizon.encode()), _ -> then.run());

@@ -2,6 +2,7 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.gamut.base.Bytes;
@@ -23,7 +24,9 @@ import dev.gamut.model.Limits;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +35,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class IndexQueriesTest {
   private static final ReadTerms STRONG = new ReadTerms(Level.linearizable(), false, 10 * SECOND);
@@ -121,6 +125,43 @@ final class IndexQueriesTest {
     sites.world.runFor(5 * SECOND);
     assertEquals(
         List.of(IndexRows.STATE, IndexRows.HORIZON, IndexRows.STATE), written.subList(0, 3));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aQueryIsCompleteIfARebuildStartsBeforeItReadsTheRows(boolean endsAfterRows) {
+    create(IndexSpec.Scope.GLOBAL);
+    put("k", "1");
+    sites.world.runFor(5 * SECOND);
+    SimulatedMachine reader = sites.client.machine();
+    long oneWay = SECOND / 20;
+    LinkProfile link = new LinkProfile(oneWay, 0, 1L << 30, 1L << 26);
+    sites.nodes().forEach(node -> sites.world.network().between(reader, sites.machine(node), link));
+    IndexRange range = IndexRange.equalTo("i", List.of("y"));
+    Call query = new Call.Query("t", range, PageRequest.first(9), ReadTerms.within(30 * SECOND));
+    var _ = sites.call(query);
+
+    List<Reply> replies = new ArrayList<>();
+    sites.client.submit(query, replies::add);
+    sites.world.runFor(oneWay * 3 / 2);
+    long pause = SECOND * 3 / 4;
+    reader.pause(pause);
+    // The worker clears the index repeatedly, for as long as its changes are gone.
+    sites.workerReplies =
+        (_, reply) ->
+            reply instanceof Reply.PartitionChanges page
+                ? new Reply.PartitionChanges(List.of(), page.next(), true, "")
+                : reply;
+    sites.copier.submit(ConvertingCluster.put("t", "wake", "", new Condition.Always()), _ -> {});
+    sites.world.runFor(pause + oneWay * 3 / 2);
+    if (endsAfterRows) {
+      reader.pause(pause);
+    } else {
+      sites.world.runFor(4 * oneWay);
+    }
+    sites.workerReplies = (_, reply) -> reply;
+    sites.world.runFor(5 * SECOND);
+    assertEquals(1, assertInstanceOf(Reply.Queried.class, replies.getFirst()).rows().size());
   }
 
   private static ReadTerms inNewSession() {

@@ -17,6 +17,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.call.ClientCore.Asked;
+import dev.gamut.client.core.index.IndexHeader;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.client.core.operation.CatalogView;
@@ -77,7 +78,11 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private final List<Reply.Row> found = new ArrayList<>();
   private final OverflowRows overflow;
   private final boolean recordsHorizon;
-  private @Nullable Item stateRow;
+  private IndexHeader before = new IndexHeader(null, null);
+
+  /// Collects the header that was read after the latest rows, and the page, in parallel.
+  private ResponseCollector<Reply> result = new ResponseCollector<>(2, this::verify);
+
   private long sizeLeft;
   private long examined;
   private long knownMillis;
@@ -239,17 +244,16 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     boolean isInSession = session != null && session.isSession();
     ReadTerms ofState = isInSession ? within(level) : ofRows();
     ofState = isInSession && !recordsHorizon ? ofState.in(requireNonNull(session)) : ofState;
-    askRows(
-        new Call.Scan(rows.name(), IndexRows.HEADER, OverflowRows.headerPage(null), ofState),
+    askHeader(
+        ofState,
         reply -> {
           if (!(reply instanceof Reply.Page header)) {
             fail(reply);
             return;
           }
           try {
-            Reply.Row first = header.rows().isEmpty() ? null : header.rows().getFirst();
-            stateRow = first != null && first.key().equals(IndexRows.STATE) ? first.item() : null;
-            IndexState state = IndexState.of(stateRow);
+            before = IndexHeader.of(header);
+            IndexState state = IndexState.of(before.state());
             knownMillis = state.knownMillis();
             if (state.position() == null) {
               waitFor("is being built");
@@ -264,6 +268,10 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
             answerUnreadable(e);
           }
         });
+  }
+
+  private void askHeader(ReadTerms how, Consumer<Reply> done) {
+    askRows(new Call.Scan(rows.name(), IndexRows.HEADER, OverflowRows.headerPage(null), how), done);
   }
 
   private void answerUnreadable(MalformedException why) {
@@ -349,7 +357,14 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private void scan(@Nullable Bytes resume) {
     int count = Math.min(COUNT, query.page().countMax() - found.size());
     PageRequest request = new PageRequest(count, ROWS_SIZE, resume);
-    scanRows(range, request, page -> read(overflow.addTo(page, resume), 0));
+    scanRows(
+        range,
+        request,
+        page -> {
+          result = new ResponseCollector<>(2, this::verify);
+          askHeader(recordsHorizon ? within(Level.linearizable()) : ofRows(), result.part(0));
+          read(overflow.addTo(page, resume), 0);
+        });
   }
 
   @Override
@@ -438,26 +453,32 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private void answer(@Nullable Bytes next) {
     Bytes token = next == null ? null : cursor.token(next);
-    Reply page = new Reply.Queried(found, token, reads(), knownMillis);
-    if (!recordsHorizon) {
-      asked.answer(page);
+    result.part(1).accept(new Reply.Queried(found, token, reads(), knownMillis));
+  }
+
+  /// Returns the page, unless a rebuild may have deleted some of its rows.
+  private void verify(List<Reply> replies) {
+    if (!(replies.getFirst() instanceof Reply.Page header)) {
+      fail(replies.getFirst());
       return;
     }
-    askRows(
-        new Call.Get(rows.name(), IndexRows.HORIZON, within(Level.linearizable())),
-        reply -> {
-          if (!(reply instanceof Reply.Read read)) {
-            fail(reply);
-            return;
-          }
-          try {
-            SessionView session = requireNonNull(terms.session());
-            IndexObservation.record(session, table.table(), requireNonNull(stateRow), read.item());
-            asked.answer(page);
-          } catch (MalformedException e) {
-            answerUnreadable(e);
-          }
-        });
+    try {
+      IndexHeader after = IndexHeader.of(header);
+      if (after.isRebuiltSince(before)) {
+        found.clear();
+        sizeLeft = query.page().sizeMax();
+        waitFor("is being built");
+        return;
+      }
+      if (recordsHorizon) {
+        Item state = requireNonNull(before.state());
+        IndexObservation.record(
+            requireNonNull(terms.session()), table.table(), state, after.horizon());
+      }
+      asked.answer(replies.getLast());
+    } catch (MalformedException e) {
+      answerUnreadable(e);
+    }
   }
 
   /// Where the next page begins when this one ends with a row.

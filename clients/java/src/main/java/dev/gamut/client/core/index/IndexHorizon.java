@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
 /// index can reflect. Rows are deleted before [IndexState] advances, so the worker stores this
 /// first.
 ///
-/// `format u8 = 1 · count LEB128 · (partition LEB128 · log index LEB128)…`.
+/// `format u8 = 1 · count LEB128 · (partition LEB128 · log index LEB128)… · build LEB128`. Build 0
+/// is omitted.
 public final class IndexHorizon {
   private static final int FORMAT = 1;
 
   private final Map<PartitionId, Long> indexes = new TreeMap<>();
+  private long build;
 
   /// @param item the row [IndexRows#HORIZON]; null if it does not exist
   public static IndexHorizon of(@Nullable Item item) throws MalformedException {
@@ -34,6 +36,7 @@ public final class IndexHorizon {
       for (int count = in.count(2); count > 0; count--) {
         horizon.indexes.put(new PartitionId(in.natural()), in.varint());
       }
+      horizon.build = in.remaining() > 0 ? in.varint() : 0;
       in.finish();
     }
     return horizon;
@@ -46,6 +49,15 @@ public final class IndexHorizon {
     }
   }
 
+  /// Returns the number of the last completed build; 0 if release 0.5.0 or earlier ran it.
+  public long build() {
+    return build;
+  }
+
+  public void setBuild(long completed) {
+    build = completed;
+  }
+
   public long indexOf(PartitionId partition) {
     return indexes.getOrDefault(partition, 0L);
   }
@@ -53,6 +65,6 @@ public final class IndexHorizon {
   public Value encode() {
     ByteWriter out = new ByteWriter().u8(FORMAT).varint(indexes.size());
     indexes.forEach((partition, index) -> out.varint(partition.value()).varint(index));
-    return Value.bytes(out.take());
+    return Value.bytes((build == 0 ? out : out.varint(build)).take());
   }
 }

@@ -91,6 +91,8 @@ final class FeedFormatsTest {
     IndexHorizon horizon = IndexHorizon.of(Item.of(ToyCluster.VERSION, sample));
     assertEquals(300, horizon.indexOf(new PartitionId(7)));
     assertEquals(sample, horizon.encode());
+    horizon.setBuild(5);
+    assertEquals("010107ac0205", horizon.encode().bytes().toHex());
 
     Key marker =
         IndexRows.row(IndexOverflow.marker(IndexSpec.global("i", "a", "b")), Bytes.utf8("k"));

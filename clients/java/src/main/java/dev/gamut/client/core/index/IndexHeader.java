@@ -1,0 +1,29 @@
+package dev.gamut.client.core.index;
+
+import dev.gamut.base.MalformedException;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import org.jspecify.annotations.Nullable;
+
+/// The rows [IndexRows#STATE] and [IndexRows#HORIZON] of a global index; null if absent.
+public record IndexHeader(@Nullable Item state, @Nullable Item horizon) {
+  /// Extracts the rows from the first page of [IndexRows#HEADER].
+  public static IndexHeader of(Reply.Page page) {
+    return new IndexHeader(find(page, IndexRows.STATE), find(page, IndexRows.HORIZON));
+  }
+
+  private static @Nullable Item find(Reply.Page page, Key key) {
+    return page.rows().stream()
+        .filter(row -> row.key().equals(key))
+        .map(Reply.Row::item)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Returns whether a rebuild, which first deletes all rows, has started since an earlier header.
+  public boolean isRebuiltSince(IndexHeader earlier) throws MalformedException {
+    return IndexState.of(state).position() == null
+        || IndexHorizon.of(horizon).build() != IndexHorizon.of(earlier.horizon).build();
+  }
+}
