@@ -106,15 +106,23 @@ public record Item(List<Sibling> siblings, Frontier context) {
     return this;
   }
 
-  /// Returns the dots of the values that have expired at the given time.
+  /// Returns the dots of the values that have expired at the given time, and can be removed.
   public Frontier expiredAt(long millis) {
     Frontier expired = Frontier.EMPTY;
     for (int i = 0; i < siblings.size(); i++) {
-      if (siblings.get(i).deadlineMillis() <= millis) {
+      if (isRemovableAt(siblings.get(i), millis)) {
         expired = expired.with(siblings.get(i).dot());
       }
     }
     return expired;
+  }
+
+  /// An expired value stays until every attempt of its put has expired. Its removal would supersede
+  /// the others, but only on the replicas that still have its [Marker.Attempt].
+  private boolean isRemovableAt(Sibling value, long millis) {
+    return value.deadlineMillis() <= millis
+        && siblings.stream()
+            .noneMatch(other -> other.isRepetitionOf(value) && other.deadlineMillis() > millis);
   }
 
   private static Sibling deletedAt(Sibling sibling, long millis) {
@@ -280,7 +288,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
 
   /// Returns this item without the expired values whose dots are in `collected`.
   public Item withoutExpired(long millis, Frontier collected) {
-    return with(sibling -> sibling.deadlineMillis() > millis || !collected.covers(sibling.dot()));
+    return with(sibling -> !isRemovableAt(sibling, millis) || !collected.covers(sibling.dot()));
   }
 
   /// Returns this item without the siblings, including live values, whose dots are in `dots`.
