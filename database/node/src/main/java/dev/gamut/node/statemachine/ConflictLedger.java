@@ -166,6 +166,11 @@ public final class ConflictLedger {
     watches.dropBelow(isEmpty() ? next : stretches.getFirst().first(), batch);
   }
 
+  /// Returns the number that the next entry will have.
+  public long nextNumber() {
+    return next;
+  }
+
   public boolean isEmpty() {
     return stretches.isEmpty();
   }

@@ -11,7 +11,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
+import java.util.SortedMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Records the [RemovedWrites] of all keys of a migrated table, while the conflict log of a table
 /// that it has replaced can have entries.
@@ -59,6 +61,25 @@ public final class MigrationWatch {
   public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     if (untilMillis != 0) {
       writes.changed(encodedKey, before, after, batch);
+    }
+  }
+
+  /// Records for another replica.
+  ///
+  /// @param next the position of the next page; null after the last one
+  public record Page(long untilMillis, SortedMap<Bytes, Version> writes, @Nullable Bytes next) {}
+
+  /// Reads a page. The position of the first one is empty.
+  public void read(Bytes position, int bytesMax, Consumer<Page> done) {
+    writes.read(
+        position, bytesMax, (found, next) -> done.accept(new Page(untilMillis, found, next)));
+  }
+
+  /// Adds the records of another replica, and retains them for as long as it does.
+  public void adopt(long millis, SortedMap<Bytes, Version> removed, Store.Batch batch) {
+    recordUntil(millis, batch);
+    if (untilMillis != 0) {
+      removed.forEach((key, write) -> writes.addUnordered(key, write, batch));
     }
   }
 

@@ -6,12 +6,17 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.Limits;
 import dev.gamut.model.Markers;
 import dev.gamut.model.TableId;
 import dev.gamut.storage.Store;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Stores the version of each key's latest write that has left no trace in the items: a delete, or
 /// a value that has expired. It uses no memory, and adding a record needs no read.
@@ -32,12 +37,49 @@ record RemovedWrites(Store store, Bytes prefix) {
     Version removed = latest(before);
     Version remaining = latest(after);
     if (removed.compareTo(remaining) > 0) {
-      ByteWriter key = key(encodedKey);
-      if (!remaining.equals(Version.NONE)) {
+      if (remaining.equals(Version.NONE)) {
+        add(encodedKey, removed, batch);
+      } else {
         // The removal of the older siblings must not overwrite this record.
-        key.i64(Long.reverseBytes(~removed.time().value()));
+        addUnordered(encodedKey, removed, batch);
       }
-      put(key, removed, batch);
+    }
+  }
+
+  /// Records a write without replacing the key's other records.
+  void addUnordered(Bytes encodedKey, Version write, Store.Batch batch) {
+    put(key(encodedKey).i64(Long.reverseBytes(~write.time().value())), write, batch);
+  }
+
+  /// Reads a page of records by encoded key, and the position of the next page, if any.
+  void read(
+      Bytes position, int bytesMax, BiConsumer<SortedMap<Bytes, Version>, @Nullable Bytes> done) {
+    store.scan(
+        new Store.Range(
+            Bytes.concat(prefix, position),
+            StoreKeys.behind(prefix),
+            Limits.PAGE_COUNT_MAX,
+            bytesMax),
+        page -> {
+          SortedMap<Bytes, Version> writes = new TreeMap<>();
+          for (Store.Entry record : page.entries()) {
+            writes.merge(
+                encodedKey(record), decode(record), BinaryOperator.maxBy(Version::compareTo));
+          }
+          Bytes next = page.next();
+          done.accept(writes, next == null ? null : position(next));
+        });
+  }
+
+  private Bytes position(Bytes storeKey) {
+    return storeKey.slice(prefix.length(), storeKey.length());
+  }
+
+  private Bytes encodedKey(Store.Entry record) {
+    try {
+      return new ByteReader(position(record.key())).bytes();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the key of a removed write cannot be read", e);
     }
   }
 

@@ -13,6 +13,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Cutover;
@@ -20,7 +21,9 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
@@ -213,7 +216,12 @@ final class CutoverTest {
 
   /// Makes a value of each key lose to a concurrent write.
   private void loseTo(Function<String, Call> winner, List<String> keys) {
-    cluster.create(LEADERLESS.with(LEADERLESS.quorums().with(1, 1)));
+    loseTo(LEADERLESS.with(LEADERLESS.quorums().with(1, 1)), winner, keys);
+  }
+
+  private void loseTo(TableSpec table, Function<String, Call> winner, List<String> keys) {
+    cluster.create(table);
+    WriteTerms oneCopy = new WriteTerms(false, 1, ConvertingCluster.TIMEOUT_NANOS);
     List<SimulatedMachine> nodes = cluster.cluster.machines();
     NodeClient isolated =
         new NodeClient(cluster.world, nodes.getFirst(), cluster.cluster.addresses());
@@ -224,7 +232,9 @@ final class CutoverTest {
     NetworkPartition cut =
         cluster.world.network().partition(nodes.subList(0, 1), nodes.subList(1, 3));
     for (String key : keys) {
-      isolated.await(ConvertingCluster.put("t", key, "first", ALWAYS), NodeClient::isApplied);
+      isolated.await(
+          new Call.Put("t", Key.of(key), Value.text("first"), ALWAYS, oneCopy),
+          NodeClient::isApplied);
       cluster.world.runFor(SECOND / 10);
       other.await(winner.apply(key), NodeClient::isApplied);
     }
@@ -265,6 +275,58 @@ final class CutoverTest {
       assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("k0"));
     }
     assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("k1"));
+  }
+
+  /// Replaces every replica of the table in turn.
+  private void replaceReplicas(boolean isMove) {
+    for (PartitionDescriptor before : cluster.table("t").partitions()) {
+      for (NodeId node : before.replicas()) {
+        NodeId next = new NodeId(node.value() % 3 + 1);
+        cluster.change(
+            isMove
+                ? new CatalogChange.MoveReplica(before.id(), node, next, false)
+                : new CatalogChange.RebuildReplica(
+                    before.id(), node, before.originOf(node), false));
+        assertTrue(
+            cluster.holdsWithin(
+                () ->
+                    cluster.table("t").partitions().stream()
+                        .noneMatch(TableCopy::isChangingReplicas),
+                30));
+      }
+    }
+  }
+
+  @Test
+  void conflictsSurviveTheRebuildOfAllReplicas() {
+    loseTo(LEADERLESS, CutoverTest::delete, List.of("untouched", "deleted"));
+    assertTrue(NodeClient.isApplied(cluster.call(delete("deleted"))));
+    replaceReplicas(false);
+    assertEquals(2, lostValues(null).size());
+    assertInstanceOf(LostWrite.Restoration.Write.class, restorationIfAbsent("untouched"));
+    assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("deleted"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void newReplicasOfAMigratedTableKnowItsRemovedWrites(boolean isMove) {
+    loseTo(CutoverTest::delete, List.of("untouched", "before", "after"));
+    TableSpec single = LEADERLESS.with(LEADERLESS.quorums().with(1, 1)).withReplicas(1);
+    cluster.convert((isMove ? single : LEADERLESS).withPartitions(1));
+    assertTrue(NodeClient.isApplied(cluster.call(delete("before"))));
+    cluster.world.runFor(20 * SECOND);
+    replaceReplicas(isMove);
+    cluster.world.runFor(40 * SECOND);
+    for (SimulatedMachine machine : cluster.cluster.machines()) {
+      machine.kill();
+      machine.restart();
+    }
+    cluster.world.runFor(20 * SECOND);
+    assertTrue(NodeClient.isApplied(cluster.call(delete("after"))));
+    cluster.world.runFor(20 * SECOND);
+    assertInstanceOf(LostWrite.Restoration.Write.class, restorationIfAbsent("untouched"));
+    assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("before"));
+    assertEquals(new LostWrite.Restoration.DeletedSince(), restorationIfAbsent("after"));
   }
 
   @Test

@@ -51,11 +51,13 @@ record LaterWrites(OperationDispatcher dispatcher, Catalog catalog, Key key, Nod
             .findFirst()
             .orElseThrow();
     FindLatestWrite request = new FindLatestWrite(partition.id(), encodedKey);
+    List<NodeId> complete =
+        partition.replicas().stream().filter(node -> !partition.isRebuilding(node)).toList();
     List<Reply> replies =
         dispatcher
             .steps()
             .sequence()
-            .awaitAll(partition.replicas(), (node, done) -> nodes.ask(node, request, done));
+            .awaitAll(complete, (node, done) -> nodes.ask(node, request, done));
     List<Version> versions = new ArrayList<>();
     for (Reply reply : replies) {
       if (reply instanceof Reply.Part(Result.CopyState state)) {

@@ -6,6 +6,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import org.jspecify.annotations.Nullable;
 
 /// Asks some replicas what their acceptors have promised and accepted, one replica after the other,
 /// page by page. What is lost on the way is asked again.
@@ -62,12 +63,19 @@ final class AcceptorScan {
 
   /// Takes a page; false if it is not the one that was asked for.
   boolean handlePage(NodeId sender, AcceptorStateReader.Page page) {
-    if (asked == 0 || page.id() != asked || !sender.equals(left.peekFirst())) {
+    boolean isExpected = advance(sender, page.id(), page.next());
+    if (isExpected) {
+      told = told.join(page.seen());
+    }
+    return isExpected;
+  }
+
+  /// Moves past a page of any content, or returns false if it is not the requested one.
+  boolean advance(NodeId sender, long id, @Nullable Bytes next) {
+    if (asked == 0 || id != asked || !sender.equals(left.peekFirst())) {
       return false;
     }
     asked = 0;
-    told = told.join(page.seen());
-    Bytes next = page.next();
     from = next == null ? Bytes.EMPTY : next;
     if (next == null) {
       left.removeFirst();

@@ -119,7 +119,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
     this.preparation = new CallPreparation(host, moves, this::dispatch);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
-    this.handover = new RebuildHandover(host, moves, incarnation);
+    this.handover = new RebuildHandover(host, moves, incarnation, moveTask.conflicts());
     this.changes = new FollowedReplica(host, descriptor, machine, markers);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
     this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());
@@ -330,7 +330,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
         }
       }
       case HANDOVER -> handover.requested(descriptor);
-      case MOVING -> moveTask.receive(from, message);
+      case MOVING -> moveTask.receive(from, message, handover.isDiscarding());
       default -> throw new MalformedException("a message of neither protocol");
     }
   }

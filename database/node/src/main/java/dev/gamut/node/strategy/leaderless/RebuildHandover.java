@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     pause     reject new writes for as long as the catalog leader repeats its request
 ///     wait      until the reachable replicas of the site have everything that this one had by then
+///     send      the conflict log to one of them
 ///     release   record that durably, and propose the rebuild until the catalog accepts it
 ///
 /// A proposal can be applied at any later time. A released replica that is isolated or restarted
@@ -26,25 +27,39 @@ final class RebuildHandover {
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
   private final Incarnation incarnation;
+  private final ConflictHandover conflicts;
   private long pausedUntilNanos = Long.MIN_VALUE;
 
   /// The writes to hand over; null until the earlier writes have finished.
   private @Nullable Frontier owed;
 
-  RebuildHandover(ReplicaHost host, ReplicaMoveTask.Shared replica, Incarnation incarnation) {
+  /// The conflict entries before this number must be handed over; 0 until the writes have been.
+  private long owedConflicts;
+
+  RebuildHandover(
+      ReplicaHost host,
+      ReplicaMoveTask.Shared replica,
+      Incarnation incarnation,
+      ConflictHandover conflicts) {
     this.host = host;
     this.replica = replica;
     this.incarnation = incarnation;
+    this.conflicts = conflicts;
   }
 
   boolean isPaused() {
     return pausedUntilNanos != Long.MIN_VALUE && host.monotonicNanos() < pausedUntilNanos;
   }
 
+  boolean isDiscarding() {
+    return isPaused() || incarnation.isReleased();
+  }
+
   /// Handles a request of the catalog leader.
   void requested(PartitionDescriptor partition) {
     if (!isPaused()) {
       owed = null;
+      owedConflicts = 0;
     }
     long untilNanos = host.monotonicNanos() + PAUSE_NANOS;
     pausedUntilNanos = untilNanos;
@@ -73,8 +88,12 @@ final class RebuildHandover {
                         && !partition.isRebuilding(node)
                         && !host.isUnreachable(node))
             .toList();
-    return !others.isEmpty()
-        && others.stream().allMatch(node -> replica.core().antiEntropy().hasSeen(node, writes));
+    if (others.isEmpty()
+        || !others.stream().allMatch(node -> replica.core().antiEntropy().hasSeen(node, writes))) {
+      return false;
+    }
+    owedConflicts = owedConflicts == 0 ? replica.machine().ledger().nextNumber() : owedConflicts;
+    return conflicts.isHandedOver(owedConflicts, others);
   }
 
   void proposeIfReleased(PartitionDescriptor partition) {

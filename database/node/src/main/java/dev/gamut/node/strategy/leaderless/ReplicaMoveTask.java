@@ -8,7 +8,6 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.model.LostValue;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
@@ -19,12 +18,9 @@ import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.protocol.leaderless.Leaderless;
-import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.paxos.AcceptorGarbageCollection.GarbageCollectionEvent;
 import dev.gamut.protocol.paxos.PaxosMessage;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.Operation;
-import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// copied here. What is left behind by those who are gone is seen to by [DotGapRepair].
 final class ReplicaMoveTask {
   private static final long LOOK_NANOS = 100_000_000;
-  private static final long PATIENCE_NANOS = 2_000_000_000L;
 
   /// A suggestion may be lost; it is made again until the catalog has gone on.
   private static final long SUGGEST_NANOS = 500_000_000;
@@ -44,16 +39,12 @@ final class ReplicaMoveTask {
   /// How long a cutover may block a quorum before the move is canceled.
   private static final long BLOCKED_NANOS_MAX = 3_000_000_000L;
 
-  private static final int NOTES_MAX = 512;
   private static final int STATES_MAX = 512;
 
   private static final int ASK = 0;
 
   /// 1 was a page without a floor.
   private static final int PAGE = 4;
-
-  private static final int NOTES = 2;
-  private static final int NOTED = 3;
 
   private final ReplicaHost host;
   private final Shared replica;
@@ -62,18 +53,16 @@ final class ReplicaMoveTask {
   private final AcceptorScan scan;
   private final DotGapRepair gapRepair;
   private final SequenceExchange sequences;
+  private final ConflictHandover conflicts;
+  private final RemovalTransfer removals;
   private Loop.@Nullable Timer timer;
-  private long asked;
-  private long askedNanos;
   private long suggestedNanos = Long.MIN_VALUE;
   private int adopting;
   private long lockedEpoch;
   private long unblockedNanos;
 
-  /// The conflict ledger's values from this number on have been handed over; 0 when all have.
-  private long notesBelow = Long.MAX_VALUE;
-
-  private long notesNext;
+  /// The conflict entries before this number must be handed over; 0 until the items have been.
+  private long owedConflicts;
 
   private boolean closed;
 
@@ -97,7 +86,13 @@ final class ReplicaMoveTask {
     this.stateReader = new AcceptorStateReader(host, descriptor, replica.machine(), STATES_MAX);
     this.scan = new AcceptorScan(host, this::ask);
     this.sequences = new SequenceExchange(host, replica);
+    this.conflicts = new ConflictHandover(host, replica, descriptor.id());
+    this.removals = new RemovalTransfer(host, replica);
     this.gapRepair = new DotGapRepair(host, descriptor, replica, new AcceptorScan(host, this::ask));
+  }
+
+  ConflictHandover conflicts() {
+    return conflicts;
   }
 
   /// The catalog's next epoch has begun, or the replica.
@@ -107,10 +102,11 @@ final class ReplicaMoveTask {
     unblockedNanos = host.monotonicNanos();
     gapRepair.reconfigure(next);
     sequences.reconfigure(next);
-    asked = 0;
-    notesBelow = Long.MAX_VALUE;
+    conflicts.reset();
+    owedConflicts = 0;
     suggestedNanos = Long.MIN_VALUE;
     List<NodeId> sourceReplicas = LeaderlessRoles.sourceReplicas(table(), next, host.self());
+    removals.begin(sourceReplicas);
     scan.begin(Defect.JOIN_WITHOUT_PROMISES.isPlanted() ? List.of() : sourceReplicas);
     if (!sourceReplicas.isEmpty() || guest() != null) {
       host.event(
@@ -217,50 +213,13 @@ final class ReplicaMoveTask {
 
   /// What this replica lost is in its conflict ledger alone, perhaps.
   private boolean hasHandedNotes() {
-    if (notesBelow > 0
-        && (asked == 0 || isDue(askedNanos, host.withRoundTrips(PATIENCE_NANOS, 2)))) {
-      long id = newId();
-      replica
-          .machine()
-          .ledger()
-          .read(
-              new Operation.GetConflicts(
-                  descriptor.id(), null, notesBelow, NOTES_MAX, replica.pageBytesMax()),
-              result -> {
-                // The next epoch may have begun, in which all are handed over anew.
-                boolean isWanted = !closed && id == asked;
-                if (isWanted && result instanceof Result.ConflictsResult page) {
-                  handNotes(id, page);
-                }
-              });
-    }
-    return notesBelow == 0;
-  }
-
-  private void handNotes(long id, Result.ConflictsResult page) {
-    if (page.conflicts().isEmpty()) {
-      notesBelow = page.below();
-      asked = 0;
-      return;
-    }
-    notesNext = page.below();
-    List<LostValue> lost = page.conflicts().stream().map(Result.ConflictEntry::value).toList();
-    host.send(
-        LeaderlessRoles.targetReplica(table(), descriptor, host.self()),
-        out -> {
-          out.u8(replica.channel()).u8(NOTES).varint(id);
-          out.bytes(new LogRecord.Conflicts(lost).encode());
-        });
-  }
-
-  private long newId() {
-    asked = Math.max(1, host.seed() >>> 8);
-    askedNanos = host.monotonicNanos();
-    return asked;
+    owedConflicts = owedConflicts == 0 ? replica.machine().ledger().nextNumber() : owedConflicts;
+    return conflicts.isHandedOver(
+        owedConflicts, List.of(LeaderlessRoles.targetReplica(table(), descriptor, host.self())));
   }
 
   private boolean hasJoined() {
-    if (!replica.core().antiEntropy().isCaughtUp()) {
+    if (!removals.proceed() || !replica.core().antiEntropy().isCaughtUp()) {
       DefensiveBranch.JOIN_AWAITS_CATCH_UP.taken();
       return false;
     }
@@ -297,7 +256,9 @@ final class ReplicaMoveTask {
   }
 
   /// Whoever said something that there is no room for says it again.
-  void receive(NodeId sender, ByteReader in) throws MalformedException {
+  ///
+  /// @param isDiscarding whether this replica is about to be rebuilt
+  void receive(NodeId sender, ByteReader in, boolean isDiscarding) throws MalformedException {
     if (!host.hasDiskSpace()) {
       return;
     }
@@ -306,14 +267,15 @@ final class ReplicaMoveTask {
       case SequenceExchange.ACKNOWLEDGMENT -> sequences.acknowledged(sender, in.varint());
       case ASK -> lockAndSendPage(sender, in.varint(), in.bytes());
       case PAGE -> handlePage(sender, AcceptorStateReader.Page.read(in));
-      case NOTES -> note(sender, in.varint(), in.bytes());
-      case NOTED -> {
-        if (in.varint() == asked && notesBelow > 0) {
-          asked = 0;
-          notesBelow = notesNext;
-          var _ = hasHandedNotes();
+      case ConflictHandover.PAGE -> {
+        // A leaving node has no other target, and its move may delay the rebuild.
+        if (!isDiscarding || !descriptor.replicas().contains(sender)) {
+          conflicts.receivePage(sender, in.varint(), in.bytes());
         }
       }
+      case ConflictHandover.ACKNOWLEDGMENT -> conflicts.acknowledged(in.varint());
+      case RemovalTransfer.REQUEST -> removals.sendPage(sender, in.varint(), in.bytes());
+      case RemovalTransfer.PAGE -> removals.receivePage(sender, in);
       default -> throw new MalformedException("nothing that one who moves says");
     }
   }
@@ -337,18 +299,6 @@ final class ReplicaMoveTask {
       sequences.send(to);
       page(id, from, page -> host.send(to, out -> page.write(out.u8(replica.channel()).u8(PAGE))));
     }
-  }
-
-  private void note(NodeId sender, long id, Bytes notes) throws MalformedException {
-    if (!(LogRecord.decode(notes) instanceof LogRecord.Conflicts)) {
-      throw new MalformedException("not of a conflict ledger");
-    }
-    replica
-        .log()
-        .append(
-            notes,
-            HybridTime.ZERO,
-            _ -> host.send(sender, out -> out.u8(replica.channel()).u8(NOTED).varint(id)));
   }
 
   private void handlePage(NodeId sender, AcceptorStateReader.Page page) {
@@ -384,6 +334,8 @@ final class ReplicaMoveTask {
 
   void close() {
     closed = true;
+    removals.close();
+    conflicts.reset();
     if (timer != null) {
       timer.cancel();
     }

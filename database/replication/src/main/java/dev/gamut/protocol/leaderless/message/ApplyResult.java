@@ -62,7 +62,10 @@ public record ApplyResult(
       }
       case LogRecord.CaughtUp(Frontier caught) ->
           new ApplyResult(Collections.emptyMap(), seen.join(caught), null);
-      case LogRecord.ClockFloor _, LogRecord.KeepChanges _, LogRecord.AllListed _ ->
+      case LogRecord.ClockFloor _,
+          LogRecord.KeepChanges _,
+          LogRecord.AllListed _,
+          LogRecord.Removals _ ->
           new ApplyResult(Collections.emptyMap(), seen, null);
       case LogRecord.Conflicts(List<LostValue> lost) ->
           new ApplyResult(Collections.emptyMap(), seen, null, lost);

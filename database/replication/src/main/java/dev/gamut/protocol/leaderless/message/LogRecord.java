@@ -7,10 +7,13 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A record of a replica's own log: every change of its items, durable before it is applied. What
@@ -91,6 +94,12 @@ public sealed interface LogRecord {
     }
   }
 
+  /// Another replica's records of the writes that were removed since a migration.
+  ///
+  /// @param untilMillis the end of their retention; 0 if that replica records nothing
+  /// @param writes by encoded key
+  record Removals(long untilMillis, SortedMap<Bytes, Version> writes) implements LogRecord {}
+
   /// A lower bound for everything that this replica stamps from now on.
   record ClockFloor(HybridTime at) implements LogRecord {}
 
@@ -107,7 +116,8 @@ public sealed interface LogRecord {
       case PartialMerge merge -> merge.items().stream().map(TransferredItem::encodedKey).toList();
       case Collect(List<Bytes> encodedKeys, _) -> encodedKeys;
       case Expire(List<Bytes> encodedKeys, _, _) -> encodedKeys;
-      case CaughtUp _, ClockFloor _, Conflicts _, KeepChanges _, AllListed _ -> List.of();
+      case CaughtUp _, ClockFloor _, Conflicts _, KeepChanges _, AllListed _, Removals _ ->
+          List.of();
     };
   }
 
@@ -118,7 +128,7 @@ public sealed interface LogRecord {
       case ReplicatedWrite(Write write) -> write.sibling().version().time();
       case Merge(List<TransferredItem> items) -> latest(items);
       case PartialMerge merge -> latest(merge.items());
-      case Collect _, Expire _, CaughtUp _, Conflicts _, KeepChanges _, AllListed _ ->
+      case Collect _, Expire _, CaughtUp _, Conflicts _, KeepChanges _, AllListed _, Removals _ ->
           HybridTime.ZERO;
       case ClockFloor(HybridTime at) -> at;
     };
@@ -171,6 +181,10 @@ public sealed interface LogRecord {
         out.optional(position, present -> present.write(out));
       }
       case AllListed() -> out.u8(11);
+      case Removals(long untilMillis, SortedMap<Bytes, Version> writes) -> {
+        out.u8(15).varint(untilMillis).varint(writes.size());
+        writes.forEach((key, version) -> version.write(out.bytes(key)));
+      }
     }
   }
 
@@ -202,10 +216,20 @@ public sealed interface LogRecord {
                   Frontier.read(in),
                   in.bool() ? SyncPosition.read(in) : null);
           case 11 -> new AllListed();
+          case 15 -> readRemovals(in);
           default -> throw new MalformedException("unknown log record " + kind);
         };
     in.finish();
     return record;
+  }
+
+  private static Removals readRemovals(ByteReader in) throws MalformedException {
+    long untilMillis = in.varint();
+    SortedMap<Bytes, Version> writes = new TreeMap<>();
+    for (int left = in.count(Version.SIZE); left > 0; left--) {
+      writes.put(in.bytes(), Version.read(in));
+    }
+    return new Removals(untilMillis, writes);
   }
 
   private static Collect readCollect(ByteReader in) throws MalformedException {

@@ -15,6 +15,8 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Value;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// Golden bytes of the records that a full sync stores. Later releases must read them.
@@ -44,6 +46,13 @@ final class SyncFormatTest {
     assertSample(
         "010a" + "01" + "016b" + itemHex + DOT_HEX + "0109010001" + POSITION_HEX,
         new LogRecord.PartialMerge(List.of(copied), Frontier.ofRange(9, 1, 2), POSITION));
+  }
+
+  @Test
+  void removalsMatchTheirSample() throws MalformedException {
+    assertSample(
+        "010f" + "07" + "01" + "016b" + "00".repeat(Version.SIZE),
+        new LogRecord.Removals(7, new TreeMap<>(Map.of(Bytes.utf8("k"), Version.NONE))));
   }
 
   @Test

@@ -179,11 +179,11 @@ public final class CopyRecords {
     inherited.save(batch);
   }
 
-  void load(Runnable done) {
+  void load(boolean isMigrated, Runnable done) {
     inherited.clear();
     Runnable last =
         () -> {
-          if (marks.openedFor() == 0) {
+          if (marks.openedFor() == 0 && !isMigrated) {
             done.run();
           } else {
             watch.load(done);

@@ -43,6 +43,7 @@ final class DotLogWriter {
       case LogRecord.Expire _,
           LogRecord.CaughtUp _,
           LogRecord.AllListed _,
+          LogRecord.Removals _,
           LogRecord.ClockFloor _,
           LogRecord.KeepChanges _,
           LogRecord.Conflicts _ -> {}

@@ -12,6 +12,7 @@ import dev.gamut.model.LostValue;
 import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ConflictLedger;
@@ -148,6 +149,15 @@ public final class LeaderlessStateMachine implements StateMachine {
     return ledger;
   }
 
+  public MigrationWatch migration() {
+    return migration;
+  }
+
+  /// Returns whether the table had replaced another one when this replica started.
+  public boolean isMigrated() {
+    return TableCopy.replaced(table) != null;
+  }
+
   /// Hashes of what the store holds; a handoff node's stays empty.
   public MerkleTree tree() {
     return tree;
@@ -269,6 +279,9 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   private void apply(
       LogEntry entry, LogRecord record, Map<Bytes, Item> items, Store.Batch batch, Done done) {
+    if (record instanceof LogRecord.Removals(long untilMillis, var writes)) {
+      migration.adopt(untilMillis, writes, batch);
+    }
     migration.advance(entry.time(), batch);
     Frontier before = seen;
     ApplyResult applied =
@@ -431,7 +444,8 @@ public final class LeaderlessStateMachine implements StateMachine {
           written = seen;
           Runnable last = () -> identity.load(() -> indexes.load(store, () -> feed.load(done)));
           Runnable others = () -> given.load(() -> ledger.load(() -> sequences.load(last)));
-          refused.load(() -> acceptor.load(() -> copying.load(() -> loadSync(others))));
+          refused.load(
+              () -> acceptor.load(() -> copying.load(isMigrated(), () -> loadSync(others))));
         });
   }
 

@@ -1,0 +1,122 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.LostValue;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.List;
+
+/// Sends the conflict log of a replica that leaves or is rebuilt to other replicas, because an entry
+/// may exist nowhere else. Each page goes to one replica, and to the next one after a timeout.
+///
+///     page              2 · id varint · log record bytes
+///     acknowledgment    3 · id varint
+final class ConflictHandover {
+  static final int PAGE = 2;
+  static final int ACKNOWLEDGMENT = 3;
+
+  private static final long TIMEOUT_NANOS = 2_000_000_000L;
+  private static final int PAGE_COUNT = 512;
+
+  private final ReplicaHost host;
+  private final ReplicaMoveTask.Shared replica;
+  private final PartitionId partition;
+  private List<NodeId> targets = List.of();
+  private int timeouts;
+
+  /// The entries with numbers from `first` up to `below` have yet to be sent, newest first. All
+  /// others before `end` have been handed over.
+  private long first = 1;
+
+  private long below = 1;
+  private long end = 1;
+
+  /// The unacknowledged page; 0 for none.
+  private long pageId;
+
+  private long pageFirst;
+  private long dueNanos;
+
+  ConflictHandover(ReplicaHost host, ReplicaMoveTask.Shared replica, PartitionId partition) {
+    this.host = host;
+    this.replica = replica;
+    this.partition = partition;
+  }
+
+  /// Stops, and discards the progress.
+  void reset() {
+    first = below = end = 1;
+    pageId = 0;
+  }
+
+  /// Returns whether the entries before a number have been handed over, and sends them if not.
+  boolean isHandedOver(long number, List<NodeId> replicas) {
+    targets = replicas;
+    if (below <= first && end < number) {
+      first = end;
+      below = end = number;
+    }
+    if (pageId != 0 && host.monotonicNanos() >= dueNanos) {
+      pageId = 0;
+      timeouts++;
+    }
+    readPage();
+    return below <= first;
+  }
+
+  private void readPage() {
+    if (below <= first || pageId != 0) {
+      return;
+    }
+    long id = Math.max(1, host.seed() >>> 8);
+    pageId = id;
+    dueNanos = host.monotonicNanos() + host.withRoundTrips(TIMEOUT_NANOS, 2);
+    int count = (int) Math.min(PAGE_COUNT, below - first);
+    var request = new Operation.GetConflicts(partition, null, below, count, replica.pageBytesMax());
+    replica
+        .log()
+        .onceApplied(() -> replica.machine().ledger().read(request, page -> send(id, page)));
+  }
+
+  private void send(long id, Result result) {
+    if (id != pageId || !(result instanceof Result.ConflictsResult page)) {
+      return;
+    }
+    pageFirst = page.below();
+    List<LostValue> lost = page.conflicts().stream().map(Result.ConflictEntry::value).toList();
+    if (lost.isEmpty()) {
+      acknowledged(id);
+    } else {
+      Bytes record = new LogRecord.Conflicts(lost).encode();
+      host.send(
+          targets.get(timeouts % targets.size()),
+          out -> out.u8(replica.channel()).u8(PAGE).varint(id).bytes(record));
+    }
+  }
+
+  void receivePage(NodeId from, long id, Bytes record) throws MalformedException {
+    if (!(LogRecord.decode(record) instanceof LogRecord.Conflicts)) {
+      throw new MalformedException("expected a page of a conflict log");
+    }
+    replica
+        .log()
+        .append(
+            record,
+            HybridTime.ZERO,
+            _ -> host.send(from, out -> out.u8(replica.channel()).u8(ACKNOWLEDGMENT).varint(id)));
+  }
+
+  void acknowledged(long id) {
+    if (id == pageId) {
+      pageId = 0;
+      below = pageFirst;
+      readPage();
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.LogRecord;
+import java.util.List;
+
+/// Copies the `MigrationWatch` of a migrated table to a new replica. The replica starts to record at
+/// once, and copies the records after the items, so that it misses no removal in between.
+///
+///     request    7 · id varint · position bytes
+///     page       8 · id varint · optional next position bytes · log record
+final class RemovalTransfer {
+  static final int REQUEST = 7;
+  static final int PAGE = 8;
+
+  /// A position after all records. Its page has only their retention time.
+  private static final Bytes END = Bytes.wrap(new byte[] {-1, -1, -1});
+
+  private final ReplicaHost host;
+  private final ReplicaMoveTask.Shared replica;
+  private final AcceptorScan retention;
+  private final AcceptorScan records;
+  private int unappliedPages;
+  private boolean isClosed;
+
+  RemovalTransfer(ReplicaHost host, ReplicaMoveTask.Shared replica) {
+    this.host = host;
+    this.replica = replica;
+    this.retention = new AcceptorScan(host, (source, id, _) -> request(source, id, END));
+    this.records = new AcceptorScan(host, this::request);
+  }
+
+  void begin(List<NodeId> sources) {
+    boolean isNeeded =
+        replica.machine().isMigrated() && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+    retention.begin(isNeeded ? sources : List.of());
+    records.begin(isNeeded ? sources : List.of());
+  }
+
+  /// Requests the next page if it is due, and returns whether all pages have been applied.
+  boolean proceed() {
+    if (unappliedPages > 0) {
+      return false;
+    }
+    retention.proceed();
+    if (retention.isDone() && replica.core().antiEntropy().isCaughtUp()) {
+      records.proceed();
+    }
+    return records.isDone();
+  }
+
+  private void request(NodeId source, long id, Bytes position) {
+    host.send(source, out -> out.u8(replica.channel()).u8(REQUEST).varint(id).bytes(position));
+  }
+
+  void sendPage(NodeId to, long id, Bytes position) {
+    replica
+        .machine()
+        .migration()
+        .read(
+            position,
+            replica.pageBytesMax(),
+            page -> {
+              if (!isClosed) {
+                host.send(
+                    to,
+                    out -> {
+                      out.u8(replica.channel())
+                          .u8(PAGE)
+                          .varint(id)
+                          .optional(page.next(), out::bytes);
+                      new LogRecord.Removals(page.untilMillis(), page.writes()).write(out);
+                    });
+              }
+            });
+  }
+
+  void close() {
+    isClosed = true;
+  }
+
+  void receivePage(NodeId from, ByteReader in) throws MalformedException {
+    long id = in.varint();
+    Bytes next = in.bool() ? in.bytes() : null;
+    if (!(LogRecord.decode(in.rest()) instanceof LogRecord.Removals page)) {
+      throw new MalformedException("expected a page of removed writes");
+    }
+    if (retention.advance(from, id, next) || records.advance(from, id, next)) {
+      unappliedPages++;
+      replica
+          .log()
+          .append(
+              page,
+              _ -> {
+                unappliedPages--;
+                var _ = proceed();
+              });
+    }
+  }
+}
