@@ -54,7 +54,7 @@ final class Quorums {
         timeline.mayBe(call, each -> each.isOrdered() && !each.isLocal())
             || mayBeLocked()
             || needsCatalogDuringUpgrade();
-    if (needsCatalog && !reachesCatalog(call.node())) {
+    if ((needsCatalog && !reachesCatalog(call.node())) || mayLackReplacedTable()) {
       return false;
     }
     List<Result.Item> replicaSets =
@@ -94,6 +94,25 @@ final class Quorums {
             || (call.request() instanceof Request.Write
                 && timeline.mayBe(call, Settings::isOrdered));
     return environment.isUpgrading(call) && (hasRestarted || needsId);
+  }
+
+  /// A feed first delivers the changes of the tables that migrations have replaced since its
+  /// position (21). Their replicas can be on any nodes.
+  private boolean mayLackReplacedTable() {
+    long position = call.basis() == null ? -Environment.NEVER : call.basis().start();
+    Set<String> nodes = environment.sites().keySet();
+    return call.reads(Request.Path.FEED)
+        && timeline.commands.stream()
+            .filter(
+                each ->
+                    each.mayHaveRun(Request.Verb.MIGRATE)
+                        && position < timeline.inForce(each)
+                        && each.start() < placements.getFirst().end())
+            .flatMap(migration -> timeline.settings(migration.start(), migration.start()).stream())
+            .anyMatch(
+                table ->
+                    !links.reaches(
+                        call.node(), nodes, nodes.size() - table.replicas() + needed(table)));
   }
 
   /// Trade-off 12: a replica that is isolated during a cutover waits for its result.

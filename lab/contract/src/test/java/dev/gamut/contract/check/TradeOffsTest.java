@@ -336,6 +336,21 @@ final class TradeOffsTest {
   }
 
   @Test
+  void aFeedNeedsAReplacedTableOnlyFromAPositionInIt() {
+    Script script = new Script("strategy=local", "replicas=1");
+    Exchange before = script.readAll(Path.FEED, "1");
+    script.command(Verb.MIGRATE, Map.of("strategy", "consensus", "replicas", "3"));
+    Exchange after = script.readAll(Path.FEED, "2");
+    script.describe("n1", "n2", "n3");
+    script.cutFrom("n2", "n3");
+    script.node = "n2";
+    Result failed = Result.of(Status.UNAVAILABLE, "");
+    script.add(before.request(), failed, before);
+    script.assertViolatedBy(
+        Guarantee.AVAILABILITY, () -> script.add(after.request(), failed, after));
+  }
+
+  @Test
   void aRebuildDoesNotEndASession() {
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
     siblings.session = 1;
