@@ -12,8 +12,9 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
 
-/// Sends the conflict log of a replica that leaves or is rebuilt to other replicas, because an entry
-/// may exist nowhere else. Each page goes to one replica, and to the next one after a timeout.
+/// Sends the conflict log of a replica that leaves or is rebuilt to other replicas, because an
+/// entry may exist nowhere else. Each page goes to one replica, and to the next one after a
+/// timeout.
 ///
 ///     page              2 · id varint · log record bytes
 ///     acknowledgment    3 · id varint

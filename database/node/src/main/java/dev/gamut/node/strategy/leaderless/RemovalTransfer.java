@@ -9,8 +9,8 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import java.util.List;
 
-/// Copies the `MigrationWatch` of a migrated table to a new replica. The replica starts to record at
-/// once, and copies the records after the items, so that it misses no removal in between.
+/// Copies the `MigrationWatch` of a migrated table to a new replica. The replica starts to record
+/// at once, and copies the records after the items, so that it misses no removal in between.
 ///
 ///     request    7 · id varint · position bytes
 ///     page       8 · id varint · optional next position bytes · log record
