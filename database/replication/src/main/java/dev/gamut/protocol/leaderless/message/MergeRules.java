@@ -151,7 +151,10 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
             names.isEmpty() ? superseded : superseded.minus(names));
     write = marking == null ? write : marking.mark(write, names, held, counts());
     Item after = settle(held.merge(write.item()));
-    boolean tooMany = after.live().size() > Math.max(siblingsMax, held.live().size());
+    // Records of release 0.5.0 have no marking, and count each attempt of a put.
+    boolean tooMany =
+        after.live().size() > Math.max(siblingsMax, held.live().size())
+            && (marking == null || after.shown().siblings().size() > siblingsMax);
     boolean tooLarge =
         after.live().size() > 1
             && after.sizeBytes() > Math.max(Item.SIBLING_BYTES_MAX, held.sizeBytes());

@@ -66,6 +66,25 @@ final class MarkerGrowthTest {
   }
 
   @Test
+  void theAttemptsOfAPutCountOnceTowardTheSiblingLimit() {
+    MergeRules rules = new MergeRules(ConflictPolicy.SIBLINGS, 2, true);
+    WriteName retried = new WriteName(7, 1);
+    item =
+        new Item(
+            List.of(attempt(new Dot(2, 1), retried), attempt(new Dot(3, 1), retried)),
+            Frontier.EMPTY);
+
+    for (int number = 2; number <= 3; number++) {
+      Item.Sibling put = attempt(new Dot(1, number), new WriteName(7, number));
+      Write write =
+          rules.coordinate(
+              new LogRecord.CoordinatedWrite(Bytes.utf8("k"), put, null, Marking.PLAIN), item);
+      item = write == null ? item : item.merge(write.item());
+      assertEquals(2, item.shown().siblings().size());
+    }
+  }
+
+  @Test
   void aFullItemRejectsRetriesAndAcceptsFirstAttemptsWithoutGrowing() {
     long number = 1L << 50;
     long client = WriteName.OWN_CLIENT_MIN;
