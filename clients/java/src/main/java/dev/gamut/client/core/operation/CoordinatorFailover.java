@@ -1,6 +1,7 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.channel.RequestChannel;
+import dev.gamut.client.core.SessionView;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
@@ -67,15 +68,15 @@ final class CoordinatorFailover {
     return attempt.pending.hasSoleAttempt || (isConditional(attempt) && !attempt.followsOwnAttempt);
   }
 
-  /// Returns whether this is the first attempt of a counter write with the caller's own ID. The
-  /// lookup of a second attempt would make the replicas promise not to execute it. If that lookup
-  /// were inconclusive, as during a replica move, no attempt with that ID could succeed any more.
+  /// Returns whether this is the first attempt of a counter write that has the caller's own ID, or
+  /// may read other replicas first. The lookup of a second attempt would make the replicas promise
+  /// not to execute it, and may then be inconclusive, as during a move or with a replica down.
   static boolean isHarmedByRetry(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     CatalogView view = pending.dispatcher.catalog().view();
     if (view == null
         || !(pending.operation instanceof Operation.Write)
-        || pending.isNamed
+        || (pending.isNamed && !mayReadFirst(pending))
         || !pending.isCallersFirst()
         || !attempt.isSent()
         || attempt.followsOwnAttempt) {
@@ -83,6 +84,11 @@ final class CoordinatorFailover {
     }
     Table table = view.catalog().table(pending.table());
     return table != null && table.spec().quorums().conflict() == ConflictPolicy.COUNTER;
+  }
+
+  private static boolean mayReadFirst(PendingOperation write) {
+    SessionView session = write.terms.session();
+    return write.operation instanceof Operation.Delete || (session != null && session.isSession());
   }
 
   private static boolean isConditional(OperationAttempt attempt) {

@@ -138,7 +138,9 @@ final class TimeoutPolicy {
         && CoordinatorFailover.isHarmedByRetry(attempt)) {
       // Only a node that ignores the probe too is left.
       dispatcher.waitUntil(pending, nowNanos + dispatcher.channels().silentNanos());
-      dispatcher.probe(attempt.peer, nowNanos);
+      if (attempt.peer.isUnresponsiveFor(attempt)) {
+        dispatcher.probe(attempt.peer, nowNanos);
+      }
       attempt.peer.suspect(nowNanos);
     } else if (waited >= attemptNanos()) {
       attemptTimedOut(pending, attempt, nowNanos);

@@ -39,6 +39,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -434,8 +435,8 @@ final class SitesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aNumberedCounterWriteLeavesOnlyAnUnresponsiveCoordinator(boolean isResponsive) {
+  @CsvSource({"true, true", "false, true", "true, false", "false, false"})
+  void aCounterResetLeavesOnlyAnUnresponsiveCoordinator(boolean isResponsive, boolean hasOwnId) {
     add(
         TableSpec.multiLeader("hits")
             .withPartitions(1)
@@ -447,7 +448,7 @@ final class SitesTest {
     Call reset =
         new Call.Delete("hits", Key.of("k"), new Condition.Always(), 10 * ToyCluster.SECOND);
     OperationId id = new OperationId(7, 1, 1, HybridTime.ofMillis(1_000_000));
-    cluster.submit(new Call.Named(reset, id, AttemptAge.first(0)));
+    cluster.submit(hasOwnId ? new Call.Named(reset, id, AttemptAge.first(0)) : reset);
     cluster.world.runMillis(10);
     if (!isResponsive) {
       cluster.node(4).script = unused -> {};
