@@ -69,7 +69,7 @@ record JavaReads(Gamut gamut, Duration deadline) {
 
   /// The client reads all sites and handoff nodes only in a snapshot.
   private Result export(String table) {
-    Reply reply = gamut.call(new Call.RecallTable(table, deadline.toNanos()));
+    Reply reply = gamut.call(new Call.GetTable(table, deadline.toNanos()));
     if (!(reply instanceof Reply.TableIs found)) {
       return Replies.failure(reply);
     }
