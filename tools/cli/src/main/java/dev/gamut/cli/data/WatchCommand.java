@@ -56,6 +56,7 @@ public final class WatchCommand extends DataCommand.OfTable {
   @Option(
       names = "--from",
       paramLabel = "WHERE",
+      preprocessor = TokenArgument.class,
       description =
           "Where to start: start (the oldest retained change), now, or a position. Default: now.")
   private String from = "now";

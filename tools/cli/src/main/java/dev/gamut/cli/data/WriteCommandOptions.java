@@ -84,6 +84,7 @@ final class WriteCommandOptions {
     @Option(
         names = "--context",
         paramLabel = "TOKEN",
+        preprocessor = TokenArgument.class,
         description =
             "Replace only the values returned by the read that produced this context. In a"
                 + " leaderless table, values written since remain as siblings; in other tables,"
@@ -178,6 +179,7 @@ final class WriteCommandOptions {
     @Option(
         names = "--session",
         paramLabel = "TOKEN|new",
+        preprocessor = TokenArgument.class,
         description =
             "Run in a session, which guarantees read-your-writes and monotonic reads on any"
                 + " replica. Prints the token to pass to the next command, or in the"
