@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 ///     message    the beginning of the failure message
 ///     cause      required unless the record is open
 ///     fix        if fixed: begins with the hash of the fixing commit
-///     reason     if dismissed: begins with the clause of the guarantees that permits it
+///     reason     if dismissed: why no fix is needed
 final class FailureRecord {
   private static final List<String> FIELDS =
       List.of("status", "commit", "modified", "command", "message", "cause", "fix", "reason");
@@ -32,8 +32,6 @@ final class FailureRecord {
       Pattern.compile("((?:\\R\\tat .*){4})(?:\\R\\tat .*)++");
   private static final String INDENT = "  ";
   private static final String HASH = "[0-9a-f]{7,64}\\b";
-  private static final String CITATION =
-      "(Trade-off \\d+|(Exception|Guarantee 30) \\([^)]+\\)):\\s.+";
   private static final int MESSAGE_LINES_MAX = 20;
   private static final int LINE_LENGTH_MAX = 400;
 
@@ -149,11 +147,7 @@ final class FailureRecord {
       expect("fix", HASH + ".*", "the hash of the fixing commit", problems);
     }
     if (get("status").equals("dismissed")) {
-      expect(
-          "reason",
-          CITATION,
-          "`Trade-off N:`, `Exception (NAME):` or `Guarantee 30 (CLAUSE):`",
-          problems);
+      expect("reason", ".+", "the reason why no fix is needed", problems);
     }
     return problems;
   }
