@@ -30,8 +30,12 @@ public final class NameSafety {
       return present.size() > partition.replicas().size() / 2;
     }
     List<List<NodeId>> sites = present.stream().map(node -> partition.siteOf(node, table)).toList();
-    return sites.stream()
-        .anyMatch(site -> Collections.frequency(sites, site) >= smallestQuorum(table));
+    // A regular scan reads just enough replicas to overlap W, which can be fewer than R.
+    int quorum =
+        table.quorums().sloppy()
+            ? smallestQuorum(table)
+            : Math.min(smallestQuorum(table), GuaranteedCopies.regularReaders(table));
+    return sites.stream().anyMatch(site -> Collections.frequency(sites, site) >= quorum);
   }
 
   /// Conditional writes need a majority, whatever R and W are.

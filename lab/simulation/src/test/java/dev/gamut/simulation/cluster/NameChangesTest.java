@@ -51,6 +51,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Drops, renames, replacements and their reversal, with unreachable and distant nodes.
@@ -126,10 +127,10 @@ final class NameChangesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"readQuorum", "writeQuorum"})
-  void oneNodeIsAQuorumOfOne(String option) {
+  @CsvSource({"readQuorum, 1", "writeQuorum, 1", "writeQuorum, 3"})
+  void oneNodeIsAQuorumOfOne(String option, String count) {
     cluster.create(
-        TableOptions.create("t", Map.of("strategy", "leaderless", "partitions", "1", option, "1"))
+        TableOptions.create("t", Map.of("strategy", "leaderless", "partitions", "1", option, count))
             .forNodes(3));
     var _ = isolate(1);
     assertInstanceOf(Reply.Failed.class, cluster.tryChange(prepare("drop")));
