@@ -67,8 +67,11 @@ final class CallPreparation {
   private void checked(NodeCall call, UndatedWrites.Finding finding) {
     if (!finding.isRetry() && mayRepeatAcknowledged(call, finding.missing())) {
       executeIfHarmless(call);
-    } else if (finding.isRetry() || !pastReads.start(call)) {
+    } else if (finding.isRetry()) {
       resume(call);
+    } else if (!pastReads.start(call)) {
+      // Under last-writer-wins, no marker removes a retry that was sent during the check.
+      resume(machine.rules().keepsSiblings() ? call : pastReads.delayed(call));
     }
   }
 

@@ -135,7 +135,7 @@ record SessionPastReads(
   }
 
   /// Counts the wait as a delay in transit, during which another attempt may have been executed.
-  private NodeCall delayed(NodeCall call) {
+  NodeCall delayed(NodeCall call) {
     if (!call.request().operation().isUnconditionalWrite()) {
       return call;
     }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.Release;
 import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
@@ -14,6 +16,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.Requests;
@@ -22,11 +25,15 @@ import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRequest;
 import dev.gamut.wire.Attempts;
+import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TableUse;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,6 +47,10 @@ final class RetryAgeTest {
   private final List<Result> answers = new ArrayList<>();
 
   private static Request put(long ageNanos) {
+    return put(ageNanos, 0);
+  }
+
+  private static Request put(long ageNanos, long use) {
     Envelope envelope =
         new Envelope(
             1,
@@ -47,7 +58,7 @@ final class RetryAgeTest {
             Priority.INTERACTIVE,
             5 * SECOND,
             Requests.name(9, 1, 1),
-            0,
+            use,
             Level.OF_TABLE,
             Bytes.EMPTY,
             LoneHome.ID,
@@ -87,6 +98,19 @@ final class RetryAgeTest {
             Key.of("k").place(PartitionBy.RANGE), new Condition.Seen(Context.NOTHING));
     home.replica().handle(call(put(0).with(delete).late(SECOND / 5)));
     pass(50);
+    assertInstanceOf(Result.Refused.class, answers.getFirst());
+  }
+
+  @Test
+  void aSlowCheckOfALastWriterWinsPutWithoutAnAgeCountsAsADelay() {
+    Quorums quorums = new Quorums(2, 2, false, ConflictPolicy.LAST_WRITER_WINS);
+    LoneHome replica = new LoneHome(LoneHome.table(3, 2).with(quorums));
+    RequestShape undated = RequestShape.of(put(0)).undated();
+    long use = new TableUse(ClientApi.JAVA, Release.CURRENT, Intent.INTERNAL, undated).code();
+    replica.replica().handle(call(put(0, use)));
+    for (int i = 0; i < 51; i++) {
+      replica.pass();
+    }
     assertInstanceOf(Result.Refused.class, answers.getFirst());
   }
 
