@@ -14,6 +14,7 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
+import dev.gamut.model.Table;
 import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -324,7 +325,7 @@ final class CutRun {
           .forEach(each -> gap(each, CHANGED, false));
       for (Partition partition : plan.viewed) {
         String failure = failures.get(partition.id());
-        if (!remaining.contains(partition.id())) {
+        if (!remaining.contains(partition.id()) || isRevealed(partition, after)) {
           gap(partition, CHANGED, false);
         } else if (failure != null) {
           gap(partition, failure, down.contains(partition.id()));
@@ -332,6 +333,12 @@ final class CutRun {
           verifyHomes(partition, homesOf.getOrDefault(partition.id(), List.of()));
         }
       }
+    }
+
+    /// Returns whether the plan has placeholders for split points that the user may read by now.
+    private boolean isRevealed(Partition partition, CutPlan after) {
+      Table now = after.catalog.table(partition.table().name());
+      return partition.table().hidesKeys() && now != null && !now.hidesKeys();
     }
 
     private void verifyHomes(Partition partition, Collection<PartitionId> homes) {
