@@ -294,6 +294,31 @@ final class NameChangesTest {
     assertTrue(cluster.holdsWithin(() -> cluster.catalog().history().fences().isEmpty(), 8));
   }
 
+  @Test
+  void aSlowProbeDoesNotLengthenTheLockOfAnAbandonedChange() {
+    cluster.create(TABLE);
+    cluster.world.runFor(5 * SECOND);
+    ProgramClient operator =
+        new ProgramClient(
+            cluster.world, "operator", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
+    assertTrue(
+        NodeClient.isApplied(
+            operator.await(ConvertingCluster.put("t", "k", "v", new Condition.Always()))));
+    var nodes = cluster.catalog().members().stream().map(Member::id).map(cluster::machine).toList();
+    var cut = cluster.world.network().partition(List.of(operator.machine()), nodes);
+    operator.submit(new Call.Change(prepare("drop"), 60 * SECOND), _ -> {});
+    cluster.world.runFor(6 * SECOND);
+    cluster.world.network().mend(cut);
+    for (int i = 0; i < 100_000 && cluster.catalog().history().fences().isEmpty(); i++) {
+      cluster.world.runFor(SECOND / 10_000);
+    }
+    var _ = cluster.world.network().partition(List.of(operator.machine()), nodes);
+
+    assertEquals(1, cluster.catalog().history().fences().size());
+    assertTrue(cluster.holdsWithin(() -> cluster.catalog().history().fences().isEmpty(), 11));
+    assertEquals("t", cluster.table("t").name());
+  }
+
   /// A drop as release 0.5.0 sends it: without a probe, and without a catalog format.
   private static final class ReleasedDrop extends ChannelRequest {
     private final List<Result> results;

@@ -37,6 +37,9 @@ final class NameChange {
   /// A lock lasts for this many attempt timeouts and durations of a catalog change.
   private static final int LOCK_STEPS = 5;
 
+  /// With [#ROUND_TRIPS], the longest that an abandoned lock may keep its tables unavailable.
+  private static final long LOCK_NANOS_MAX = 10_000_000_000L;
+
   private static final long DEFAULT_TIMEOUT_NANOS = 15_000_000_000L;
   private static final int ROUND_TRIPS = 20;
 
@@ -83,7 +86,8 @@ final class NameChange {
             * dispatcher
                 .channels()
                 .withRoundTrips(dispatcher.config().attemptTimeoutNanos() + changeNanos, 1);
-    long nanos = Math.min(wanted, deadlineNanos() - now);
+    long longest = dispatcher.channels().withRoundTrips(LOCK_NANOS_MAX, ROUND_TRIPS);
+    long nanos = Math.min(Math.min(wanted, longest), deadlineNanos() - now);
     long millis = Math.clamp(nanos / 1_000_000, 1L, PrepareNameChange.LOCK_MILLIS_MAX);
     Asked locked = asked.with(now + millis * 1_000_000, asked.done());
     prepare(
