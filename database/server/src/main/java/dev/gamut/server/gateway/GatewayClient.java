@@ -136,7 +136,12 @@ public final class GatewayClient implements AutoCloseable {
 
   /// Returns the time that is added to a default timeout for the distance between the nodes.
   public long distanceNanos() {
-    return peers.withRoundTrips(0, RoundTripEstimate.PER_DEFAULT_TIMEOUT);
+    return RoundTripEstimate.PER_DEFAULT_TIMEOUT * roundTripNanos();
+  }
+
+  /// Returns the round trip to the most distant peer, or 0 if it is negligible.
+  public long roundTripNanos() {
+    return peers.withRoundTrips(0, 1);
   }
 
   /// The terms that a read asks for.

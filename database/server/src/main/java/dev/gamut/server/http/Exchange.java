@@ -6,6 +6,7 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.base.Bytes;
+import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Refusal;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// @param pathParameters the values of the placeholders in the endpoint's path
 /// @param place what it holds of the memory for all requests
 /// @param endpoint that it asks for; nothing else may be read of it
-/// @param distanceNanos see [GatewayClient#distanceNanos]
+/// @param roundTripNanos see [GatewayClient#roundTripNanos]
 record Exchange(
     GatewayRequest request,
     @Nullable ServiceRequestContext armeriaContext,
@@ -38,7 +39,7 @@ record Exchange(
     RequestMemoryLimiter.Place place,
     Target target,
     Endpoint endpoint,
-    long distanceNanos) {
+    long roundTripNanos) {
   static final String TIMEOUT = "gamut-timeout-millis";
   static final String PRIORITY = "gamut-priority";
   static final String SESSION = "gamut-session";
@@ -62,7 +63,7 @@ record Exchange(
       AggregatedHttpRequest request,
       RequestMemoryLimiter.Place place,
       Endpoint endpoint,
-      long distanceNanos) {
+      long roundTripNanos) {
     this(
         GatewayRequest.of(context),
         context,
@@ -71,7 +72,7 @@ record Exchange(
         place,
         new Target(context.rawPath()),
         endpoint,
-        distanceNanos);
+        roundTripNanos);
   }
 
   ServiceRequestContext context() {
@@ -229,7 +230,7 @@ record Exchange(
   private long timeoutNanos(long defaultNanos) {
     String text = header(TIMEOUT);
     if (text == null) {
-      return defaultNanos + distanceNanos;
+      return defaultNanos + RoundTripEstimate.PER_DEFAULT_TIMEOUT * roundTripNanos;
     }
     long millis = number(TIMEOUT, text);
     long most = TimeUnit.NANOSECONDS.toMillis(GatewayClient.TIMEOUT_NANOS_MAX);

@@ -203,7 +203,7 @@ final class FastPath {
             place,
             new Target(path),
             endpoint,
-            client.distanceNanos());
+            client.roundTripNanos());
     if (exchange.timeoutNanos() > TIMEOUT_NANOS_MAX) {
       return null;
     }

@@ -12,7 +12,6 @@ import com.linecorp.armeria.server.ServiceBindingBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import dev.gamut.api.v1.GamutGrpc;
-import dev.gamut.channel.RoundTripEstimate;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Refusal;
@@ -154,7 +153,7 @@ final class Routes {
                 whole -> {
                   place.hold(endpoint.answerBytes());
                   Exchange exchange =
-                      new Exchange(context, whole, place, endpoint, client().distanceNanos());
+                      new Exchange(context, whole, place, endpoint, client().roundTripNanos());
                   Executor where = largeBodies.executor(whole.content().length(), Runnable::run);
                   return Revocation.verify(context).thenComposeAsync(_ -> handle(exchange), where);
                 })
@@ -180,7 +179,7 @@ final class Routes {
 
   /// Lets clients extend their default timeouts as this node does.
   private static HttpResponse withRoundTrip(HttpResponse response, Exchange exchange) {
-    long millis = exchange.distanceNanos() / RoundTripEstimate.PER_DEFAULT_TIMEOUT / 1_000_000;
+    long millis = exchange.roundTripNanos() / 1_000_000;
     return millis == 0
         ? response
         : response.mapHeaders(
