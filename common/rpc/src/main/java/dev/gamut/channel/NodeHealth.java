@@ -87,9 +87,9 @@ final class NodeHealth {
   }
 
   /// Records that a connection has opened.
-  void connected(long nowNanos) {
-    if (silentSinceNanos != HEARD && !roundTrip.isKnown()) {
-      roundTrip.addUpperBound(nowNanos - silentSinceNanos);
+  void connected(long elapsedNanos) {
+    if (!roundTrip.isKnown()) {
+      roundTrip.addUpperBound(elapsedNanos);
     }
     askedNothing();
   }

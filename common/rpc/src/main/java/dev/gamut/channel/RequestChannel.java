@@ -62,10 +62,12 @@ public final class RequestChannel {
 
     @Override
     public void opened(Connection connection) {
-      if (link != this) {
+      // An attempt that was given up replaces a later one, which would take just as long.
+      if (link != this && (link == null || isOpen() || route.isMisdirected(connection))) {
         connection.close();
         return;
       }
+      link = this;
       this.connection = connection;
       route.opened(connection, channels.now());
       if (connection.acceptedAtNanos() != Connection.UNKNOWN) {
@@ -74,7 +76,7 @@ public final class RequestChannel {
       isUnknownHost = false;
       isRefusing = false;
       hasMetOtherCluster = false;
-      health.connected(channels.now());
+      health.connected(channels.now() - dialedNanos);
       channels.markDirty(RequestChannel.this);
     }
 

@@ -193,6 +193,25 @@ final class RequestChannelTest {
   }
 
   @Test
+  void aConnectionThatOpensDuringTheNextAttemptIsUsed() {
+    node.isSilent = true;
+    Ask first = new Ask(CARTS);
+    Connection.Handler slow = requireNonNull(node.handler);
+    loop.pass(3_000 * MILLI);
+    channel.suspect(loop.monotonicNanos());
+    assertEquals("unsent", first.end);
+    Ask second = new Ask(CARTS);
+    Connection.Handler next = requireNonNull(node.handler);
+    slow.opened(node);
+    next.closed(node, "timed out");
+    loop.settle();
+    assertTrue(channel.isOpen());
+    node.handler = slow;
+    node.answer();
+    assertEquals("answered", second.end);
+  }
+
+  @Test
   void aNodeThatTellsNoTimeIsToldNone() {
     new Ask(CARTS);
     loop.settle();

@@ -9,7 +9,6 @@ import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.wire.frame.Versions;
 import dev.gamut.world.Connection;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// The identity of a client, and which node it expects.
@@ -25,7 +24,6 @@ public record ClientIdentity(
     long handshakeNanosMax,
     String software) {
   private static final long OUTPUT_BYTES_MAX = 64 << 20;
-  private static final long HANDSHAKE_SECONDS_MAX = 3;
 
   public ClientIdentity {
     Invariant.require(
@@ -40,7 +38,7 @@ public record ClientIdentity(
         Versions.OURS,
         NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX,
         OUTPUT_BYTES_MAX,
-        TimeUnit.SECONDS.toNanos(HANDSHAKE_SECONDS_MAX),
+        Hello.HANDSHAKE_NANOS_MAX,
         software);
   }
 

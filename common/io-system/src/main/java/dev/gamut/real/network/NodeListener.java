@@ -73,7 +73,7 @@ public final class NodeListener {
   ///   shut the interface for all others
   public record HandshakeLimits(long nanosMax, int halfOpenMax, int halfOpenPerAddressMax) {
     public static final HandshakeLimits DEFAULT =
-        new HandshakeLimits(TimeUnit.SECONDS.toNanos(10), 1024, 256);
+        new HandshakeLimits(Hello.HANDSHAKE_NANOS_MAX, 1024, 256);
 
     public HandshakeLimits {
       Invariant.require(nanosMax > 0, "handshake time not positive: %d", nanosMax);

@@ -10,7 +10,6 @@ import dev.gamut.wire.frame.Hello.ConnectionRole;
 import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.world.Caller;
 import dev.gamut.world.Connection;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// See `docs/internals/decisions/0063-relayed-connections.md`.
 final class Relay implements ClientHandshake.Listener {
   /// Below the client's handshake timeout, so that the client receives the reason.
-  private static final long HANDSHAKE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2_500);
+  private static final long HANDSHAKE_NANOS_MAX = Hello.HANDSHAKE_NANOS_MAX / 2;
 
   private final NodeIdentity self;
   private final ClientListener clients;

@@ -2,6 +2,7 @@ package dev.gamut.real.tls;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.Credentials;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
@@ -17,6 +18,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLEngine;
@@ -39,7 +41,6 @@ public final class TlsEndpoint {
   /// Sessions are not worth keeping: a connection lasts, and each checks certificates anew.
   private static final long SESSION_SECONDS_MAX = 1;
 
-  private static final int HANDSHAKE_MILLIS_MAX = 3_000;
   private static final int GOODBYE_MILLIS_MAX = 500;
   private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
@@ -195,7 +196,7 @@ public final class TlsEndpoint {
     boolean isNode = folder.current().holder().isNode();
     parameters.setEndpointIdentificationAlgorithm(isNode ? "" : "HTTPS");
     engine.setSSLParameters(parameters);
-    handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS_MAX);
+    handler.setHandshakeTimeout(Hello.HANDSHAKE_NANOS_MAX, TimeUnit.NANOSECONDS);
     return prepared(handler);
   }
 

@@ -11,6 +11,8 @@ import dev.gamut.real.tls.TlsEndpoint;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
+import dev.gamut.world.Connection;
+import dev.gamut.world.Credentials;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -26,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -75,6 +78,46 @@ final class EncryptedPeersTest {
   @Test
   void nodesWithCertificatesSpeak() throws Exception {
     assertSpeak(start(1, tls(1, false)), start(2, tls(2, false)));
+  }
+
+  @Test
+  @Tag("slow")
+  void aRelayConnectsAClientToADistantNode() throws Exception {
+    TestNode target = start(2, tls(2, false));
+    SiteLinks links = new SiteLinks("east", Map.of(target.address(), "west"));
+    TestNode relay = open(1, TestNode.Setup.of(Transport.NIO).tls(tls(1, false)).links(links));
+    assertSpeak(relay, target);
+    links.become(Map.of("west", new SiteLinks.Condition(1_200_000_000L, false)));
+    ClientRecorder client = new ClientRecorder();
+    dialer(relay)
+        .dial(
+            relay.address(),
+            new Connection.Destination(TestNode.CLUSTER, 0, target.id(), () -> null),
+            client);
+    assertEquals(target.id(), client.awaitOpened().node());
+  }
+
+  @Test
+  @Tag("slow")
+  void aClientWaitsForTheHandshakeOfABusyNode() throws Exception {
+    TestNode busy = start(1, tls(1, false));
+    NettyDialer dialer = dialer(start(2, null));
+    CompletableFuture<Boolean> work = new CompletableFuture<>();
+    busy.world
+        .loops()
+        .getFirst()
+        .post(() -> work.completeOnTimeout(true, 4, TimeUnit.SECONDS).join());
+    ClientRecorder client = new ClientRecorder();
+    dialer.dial(busy.address(), client);
+    assertEquals(busy.id(), client.awaitOpened().node());
+  }
+
+  private static NettyDialer dialer(TestNode host) throws IOException {
+    return new NettyDialer(
+        host.world.loops().getFirst(),
+        ClientIdentity.of(TestNode.CLUSTER, "test"),
+        SiteLinks.NONE,
+        TlsEndpoint.ofClient(Credentials.in(authority.none().toString())));
   }
 
   @Test

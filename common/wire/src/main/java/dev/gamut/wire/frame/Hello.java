@@ -49,6 +49,9 @@ public record Hello(
   /// The largest handshake frame: nobody unknown gets to send more.
   public static final int HANDSHAKE_SIZE_MAX = 1024;
 
+  /// How long either end waits for a handshake. With TLS and a relay, it takes five round trips.
+  public static final long HANDSHAKE_NANOS_MAX = 10_000_000_000L;
+
   static final long MAGIC = 0x52462f54554d4147L;
   private static final int SOFTWARE_SIZE_MAX = 100;
 
