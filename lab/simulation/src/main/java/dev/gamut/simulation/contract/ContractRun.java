@@ -9,7 +9,6 @@ import dev.gamut.contract.check.Violation;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.simulation.event.SimulationFailure;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.world.BatonSteps;
 import java.util.ArrayList;
@@ -61,9 +60,19 @@ public final class ContractRun {
             EnumSet.allOf(Request.Verb.class));
   }
 
-  /// Runs the simulation. An exception in a node or client is reported as a loss of availability.
+  /// Runs the simulation. Any exception is reported as a loss of availability.
   public Report run() {
-    return BatonSteps.onVirtualThread(this::simulate);
+    return BatonSteps.onVirtualThread(
+        () -> {
+          try {
+            return simulate();
+          } catch (RuntimeException | Error e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            return aborted(
+                String.valueOf(e.getMessage()),
+                Arrays.stream(cause.getStackTrace()).map(frame -> "  at " + frame).toList());
+          }
+        });
   }
 
   private Report simulate() {
@@ -76,11 +85,6 @@ public final class ContractRun {
       return world.runUntil(() -> !reports.isEmpty(), LIMIT_NANOS + mode.suspendedNanos())
           ? reports.getFirst()
           : aborted("a call never returned", target.pending());
-    } catch (SimulationFailure e) {
-      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
-      return aborted(
-          String.valueOf(e.getMessage()),
-          Arrays.stream(cause.getStackTrace()).map(frame -> "  at " + frame).toList());
     } finally {
       world.end();
     }

@@ -11,6 +11,7 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.CopyRules;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
@@ -124,8 +125,9 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
     if (before == null) {
       return Result.of(Status.NO_TABLE, "");
     }
+    var wanted = alteration.ofCopy(before.spec(), catalog.members());
     Result started =
-        change(new CatalogChange.CopyTable(alteration.ofCopy(before.spec(), catalog.members())));
+        change(new CatalogChange.CopyTable(CopyRules.plannedFor(before, wanted, catalog)));
     if (!started.isOk()) {
       return started;
     }

@@ -40,7 +40,11 @@ record MemoryBackup(String name, List<Row> rows) {
   /// Replaces the table. `id` must differ between restores.
   Result restore(JavaCommands commands, String id) {
     Gamut gamut = commands.gamut();
-    Catalog catalog = gamut.catalog();
+    // Unlike GetCatalog, this never returns an isolated node's outdated settings.
+    Reply latest = gamut.call(new Call.GetUsers(commands.deadline().toNanos()));
+    if (!(latest instanceof Reply.CatalogIs(Catalog catalog))) {
+      return unpublished(Replies.failure(latest));
+    }
     Table current = catalog.table(name);
     if (current == null
         || !catalog.indexTables(current).isEmpty()
