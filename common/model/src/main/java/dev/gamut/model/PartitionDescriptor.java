@@ -217,9 +217,11 @@ public record PartitionDescriptor(
   }
 
   /// Returns the number of replicas among which quorums are counted: all of them, or those of one
-  /// site.
+  /// site. A replaced table can shrink until its replicas no longer form equal sites.
   public int countInSite(TableSpec of) {
-    return of.strategy().isOfSites() ? of.replicaCount() : replicas.size();
+    return of.strategy().isOfSites() && replicas.size() % of.replicaCount() == 0
+        ? of.replicaCount()
+        : replicas.size();
   }
 
   /// Returns the replicas grouped by site, in the order of the site names. If the table's replicas

@@ -87,7 +87,8 @@ final class ClusterMembers {
     boolean isThere =
         table.partitions().stream()
             .anyMatch(partition -> partition.replicas().contains(member.id()));
-    if (table.spec().strategy() == StrategyKind.LOCAL) {
+    boolean isAdaptable = ReplacedTables.isAdaptable(catalog, table);
+    if (table.spec().strategy() == StrategyKind.LOCAL && !isAdaptable) {
       return isThere
           ? Text.format(
               "table '%s' uses the local strategy, and %s has the only replica of one of"
@@ -97,12 +98,27 @@ final class ClusterMembers {
           : null;
     }
     if (member.state() == Member.State.LOST
-        && table.partitions().stream().anyMatch(each -> each.isOnlyReplica(member.id()))) {
+        && table.partitions().stream()
+            .anyMatch(
+                each ->
+                    isAdaptable
+                        ? !ReplacedTables.survivesWithout(catalog, each, member.id())
+                        : each.isOnlyReplica(member.id()))) {
       return Text.format(
           "table '%s' has a partition whose only replica is on %s, so it cannot be rebuilt:"
               + " drop the table first",
           table.name(), member.id());
     }
+    if (isAdaptable
+        && catalog.replicaNodes().stream().anyMatch(each -> !each.id().equals(member.id()))) {
+      return null;
+    }
+    int needed = SystemReplicas.isAutomatic(catalog, table) ? 1 : table.spec().replicaCount();
+    return shortage(catalog, table, member, needed);
+  }
+
+  /// Returns an error message if fewer nodes than needed remain for a table, or null.
+  static @Nullable String shortage(Catalog catalog, Table table, Member member, int needed) {
     boolean isOfSites = table.spec().strategy().isOfSites();
     if (isOfSites && !isIn(catalog, table, member.site())) {
       return null;
@@ -112,7 +128,7 @@ final class ClusterMembers {
             .filter(other -> !other.id().equals(member.id()))
             .filter(other -> !isOfSites || other.site().equals(member.site()))
             .count();
-    return others >= (SystemReplicas.isAutomatic(catalog, table) ? 1 : table.spec().replicaCount())
+    return others >= needed
         ? null
         : Text.format(
             "table '%s' has %d replicas%s, and without %s only %d nodes remain for them:"
@@ -151,7 +167,8 @@ final class ClusterMembers {
     members.replaceAll(member -> member.id().equals(node) ? member.with(state) : member);
     return members.equals(catalog.members())
         ? catalog
-        : SystemReplicas.lower(catalog.withMembers(version, members), version);
+        : ReplacedTables.shrink(
+            SystemReplicas.lower(catalog.withMembers(version, members), version), version);
   }
 
   /// Why a node cannot leave; null when it can, or has left.

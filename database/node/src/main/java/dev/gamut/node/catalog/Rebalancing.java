@@ -8,6 +8,7 @@ import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ public final class Rebalancing {
   }
 
   private static boolean hasItsSize(Table table) {
-    return !table.spec().strategy().canBeResized()
+    return table.spec().strategy().isOfSites()
         || table.partitions().stream()
             .allMatch(partition -> missing(table, partition) == 0 && !isAdding(partition));
   }
@@ -249,6 +250,7 @@ public final class Rebalancing {
     int remaining = partition.replicas().size() - (partition.peers().move() == null ? 1 : 0);
     long down = partition.replicas().stream().filter(silence.silent()::contains).count();
     return silence.silent().contains(node)
+        && !partition.isLeaderless()
         && (!table.spec().acknowledgement().canLose() || 2 * down >= remaining);
   }
 
@@ -378,7 +380,8 @@ public final class Rebalancing {
 
   private static boolean mayTake(
       Table table, PartitionDescriptor partition, Member from, Member to) {
-    return table.spec().strategy() != StrategyKind.LOCAL
+    return (table.spec().strategy() != StrategyKind.LOCAL
+            || (TableCopy.isReplaced(table.spec()) && !from.takesReplicas()))
         && !partition.replicas().contains(to.id())
         && (!table.spec().strategy().isOfSites() || to.site().equals(from.site()));
   }

@@ -1,18 +1,90 @@
 package dev.gamut.node.catalog;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Limits;
 import dev.gamut.model.LossSafety;
 import dev.gamut.model.Member;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Finds the replaced tables that must be dropped so that a node can leave. They hold only a change
-/// feed and loss reports, which are no reason to keep a node in the cluster.
+/// Lets a node leave although it stores replaced tables. They hold only a change feed and loss
+/// reports, which no client writes, so their replicas can be fewer and on any nodes.
 public final class ReplacedTables {
   private ReplacedTables() {}
+
+  /// Returns whether a table is replaced, and adapts to the remaining nodes. Release 0.5.0 drops it
+  /// instead.
+  static boolean isAdaptable(Catalog catalog, Table table) {
+    return TableCopy.isReplaced(table.spec())
+        && catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  /// Lowers the replica counts that the nodes can no longer provide. [Rebalancing] then removes the
+  /// surplus replicas.
+  static Catalog shrink(Catalog catalog, long version) {
+    Catalog next = catalog;
+    int nodes = Math.clamp(catalog.replicaNodes().size(), 1, Limits.REPLICA_COUNT_MAX);
+    for (Table table : catalog.tables().values()) {
+      if (isAdaptable(catalog, table) && !fits(catalog, table)) {
+        next = next.with(version, table.with(shrunk(table, nodes)), next.counters());
+      }
+    }
+    return next;
+  }
+
+  private static boolean fits(Catalog catalog, Table table) {
+    return catalog.members().stream()
+        .filter(member -> !member.takesReplicas())
+        .allMatch(
+            member ->
+                ClusterMembers.shortage(catalog, table, member, table.spec().replicaCount())
+                    == null);
+  }
+
+  /// A multi-leader table becomes leaderless, which frees its replicas from their sites.
+  private static TableSpec shrunk(Table table, int nodes) {
+    TableSpec spec = table.spec();
+    boolean hasSites = spec.strategy().isOfSites();
+    int count =
+        hasSites && table.isCut()
+            ? Math.min(nodes, table.partitions().getFirst().replicas().size())
+            : nodes;
+    Quorums quorums = spec.quorums();
+    Acknowledgement acknowledgement = spec.acknowledgement();
+    return new TableSpec(
+        spec.name(),
+        hasSites ? StrategyKind.LEADERLESS : spec.strategy(),
+        spec.partitionBy(),
+        spec.partitionCount(),
+        count,
+        spec.splitAt(),
+        new Quorums(
+            Math.min(count, quorums.read()),
+            Math.min(count, quorums.write()),
+            quorums.sloppy(),
+            quorums.conflict(),
+            quorums.conditionalOnly()),
+        spec.ttlMillis(),
+        new Acknowledgement(acknowledgement.mode(), 0, acknowledgement.goesOn()),
+        spec.settings());
+  }
+
+  /// Returns whether a partition has a complete replica on another node that is not lost.
+  static boolean survivesWithout(Catalog catalog, PartitionDescriptor partition, NodeId node) {
+    return partition.replicas().stream()
+        .filter(other -> !other.equals(node) && !partition.isRebuilding(other))
+        .map(catalog::member)
+        .anyMatch(member -> member != null && member.state() != Member.State.LOST);
+  }
 
   /// Returns the replaced tables that cannot do without a node, and their predecessors, which are
   /// reachable only through them. Returns none if another table prevents the change anyway.

@@ -65,11 +65,15 @@ final class ReplicaMoves {
 
   private static @Nullable String wrong(
       Catalog catalog, PartitionDescriptor partition, CatalogChange.MoveReplica of) {
-    TableSpec spec = tableOf(catalog, partition.id()).spec();
-    if (spec.strategy() == StrategyKind.LOCAL) {
+    Table table = tableOf(catalog, partition.id());
+    TableSpec spec = table.spec();
+    boolean isAdaptable = ReplacedTables.isAdaptable(catalog, table);
+    if (spec.strategy() == StrategyKind.LOCAL && !isAdaptable) {
       return "table '" + spec.name() + "' uses the local strategy, so its replicas cannot move";
     }
-    if (of.lost() && partition.replicas().size() == 1) {
+    if (of.lost()
+        && partition.replicas().size() == 1
+        && (!isAdaptable || partition.replicas().contains(of.from()))) {
       return partition.id() + " has only one replica, so no other replica can supply its data";
     }
     Move under = partition.peers().move();
@@ -243,12 +247,15 @@ final class ReplicaMoves {
     return with(null);
   }
 
-  /// The catalog after an ordered partition has begun to get one replica more or fewer, or does not
-  /// wait any more for a lost one that is removed; the same when it is not to.
+  /// The catalog after a partition has begun to get one replica more or fewer, or does not wait any
+  /// more for a lost one that is removed; the same when it is not to.
   static Catalog resize(Catalog catalog, long version, CatalogChange.ResizePartition of) {
     PartitionDescriptor partition = catalog.partitions().get(of.partition());
-    if (partition == null || partition.isLeaderless()) {
+    if (partition == null) {
       return catalog;
+    }
+    if (partition.isLeaderless()) {
+      return of(catalog, version, of.partition()).removeSurplus(of.node());
     }
     Member member = catalog.member(of.node());
     Move under = partition.peers().move();
@@ -282,6 +289,23 @@ final class ReplicaMoves {
       return with(null);
     }
     return with(new Move(node, replicas.getFirst(), nextOrigin++, lost, Move.Stage.REMOVING));
+  }
+
+  /// Removes a replica of a replaced leaderless table. It leaves as in the last stage of a move, so
+  /// it hands over its conflict log.
+  private Catalog removeSurplus(NodeId node) {
+    int place = replicas.indexOf(node);
+    if (place < 0
+        || partition.peers().move() != null
+        || partition.countInSite(table.spec()) <= table.spec().replicaCount()
+        || !ReplacedTables.survivesWithout(catalog, partition, node)) {
+      return catalog;
+    }
+    replicas.remove(place);
+    long origin = origins.remove(place);
+    return rebuilding.remove(node) || isLost(catalog.member(node))
+        ? left(origin)
+        : with(new Move(node, replicas.getFirst(), origin, false, Move.Stage.LEAVING));
   }
 
   private Catalog restoreHandoffNode(Move under) {

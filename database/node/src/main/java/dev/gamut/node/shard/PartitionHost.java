@@ -388,6 +388,11 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public void replaceWith(Replica successor) {
+    shard.add(successor, this);
+  }
+
+  @Override
   public void groupIsNew() {
     if (id.equals(PartitionId.CATALOG)) {
       surroundings.clusterIsNew().run();

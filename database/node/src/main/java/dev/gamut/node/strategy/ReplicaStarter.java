@@ -58,7 +58,7 @@ public final class ReplicaStarter {
   /// @param done hears of nothing when the replica cannot be served here
   public void start(StrategyKind kind, Consumer<@Nullable Replica> done) {
     Strategy strategy = StrategyRegistry.of(kind);
-    if (kind == StrategyKind.LOCAL && isOfEarlierStay()) {
+    if (kind == StrategyKind.LOCAL && isOfEarlierStay() && !descriptor.hasJoined(host.self())) {
       // A copy has taken the place of its table, which this node's catalog does not say yet.
       done.accept(null);
     } else if (isOfEarlierStay() && !Defect.KEEP_EARLIER_STAY.isPlanted()) {

@@ -14,6 +14,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.strategy.replica.OpenViews;
 import dev.gamut.node.strategy.replica.OtherPartitions;
+import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
@@ -137,6 +138,11 @@ public final class LoneReplicaHost implements ReplicaHost {
   @Override
   public ClusterVersion clusterVersion() {
     return clusterVersion;
+  }
+
+  @Override
+  public void replaceWith(Replica successor) {
+    throw new UnsupportedOperationException("a lone replica does not move");
   }
 
   @Override

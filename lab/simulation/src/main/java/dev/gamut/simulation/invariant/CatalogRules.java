@@ -60,6 +60,7 @@ public final class CatalogRules {
       return "too few nodes remain for its replicas";
     }
     if (spec.strategy() == StrategyKind.LOCAL
+        && !TableCopy.isReplaced(spec)
         && table.partitions().stream()
             .anyMatch(partition -> !takesReplicas(catalog, partition.replicas().getFirst()))) {
       return "a local table is on a node that is leaving";

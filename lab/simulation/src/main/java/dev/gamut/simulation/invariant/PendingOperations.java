@@ -5,7 +5,6 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
@@ -57,7 +56,7 @@ public final class PendingOperations {
     }
     TableSpec spec = table.spec();
     boolean hasEnoughNodes = catalog.replicaNodes().size() >= spec.replicaCount();
-    if (!hasEnoughNodes || spec.strategy() == StrategyKind.LOCAL || spec.strategy().isOfSites()) {
+    if (!hasEnoughNodes || spec.strategy().isOfSites()) {
       return;
     }
     if (partition.replicas().size() != spec.replicaCount()) {

@@ -355,16 +355,29 @@ final class CutoverTest {
   }
 
   @Test
-  void aReplacedTableIsDroppedOnlyIfThatLetsTheNodeDrain() {
-    cluster = new ConvertingCluster(4);
-    cluster.create(CONSENSUS.withReplicas(4).withPartitions(1).withChanges(Duration.ofDays(7)));
-    cluster.create(TableSpec.consensus("other").withReplicas(4).withPartitions(1));
-    cluster.convert(CONSENSUS.withPartitions(2));
-    CatalogChange drain = new CatalogChange.SetMemberState(new NodeId(4), Member.State.DRAINING);
-    assertInstanceOf(Reply.Failed.class, cluster.tryChange(drain));
-    assertNotNull(cluster.catalog().replacedBy(cluster.table("t").id()));
-    cluster.change(new CatalogChange.DropTable("other"));
-    cluster.change(drain);
-    assertNull(cluster.catalog().replacedBy(cluster.table("t").id()));
+  void lossReportsSurviveShrinkingToOneNode() {
+    cluster.machine(loseAWrite()).restart();
+    shrinkToOneNode();
+    assertEquals(List.of("paid=10"), lostValues(null));
+  }
+
+  @Test
+  void theConflictLogSurvivesShrinkingToOneNode() {
+    loseTo(key -> ConvertingCluster.put("t", key, "second", ALWAYS), List.of("k"));
+    shrinkToOneNode();
+    assertEquals(List.of("k=first"), lostValues(null));
+  }
+
+  private void shrinkToOneNode() {
+    cluster.convert(CONSENSUS.withReplicas(1).withPartitions(1));
+    for (int node : List.of(1, 3)) {
+      cluster.change(new CatalogChange.SetMemberState(new NodeId(node), Member.State.DRAINING));
+    }
+    assertTrue(
+        cluster.holdsWithin(
+            () ->
+                cluster.catalog().partitions().values().stream()
+                    .allMatch(each -> each.participants().equals(List.of(new NodeId(2)))),
+            60));
   }
 }

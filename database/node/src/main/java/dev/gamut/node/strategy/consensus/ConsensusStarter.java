@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.consensus;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
@@ -77,6 +79,20 @@ public final class ConsensusStarter {
           behind = loss > kept().recovered();
           startMarked(installing, applied, done);
         });
+  }
+
+  /// Starts a group of one from the state of a local replica, whose whole log is applied and
+  /// flushed. The log is truncated before the Raft state is written, so a crash leaves either a
+  /// local replica or a Raft replica without local entries.
+  public void startFromLocal(AppliedPosition applied) {
+    SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
+    var kept =
+        new LogCompaction.Kept(new HardState(applied.term(), null, applied.index(), null), point);
+    restartLog(
+        kept,
+        new TermReader(host::readLog),
+        applied,
+        replica -> host.replaceWith(requireNonNull(replica)));
   }
 
   private void startMarked(

@@ -3,7 +3,6 @@ package dev.gamut.node.strategy.local;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
-import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
@@ -38,13 +37,14 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /// Strategy `local`: one replica and no agreement. A write is durable in this node's journal before
 /// it is applied and answered, so a read that follows sees it; it is lost with the node. The floor
 /// under every other strategy's cost.
 public final class LocalReplica implements Replica {
   private final ReplicaHost host;
-  private final PartitionDescriptor descriptor;
+  private final BiConsumer<PartitionDescriptor, AppliedPosition> startRaft;
   private final StateMachine machine;
   private final Applier applier;
   private final AppliedStateReader reader;
@@ -54,18 +54,22 @@ public final class LocalReplica implements Replica {
   private final Map<Long, NodeCall> unanswered = new HashMap<>();
   private final List<NodeCall> earlyReads = new ArrayList<>();
   private final long recoveredIndex;
+  private PartitionDescriptor descriptor;
   private long lastIndex;
   private HybridTime lastTime;
   private long firstIndex;
   private boolean closed;
 
   /// @param recovered entries of the journal behind the applied position
+  /// @param startRaft replaces this replica with one that can move
   public LocalReplica(
       ReplicaHost host,
       PartitionDescriptor descriptor,
       StateMachine machine,
       AppliedPosition applied,
-      List<LogEntry> recovered) {
+      List<LogEntry> recovered,
+      BiConsumer<PartitionDescriptor, AppliedPosition> startRaft) {
+    this.startRaft = startRaft;
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
@@ -97,6 +101,11 @@ public final class LocalReplica implements Replica {
   @Override
   public PartitionDescriptor descriptor() {
     return descriptor;
+  }
+
+  @Override
+  public void reconfigure(PartitionDescriptor next) {
+    descriptor = next;
   }
 
   @Override
@@ -217,8 +226,8 @@ public final class LocalReplica implements Replica {
   }
 
   @Override
-  public void receive(NodeId from, ByteReader message) throws MalformedException {
-    throw new MalformedException("a local replica has nobody to hear from, yet " + from + " sent");
+  public void receive(NodeId from, ByteReader message) {
+    // The destination of a move repeats its messages until Raft has started here.
   }
 
   @Override
@@ -228,8 +237,15 @@ public final class LocalReplica implements Replica {
       firstIndex = flushed + 1;
       host.logStart(firstIndex);
     }
-    items.runMaintenance();
     locks.expire();
+    if (descriptor.peers().move() == null) {
+      items.runMaintenance();
+    } else if (flushed < lastIndex) {
+      host.store().flush();
+    } else {
+      close();
+      startRaft.accept(descriptor, applier.position());
+    }
   }
 
   @Override

@@ -1,8 +1,9 @@
 package dev.gamut.node.strategy.local;
 
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.strategy.consensus.ConsensusStarter;
+import dev.gamut.node.strategy.consensus.ConsensusStrategy;
 import dev.gamut.node.strategy.replica.LogReader;
-import dev.gamut.node.strategy.replica.QuarantinedReplica;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.SilentReplica;
 import dev.gamut.node.strategy.replica.Strategy;
@@ -12,11 +13,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The strategy of one replica without agreement.
+/// The strategy of one replica without agreement. A partition of a replaced table can move, and
+/// runs under Raft from then on.
 public final class LocalStrategy implements Strategy {
+  private final Strategy raft = new ConsensusStrategy();
+
   @Override
   public void start(Recovered replica, Consumer<@Nullable Replica> done) {
     RecoveredGroup group = replica.group();
+    if (usesRaft(replica)) {
+      raft.start(replica, done);
+      return;
+    }
     if (replica.isBehindLog()) {
       startDamaged(replica, SilentReplica.BEHIND, done);
       return;
@@ -33,13 +41,29 @@ public final class LocalStrategy implements Strategy {
             () -> startDamaged(replica, SilentReplica.UNREADABLE, done));
   }
 
-  private static Replica replica(Recovered of, List<LogEntry> unapplied) {
-    return new LocalReplica(of.host(), of.descriptor(), of.machine(), of.applied(), unapplied);
+  /// The journal decides, because a node can restart with a catalog from before the move.
+  private static boolean usesRaft(Recovered replica) {
+    RecoveredGroup group = replica.group();
+    boolean hasLog = group != null && !group.damaged() && group.lastIndex() > 0;
+    return (group != null && !group.state().isEmpty())
+        || (!hasLog && replica.descriptor().hasJoined(replica.host().self()));
   }
 
-  /// There is nobody to rebuild it from.
+  private static Replica replica(Recovered of, List<LogEntry> unapplied) {
+    return new LocalReplica(
+        of.host(),
+        of.descriptor(),
+        of.machine(),
+        of.applied(),
+        unapplied,
+        (moving, applied) ->
+            new ConsensusStarter(of.host(), moving, of.machine(), null, of.settings())
+                .startFromLocal(applied));
+  }
+
+  /// Quarantines the only replica, and rebuilds the destination of a move.
   @Override
   public void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done) {
-    done.accept(new QuarantinedReplica(replica.host(), replica.descriptor(), why));
+    raft.startDamaged(replica, why, done);
   }
 }

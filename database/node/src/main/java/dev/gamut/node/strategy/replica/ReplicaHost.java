@@ -195,4 +195,7 @@ public interface ReplicaHost {
 
   /// The replica began with nothing, and so did all others: none has lost anything.
   default void groupIsNew() {}
+
+  /// Serves the partition with another replica, in place of one that has closed itself.
+  void replaceWith(Replica successor);
 }

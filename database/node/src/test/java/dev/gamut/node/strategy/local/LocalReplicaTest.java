@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.local;
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -47,7 +48,8 @@ final class LocalReplicaTest {
         DESCRIPTOR,
         new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0)),
         AppliedPosition.START,
-        recovered);
+        recovered,
+        (_, _) -> fail("the partition does not move"));
   }
 
   /// A read that comes while the store takes nothing.

@@ -159,6 +159,11 @@ public final class ReplicaSet {
     fellows = List.copyOf(everybody);
   }
 
+  /// Returns whether the next epoch removes a replica without replacing it.
+  public boolean shrinksTo(Members next) {
+    return next.replicaSet().size() < members.replicaSet().size();
+  }
+
   private static List<NodeId> without(NodeId self, List<NodeId> nodes) {
     List<NodeId> others = new ArrayList<>(nodes);
     others.remove(self);
