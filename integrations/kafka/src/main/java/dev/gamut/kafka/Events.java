@@ -119,14 +119,18 @@ final class Events {
 
   /// Kafka Connect stores offsets only together with records.
   SourceRecord progress(Offset offset) {
+    return progress(offset.phase(), source, offset.toMap());
+  }
+
+  SourceRecord progress(Offset.Phase phase, Map<String, ?> sourcePartition, Map<String, ?> offset) {
     Struct value =
         new Struct(PROGRESS)
             .put("table", table)
             .put("partition", partition)
-            .put("phase", Text.label(offset.phase()));
+            .put("phase", Text.label(phase));
     return new SourceRecord(
-        source,
-        offset.toMap(),
+        sourcePartition,
+        offset,
         config.progressTopic(),
         KEY,
         key(Key.of(table, String.valueOf(partition))),

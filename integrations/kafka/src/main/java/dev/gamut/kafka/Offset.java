@@ -35,9 +35,12 @@ record Offset(
     EARLIEST,
     /// At the first change, after a migration.
     CHANGES,
-    /// At the start of the change feed, with a snapshot to replace one that a migration
-    /// interrupted.
-    RESNAPSHOT
+    /// At the start of the change feed, with the rest of an interrupted snapshot.
+    RESNAPSHOT;
+
+    boolean hasSnapshot() {
+      return this == SNAPSHOT || this == RESNAPSHOT;
+    }
   }
 
   enum Phase {

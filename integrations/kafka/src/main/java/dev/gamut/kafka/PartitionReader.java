@@ -52,7 +52,12 @@ final class PartitionReader {
   /// @param name the name under which the table is read, also after it has been replaced
   /// @param reloadsToken whether the client picks up a replaced token
   record Partition(
-      String name, Table table, int number, boolean reloadsToken, OffsetStorageReader offsets) {
+      String name,
+      Table table,
+      int number,
+      boolean reloadsToken,
+      OffsetStorageReader offsets,
+      PublishedKeys published) {
     boolean hasCommittedOffset() {
       return offsets.offset(Offset.sourcePartition(name, number)) != null;
     }
@@ -93,8 +98,18 @@ final class PartitionReader {
     while (offset.position() != null && !tryRemainingChanges()) {
       Thread.sleep(TableFollower.PAUSE);
     }
-    advanceTo(
-        offset.phase() == Offset.Phase.SNAPSHOT ? Offset.Phase.ABANDONED : Offset.Phase.ENDED);
+    Offset.Phase last =
+        offset.phase() == Offset.Phase.SNAPSHOT ? Offset.Phase.ABANDONED : Offset.Phase.ENDED;
+    if (offset.start().hasSnapshot()) {
+      SourceRecord range =
+          events.progress(
+              last,
+              PublishedKeys.sourcePartition(
+                  partition.name(), offset.table().value(), partition.number()),
+              PublishedKeys.range(partition.table(), partition.number(), offset));
+      queue.add(List.of(range), 0);
+    }
+    advanceTo(last);
   }
 
   private void advanceTo(Offset.Phase phase) throws InterruptedException {
@@ -176,7 +191,9 @@ final class PartitionReader {
     }
     for (Row row : gamut.read(split)) {
       offset = offset.after(partition.encode(row.key()));
-      queue.add(List.of(events.row(row, offset)), size(row.siblings()));
+      if (!partition.published().contains(row.key())) {
+        queue.add(List.of(events.row(row, offset)), size(row.siblings()));
+      }
     }
   }
 
@@ -260,7 +277,8 @@ final class PartitionReader {
   /// Returns whether the rest of the snapshot reflects a change.
   private boolean isAheadOfSnapshot(ChangeEvent change) {
     return offset.phase() == Offset.Phase.SNAPSHOT
-        && offset.start() != Offset.Start.RESNAPSHOT
+        && (offset.start() != Offset.Start.RESNAPSHOT || partition.published().isRecorded())
+        && !partition.published().contains(change.key())
         && partition.encode(change.key()).compareTo(offset.cursor()) > 0;
   }
 

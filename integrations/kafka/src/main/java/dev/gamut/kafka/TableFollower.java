@@ -47,10 +47,7 @@ final class TableFollower {
   /// The table that the connector reads at present, and the committed offsets in it.
   private record Stage(UUID cluster, Table table, Offset.Start start, Map<Integer, Offset> saved) {
     Offset offset(int partition) {
-      Offset.Phase phase =
-          start == Offset.Start.SNAPSHOT || start == Offset.Start.RESNAPSHOT
-              ? Offset.Phase.SNAPSHOT
-              : Offset.Phase.CHANGES;
+      Offset.Phase phase = start.hasSnapshot() ? Offset.Phase.SNAPSHOT : Offset.Phase.CHANGES;
       String position =
           switch (start) {
             case SNAPSHOT -> null;
@@ -213,6 +210,7 @@ final class TableFollower {
             .filter(i -> config.owns(name, i) && !stage.offset(i).isFinal())
             .boxed()
             .toList();
+    PublishedKeys published = new PublishedKeys(offsets, name, table, stage.start());
     try (SharedSnapshot snapshot = new SharedSnapshot(gamut, name, owned.size());
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (int partition : owned) {
@@ -221,7 +219,7 @@ final class TableFollower {
                 gamut,
                 snapshot,
                 new PartitionReader.Partition(
-                    name, table, partition, config.reloadsToken(), offsets),
+                    name, table, partition, config.reloadsToken(), offsets, published),
                 new Events(config, name, partition),
                 queue,
                 stage.offset(partition));

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -194,18 +195,26 @@ final class SourceTest {
   }
 
   @Test
-  void aMigrationDuringTheSnapshotStartsAnother() throws Exception {
-    Table table = filled(TableSpec.consensus("interrupted"), LARGE / 2);
+  void migrationsDuringTheSnapshotRepeatAndSkipNothing() throws Exception {
+    Table table = filled(TableSpec.consensus("interrupted"), LARGE);
+    int firstId = table.lineage().newest().id().value();
     try (SourceWorker worker = new SourceWorker(settings("interrupted"))) {
-      worker.restart(1);
-      worker.pollUntil(() -> !worker.published.isEmpty());
-      worker.stop();
-      assertEquals(0, worker.inPhase(Offset.Phase.CHANGES));
-      modify(table, 1);
-      assertTrue(table.convert(spec -> spec.withPartitions(2), HOUR));
-      modify(table, 2);
+      for (int partitions : List.of(2, 4)) {
+        int published = worker.published.size();
+        worker.restart(1);
+        worker.pollUntil(() -> worker.published.size() > published + 800);
+        worker.stop();
+        assertEquals(0, worker.inPhase(Offset.Phase.CHANGES));
+        modify(table, partitions);
+        assertTrue(table.convert(spec -> spec.withPartitions(partitions), HOUR));
+        modify(table, partitions + 1);
+      }
       worker.restart(2);
-      awaitContents(worker, table, false);
+      awaitContents(worker, table, true);
+      Map<String, Object> range =
+          new TreeMap<>(worker.offset(Map.of("published", "interrupted/" + firstId + "/0")));
+      assertTrue(String.valueOf(range.remove("to")).matches("[0-9a-f]*00"));
+      assertEquals("{format=1, from=, order=HASH, partitions=3, previous=0}", range.toString());
     }
   }
 

@@ -88,7 +88,7 @@ final class SourceWorker implements AutoCloseable, OffsetStorageReader {
   }
 
   long inPhase(Offset.Phase phase) {
-    return offsets.values().stream().filter(each -> Offset.of(each).phase() == phase).count();
+    return offsets.values().stream().filter(each -> phase.name().equals(each.get("phase"))).count();
   }
 
   @Override
