@@ -1,10 +1,12 @@
 package dev.gamut.wire;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 
 /// The internal items of a Redis database that matter outside its executor. See
 /// `docs/internals/formats/redis.md`.
@@ -42,6 +44,23 @@ public final class RedisItems {
   /// Returns whether an encoded key, of either partitioning scheme, belongs to stored replies.
   public static boolean holdsReplies(Bytes encodedKey) {
     return startsWith(encodedKey, Key.of("@redis", REPLIES));
+  }
+
+  /// Returns whether a batch advances a commit of several log entries. Its values were checked
+  /// against the table's size limit when they were staged, and a lower limit must not stall it.
+  public static boolean advancesCommit(List<TransactionRequest.Step> steps) {
+    return isOfExecutor(steps)
+        && startsWith(
+            steps.stream().filter(step -> step.write() != null).toList().getLast().encodedKey(),
+            PENDING);
+  }
+
+  /// Returns whether the steps of a transaction carry an executor's fencing token.
+  public static boolean isOfExecutor(List<TransactionRequest.Step> steps) {
+    Operation.Write first = steps.isEmpty() ? null : steps.getFirst().write();
+    return first != null
+        && first.condition() instanceof Condition.Fenced fenced
+        && fenced.lock().equals(EXECUTOR_LOCK);
   }
 
   /// Returns whether a scan reads only internal items.

@@ -40,6 +40,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
@@ -467,8 +468,10 @@ final class Router {
       }
     }
     if (request instanceof TransactionRequest.Batch(List<TransactionRequest.Step> steps)) {
+      boolean isStaged = RedisItems.advancesCommit(steps);
       for (TransactionRequest.Step step : steps) {
-        Result.Refused fault = step.table().equals(id) ? WriteCheck.ofItem(step, table) : notHere();
+        Result.Refused fault =
+            step.table().equals(id) ? WriteCheck.ofBatch(step, isStaged, table) : notHere();
         if (fault != null) {
           return fault;
         }

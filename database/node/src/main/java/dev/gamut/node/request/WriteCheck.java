@@ -78,8 +78,13 @@ public final class WriteCheck {
         : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
+  /// Checks one step of a batch against the limits of its table.
+  public static Result.@Nullable Refused ofBatch(Step step, boolean isStaged, TableSpec table) {
+    return isStaged && keyFault(step.encodedKey(), table) == null ? null : ofItem(step, table);
+  }
+
   /// Checks the key and value of one step against the limits of its table.
-  public static Result.@Nullable Refused ofItem(Step step, TableSpec table) {
+  private static Result.@Nullable Refused ofItem(Step step, TableSpec table) {
     String fault = keyFault(step.encodedKey(), table);
     Operation.Write write = step.write();
     if (fault == null && write != null) {

@@ -2,7 +2,6 @@ package dev.gamut.node.statemachine;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
@@ -71,12 +70,9 @@ final class RedisLocks {
   }
 
   private static List<Bytes> foreignKeys(List<Step> steps) {
-    Operation.Write first = steps.isEmpty() ? null : steps.getFirst().write();
-    boolean isOfExecutor =
-        first != null
-            && first.condition() instanceof Condition.Fenced(String lock, _, _)
-            && lock.equals(RedisItems.EXECUTOR_LOCK);
-    return isOfExecutor ? List.of() : steps.stream().map(Step::encodedKey).toList();
+    return RedisItems.isOfExecutor(steps)
+        ? List.of()
+        : steps.stream().map(Step::encodedKey).toList();
   }
 
   private static List<Bytes> locksOf(List<Bytes> encodedKeys, PartitionBy order) {

@@ -222,11 +222,7 @@ final class StagedCommit {
         bytesMax = Math.min(entryBytes / 2, 2 * bytesMax + 1);
       } else if (outcome instanceof TableAccess.Commit.Rejected(String reason, boolean isForSize)
           && (!isForSize || end == from + 1)) {
-        throw new Resignation(
-            "a large commit cannot be applied: "
-                + reason
-                + ". If the table's --max-value-size was lowered, raise it again",
-            true);
+        throw new Resignation("a large commit cannot be applied: " + reason, true);
       } else {
         bytesMax /= 2;
       }

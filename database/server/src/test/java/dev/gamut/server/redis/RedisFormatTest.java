@@ -4,12 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.ForeignWatch;
+import dev.gamut.redis.command.Job;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -63,6 +72,23 @@ final class RedisFormatTest {
               List.of(
                   "mget created replaced expired written-later", "exists removed deleted-later")));
     }
+  }
+
+  @Test
+  void aJobWithWatchesOfAnotherDatabaseKeepsItsEncoding() throws MalformedException {
+    Job job =
+        new Job.Transaction(
+            List.of(),
+            List.of(),
+            List.of(
+                new ForeignWatch(
+                    "t", Bytes.utf8("k"), new Version(new HybridTime(5), new Dot(2, 3)))));
+    ByteWriter out = new ByteWriter();
+    job.write(out);
+    Bytes encoded = out.take();
+    assertEquals(
+        "040000010174016b050000000000000002000000000000000300000000000000", encoded.toHex());
+    assertEquals(job, Job.read(new ByteReader(encoded), new CommandTable()));
   }
 
   private static void load(RealRedisNode node, String sample) throws IOException {

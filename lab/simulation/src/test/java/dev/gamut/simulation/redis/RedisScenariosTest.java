@@ -131,14 +131,13 @@ final class RedisScenariosTest {
   }
 
   @Test
-  void aLargeCommitWaitsForALoweredValueLimitAndNamesTheRemedy() {
+  void aLoweredValueLimitAppliesOnlyToLaterCommands() {
     RedisScenario.run(
         it -> {
           interruptLargeCommit(it);
           it.limitValues(4_096);
           it.startRedis();
-          assertHas("raise it again", it.gateway(1).ask("get", "created"));
-          it.limitValues(65_536);
+          assertHas("ERR", it.gateway(1).ask("set", "later", "x".repeat(5_000)));
           assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
         });
   }

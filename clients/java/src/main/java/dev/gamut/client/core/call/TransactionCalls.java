@@ -24,6 +24,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.ArrayList;
@@ -54,6 +55,7 @@ final class TransactionCalls {
     boolean isBatch = transact.terms().intent().isBatch();
     List<Step> steps = new ArrayList<>();
     List<PartitionDescriptor> partitions = new ArrayList<>();
+    Reply.Failed refusal = null;
     for (Call.Part part : transact.parts()) {
       TableView table = requireNonNull(view.table(part.table()), "looked for before");
       String fault = isBatch ? null : TransactionTables.fault(table.table().spec());
@@ -62,14 +64,16 @@ final class TransactionCalls {
         return;
       }
       Call.ItemWrite write = part.write();
-      Reply.Failed tooLarge = write == null ? null : ItemCalls.refusal(write, table);
-      if (tooLarge != null) {
-        asked.answer(tooLarge);
-        return;
+      if (refusal == null && write != null) {
+        refusal = ItemCalls.refusal(write, table);
       }
       Bytes place = table.place(part.key());
       partitions.add(table.table().locate(place));
       steps.add(step(steps.size(), part, table, place));
+    }
+    if (refusal != null && !(isBatch && RedisItems.advancesCommit(steps))) {
+      asked.answer(refusal);
+      return;
     }
     // One that its caller names may have been sent before, when other tables had more replicas.
     int home =
