@@ -13,6 +13,7 @@ import dev.gamut.node.recovery.RecoveredReplicas;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.node.strategy.consensus.ConsensusStarter;
+import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
 import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity.ReplicaMarker;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaDataRemoval;
@@ -73,7 +74,7 @@ final class ReplicaRemoval {
   private void forget(PartitionId id, Catalog catalog) {
     PartitionDescriptor partition = catalog.partitionsWithReplicas().get(id);
     if (partition != null) {
-      end(partition, null, false);
+      end(partition, null, null);
       return;
     }
     Shard shard = shards.of(id);
@@ -92,14 +93,14 @@ final class ReplicaRemoval {
   ///   was dropped
   void end(PartitionDescriptor descriptor, @Nullable PartitionDescriptor next) {
     long epoch = next == null ? descriptor.epoch() + 1 : next.epoch();
-    end(descriptor, mark(descriptor, epoch), next != null);
+    end(descriptor, mark(descriptor, epoch), next);
   }
 
-  /// @param exists whether the partition goes on elsewhere
-  private void end(PartitionDescriptor descriptor, @Nullable Bytes mark, boolean exists) {
+  private void end(
+      PartitionDescriptor descriptor, @Nullable Bytes mark, @Nullable PartitionDescriptor next) {
     recovered.ended(descriptor.id());
     Shard shard = shards.of(descriptor.id());
-    shard.run(() -> endOn(shard, descriptor, mark, exists));
+    shard.run(() -> endOn(shard, descriptor, mark, next));
   }
 
   private Bytes mark(PartitionDescriptor descriptor, long epoch) {
@@ -108,19 +109,33 @@ final class ReplicaRemoval {
         : ConsensusStarter.markOfLeft();
   }
 
+  private boolean isRebuilt(PartitionDescriptor before, PartitionDescriptor next) {
+    return next.isRebuilding(self)
+        || (before.peers().fallbacks().contains(self) && next.peers().fallbacks().contains(self));
+  }
+
   private void endOn(
-      Shard shard, PartitionDescriptor descriptor, @Nullable Bytes mark, boolean exists) {
+      Shard shard,
+      PartitionDescriptor descriptor,
+      @Nullable Bytes mark,
+      @Nullable PartitionDescriptor next) {
     Replica replica = shard.replicas().remove(descriptor.id());
     shard.hosts().remove(descriptor.id());
     if (replica != null) {
       replica.close();
     }
     shard.event(LogLine.of("replica-dropped", "partition", descriptor.id()));
+    boolean retainsConflicts =
+        replica instanceof LeaderlessReplica && next != null && isRebuilt(descriptor, next);
     ReplicaDataRemoval.remove(
-        shard.store(), descriptor, () -> !shard.hosts().containsKey(descriptor.id()), () -> {});
+        shard.store(),
+        descriptor,
+        retainsConflicts,
+        () -> !shard.hosts().containsKey(descriptor.id()),
+        retainsConflicts ? shard.store()::flush : () -> {});
     shard.appender().remove(descriptor.id());
     if (probe != null) {
-      probe.removed(descriptor.id(), exists);
+      probe.removed(descriptor.id(), next != null);
     }
     if (mark != null && !Defect.FORGET_DEPARTURE.isPlanted()) {
       shard.appender().state(descriptor.id(), mark);

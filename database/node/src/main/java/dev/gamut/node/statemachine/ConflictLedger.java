@@ -147,6 +147,8 @@ public final class ConflictLedger {
   public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     if (watches.isWatched(encodedKey)) {
       watches.writes().changed(encodedKey, before, after, batch);
+      // A rebuild retains this log, and discards the items without recording their removal.
+      watches.writes().addIfTransient(encodedKey, before, after, batch);
     }
   }
 
@@ -361,6 +363,11 @@ public final class ConflictLedger {
 
   /// Where it all lies, for a snapshot.
   List<Store.Range> ranges() {
+    return ranges(descriptor);
+  }
+
+  /// Returns the key ranges of a partition's conflict log, in descending order.
+  public static List<Store.Range> ranges(PartitionDescriptor descriptor) {
     Bytes state = stateKey(descriptor);
     Bytes last = StoreKeys.conflict(descriptor, 0);
     return List.of(

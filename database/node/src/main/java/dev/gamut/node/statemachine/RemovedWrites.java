@@ -46,6 +46,17 @@ record RemovedWrites(Store store, Bytes prefix) {
     }
   }
 
+  /// Records the new latest write of an item in advance, if it is a delete or expires.
+  void addIfTransient(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
+    Version write = latest(after);
+    Item.Sibling sibling = after.sibling(write.dot());
+    if (sibling != null
+        && write.compareTo(latest(before)) > 0
+        && (sibling.value().isTombstone() || sibling.value().expires())) {
+      add(encodedKey, write, batch);
+    }
+  }
+
   /// Records a write without replacing the key's other records.
   void addUnordered(Bytes encodedKey, Version write, Store.Batch batch) {
     put(key(encodedKey).i64(Long.reverseBytes(~write.time().value())), write, batch);

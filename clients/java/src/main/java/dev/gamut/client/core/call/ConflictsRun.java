@@ -139,8 +139,11 @@ final class ConflictsRun {
 
   private Reply merge() {
     tables.forEach(this::addSources);
-    while (found.size() < countMax) {
-      readPages();
+    while (found.size() < countMax || needsOtherCopies()) {
+      // A page that is filtered by key can be empty and have a successor.
+      while (sources.stream().anyMatch(Source::needsPage)) {
+        readPages();
+      }
       Source newest = null;
       for (Source source : sources) {
         if (!source.page.isEmpty() && (newest == null || isNewer(source, newest))) {
@@ -153,6 +156,15 @@ final class ConflictsRun {
       take(newest);
     }
     return answer();
+  }
+
+  /// Returns whether another node's copy of a conflict could still change the result of its
+  /// restore.
+  private boolean needsOtherCopies() {
+    return wanted != null
+        && !tables.getFirst().spec().strategy().ordersWrites()
+        && found.values().stream()
+            .anyMatch(each -> LostValue.Absence.of(each.lost()) != LostValue.Absence.LATER_WRITE);
   }
 
   /// Reads the next page of each ledger that has nothing left to compare.
@@ -171,7 +183,9 @@ final class ConflictsRun {
             source.partition,
             wanted == null ? null : wanted.place(source.order),
             source.below,
-            Math.min(countMax, Limits.PAGE_COUNT_MAX),
+            found.size() < countMax
+                ? Math.min(countMax, Limits.PAGE_COUNT_MAX)
+                : Limits.PAGE_COUNT_MAX,
             Math.clamp(room, PAGE_BYTES_MIN, PAGE_BYTES_MAX));
     askNode(source.node, question, answer);
   }
@@ -227,6 +241,9 @@ final class ConflictsRun {
     Bytes at = noted.value().place();
     Loss loss = new Loss(at, noted.value().lost().dot());
     Reply.Conflict known = found.get(loss);
+    if (known == null && found.size() >= countMax) {
+      return;
+    }
     try {
       Key key = Key.atPlace(source.order, at);
       Reply.Conflict conflict =
@@ -272,7 +289,10 @@ final class ConflictsRun {
 
   private Optional<Version> findLaterWrite(Table table) {
     return Optional.ofNullable(wanted)
-        .map(key -> new LaterWrites(dispatcher, catalog, key, this::askNode).after(table));
+        .map(
+            key ->
+                new LaterWrites(dispatcher, catalog, key, this::askNode, deadlineNanos)
+                    .after(table));
   }
 
   private Reply answer() {

@@ -3,15 +3,20 @@ package dev.gamut.client.core.call;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.FindLatestWrite;
+import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -22,7 +27,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the writes of a key that migrations have hidden from a conflict log, because they went to
 /// the successors of its table.
-record LaterWrites(OperationDispatcher dispatcher, Catalog catalog, Key key, Nodes nodes) {
+record LaterWrites(
+    OperationDispatcher dispatcher, Catalog catalog, Key key, Nodes nodes, long deadlineNanos) {
+  /// A replica can leave between a read and the request that follows it.
+  private static final int READS_MAX = 2;
+
   /// Sends a request to one node.
   interface Nodes {
     void ask(NodeId node, Operation.NodeRead request, Consumer<Reply> done);
@@ -53,11 +62,38 @@ record LaterWrites(OperationDispatcher dispatcher, Catalog catalog, Key key, Nod
     FindLatestWrite request = new FindLatestWrite(partition.id(), encodedKey);
     List<NodeId> complete =
         partition.replicas().stream().filter(node -> !partition.isRebuilding(node)).toList();
+    Version latest = ask(complete, request, partition);
+    for (int i = 0; i < READS_MAX && latest == null && !TableCopy.isReplaced(table.spec()); i++) {
+      latest = ask(currentReplica(table, encodedKey), request, partition);
+    }
+    return latest;
+  }
+
+  /// Returns the replica that serves a strong read of a key, if any. Unlike a request to a node,
+  /// the read follows moves and failovers.
+  private List<NodeId> currentReplica(Table table, Bytes encodedKey) {
+    long timeoutNanos = Math.max(1, (deadlineNanos - dispatcher.now()) / 2);
+    var read =
+        new PendingOperation.Spec(
+            new Operation.Get(encodedKey),
+            new ReadTerms(Level.OF_TABLE, true, timeoutNanos)
+                .withIntent(Intent.ALL_ACKNOWLEDGED)
+                .resolvedFor(table.spec(), true),
+            dispatcher.now() + timeoutNanos,
+            new PendingOperation.Where(
+                table.name(), table.id(), table.spec().partitionBy(), encodedKey));
+    Reply reply = dispatcher.steps().sequence().await(done -> dispatcher.submit(read, done));
+    Receipt receipt = reply instanceof Reply.Read found ? found.receipt() : null;
+    return receipt == null ? List.of() : List.of(receipt.servedBy());
+  }
+
+  private @Nullable Version ask(
+      List<NodeId> replicas, FindLatestWrite request, PartitionDescriptor partition) {
     List<Reply> replies =
         dispatcher
             .steps()
             .sequence()
-            .awaitAll(complete, (node, done) -> nodes.ask(node, request, done));
+            .awaitAll(replicas, (node, done) -> nodes.ask(node, request, done));
     List<Version> versions = new ArrayList<>();
     for (Reply reply : replies) {
       if (reply instanceof Reply.Part(Result.CopyState state)) {

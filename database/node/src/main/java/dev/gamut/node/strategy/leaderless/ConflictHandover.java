@@ -12,9 +12,8 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
 
-/// Sends the conflict log of a replica that leaves or is rebuilt to other replicas, because an
-/// entry may exist nowhere else. Each page goes to one replica, and to the next one after a
-/// timeout.
+/// Sends the conflict log of a leaving replica or a handoff node to the replicas, because an entry
+/// may exist nowhere else. Each page goes to one replica, and to the next one after a timeout.
 ///
 ///     page              2 · id varint · log record bytes
 ///     acknowledgment    3 · id varint
@@ -44,6 +43,11 @@ final class ConflictHandover {
   private long pageFirst;
   private long dueNanos;
 
+  /// The clock floor at which the entries before [#end] existed.
+  private HybridTime pendingFloor = HybridTime.ZERO;
+
+  private HybridTime reportableFloor = HybridTime.ZERO;
+
   ConflictHandover(ReplicaHost host, ReplicaMoveTask.Shared replica, PartitionId partition) {
     this.host = host;
     this.replica = replica;
@@ -54,6 +58,18 @@ final class ConflictHandover {
   void reset() {
     first = below = end = 1;
     pageId = 0;
+    pendingFloor = reportableFloor;
+  }
+
+  /// Returns the latest clock floor of a handoff node whose entries a replica has, and sends the
+  /// others. The replicas retain later tombstones, and can therefore still record those deletes.
+  HybridTime limit(HybridTime floor, List<NodeId> replicas) {
+    if (!replicas.isEmpty() && isHandedOver(end, replicas)) {
+      reportableFloor =
+          isHandedOver(replica.machine().ledger().nextNumber(), replicas) ? floor : pendingFloor;
+      pendingFloor = floor;
+    }
+    return reportableFloor;
   }
 
   /// Returns whether the entries before a number have been handed over, and sends them if not.
@@ -101,16 +117,16 @@ final class ConflictHandover {
     }
   }
 
-  void receivePage(NodeId from, long id, Bytes record) throws MalformedException {
+  /// @param isDiscarding whether a rebuild is about to discard the journal
+  void receivePage(NodeId from, long id, Bytes record, boolean isDiscarding)
+      throws MalformedException {
     if (!(LogRecord.decode(record) instanceof LogRecord.Conflicts)) {
       throw new MalformedException("expected a page of a conflict log");
     }
-    replica
-        .log()
-        .append(
-            record,
-            HybridTime.ZERO,
-            _ -> host.send(from, out -> out.u8(replica.channel()).u8(ACKNOWLEDGMENT).varint(id)));
+    Runnable acknowledge =
+        () -> host.send(from, out -> out.u8(replica.channel()).u8(ACKNOWLEDGMENT).varint(id));
+    Runnable applied = isDiscarding ? () -> host.store().flush(acknowledge) : acknowledge;
+    replica.log().append(record, HybridTime.ZERO, _ -> applied.run());
   }
 
   void acknowledged(long id) {

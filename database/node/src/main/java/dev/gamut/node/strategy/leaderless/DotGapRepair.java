@@ -30,7 +30,7 @@ final class DotGapRepair {
   private final Leaderless core;
   private final LeaderlessLog log;
   private final Runnable seenMore;
-  private final AcceptorScan scan;
+  private final PeerScan scan;
   private PartitionDescriptor descriptor;
 
   /// What is looked for.
@@ -43,7 +43,7 @@ final class DotGapRepair {
       ReplicaHost host,
       PartitionDescriptor descriptor,
       ReplicaMoveTask.Shared replica,
-      AcceptorScan scan) {
+      PeerScan scan) {
     this.host = host;
     this.descriptor = descriptor;
     this.core = replica.core();

@@ -119,7 +119,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
     this.preparation = new CallPreparation(host, moves, this::dispatch);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
-    this.handover = new RebuildHandover(host, moves, incarnation, moveTask.conflicts());
+    this.handover = new RebuildHandover(host, moves, incarnation);
     this.changes = new FollowedReplica(host, descriptor, machine, markers);
     this.catchUpMonitor = new CatchUpMonitor(host, core.antiEntropy().catching());
     this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());

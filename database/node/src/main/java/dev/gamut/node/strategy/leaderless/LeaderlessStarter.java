@@ -107,8 +107,13 @@ public final class LeaderlessStarter {
       applied = AppliedPosition.START;
       lastTime = applied.time();
       assigned = Frontier.EMPTY;
-      ReplicaDataRemoval.remove(
-          host.store(), descriptor, () -> true, () -> machine.load(() -> startOwn(done)));
+      Runnable restart = () -> machine.load(() -> startOwn(done));
+      host.store()
+          .get(
+              RebuildHandover.flushedKey(descriptor),
+              flushed ->
+                  ReplicaDataRemoval.remove(
+                      host.store(), descriptor, flushed != null, () -> true, restart));
     } else {
       startOwn(done);
     }

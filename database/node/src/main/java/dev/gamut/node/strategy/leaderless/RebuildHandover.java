@@ -1,10 +1,13 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.storage.Store;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     pause     reject new writes for as long as the catalog leader repeats its request
 ///     wait      until the reachable replicas of the site have everything that this one had by then
-///     send      the conflict log to one of them
+///     flush     the store, because the rebuilt replica inherits the conflict log but not the journal
 ///     release   record that durably, and propose the rebuild until the catalog accepts it
 ///
 /// A proposal can be applied at any later time. A released replica that is isolated or restarted
@@ -27,24 +30,24 @@ final class RebuildHandover {
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
   private final Incarnation incarnation;
-  private final ConflictHandover conflicts;
   private long pausedUntilNanos = Long.MIN_VALUE;
 
   /// The writes to hand over; null until the earlier writes have finished.
   private @Nullable Frontier owed;
 
-  /// The conflict entries before this number must be handed over; 0 until the writes have been.
-  private long owedConflicts;
+  private boolean isFlushRequested;
+  private boolean isFlushed;
 
-  RebuildHandover(
-      ReplicaHost host,
-      ReplicaMoveTask.Shared replica,
-      Incarnation incarnation,
-      ConflictHandover conflicts) {
+  RebuildHandover(ReplicaHost host, ReplicaMoveTask.Shared replica, Incarnation incarnation) {
     this.host = host;
     this.replica = replica;
     this.incarnation = incarnation;
-    this.conflicts = conflicts;
+  }
+
+  /// Returns the key of the empty record that lets the next replica inherit the conflict log after
+  /// a restart.
+  static Bytes flushedKey(PartitionDescriptor partition) {
+    return StoreKeys.state(partition, "rebuild");
   }
 
   boolean isPaused() {
@@ -59,13 +62,13 @@ final class RebuildHandover {
   void requested(PartitionDescriptor partition) {
     if (!isPaused()) {
       owed = null;
-      owedConflicts = 0;
+      isFlushRequested = isFlushed = false;
     }
     long untilNanos = host.monotonicNanos() + PAUSE_NANOS;
     pausedUntilNanos = untilNanos;
     if (owed == null) {
       replica.log().onceApplied(() -> noteOwed(untilNanos));
-    } else if (!incarnation.isReleased() && isHandedOver(partition, owed)) {
+    } else if (!incarnation.isReleased() && isHandedOver(partition, owed) && flush(partition)) {
       incarnation.release();
       proposeIfReleased(partition);
     }
@@ -88,12 +91,19 @@ final class RebuildHandover {
                         && !partition.isRebuilding(node)
                         && !host.isUnreachable(node))
             .toList();
-    if (others.isEmpty()
-        || !others.stream().allMatch(node -> replica.core().antiEntropy().hasSeen(node, writes))) {
-      return false;
+    return !others.isEmpty()
+        && others.stream().allMatch(node -> replica.core().antiEntropy().hasSeen(node, writes));
+  }
+
+  /// Returns whether the store has been flushed, and starts that if not.
+  private boolean flush(PartitionDescriptor partition) {
+    if (!isFlushRequested
+        && host.store().write(new Store.Batch().put(flushedKey(partition), Bytes.EMPTY))
+            != Store.STALLED) {
+      isFlushRequested = true;
+      host.store().flush(() -> isFlushed = true);
     }
-    owedConflicts = owedConflicts == 0 ? replica.machine().ledger().nextNumber() : owedConflicts;
-    return conflicts.isHandedOver(owedConflicts, others);
+    return isFlushed || replica.machine().ledger().isEmpty();
   }
 
   void proposeIfReleased(PartitionDescriptor partition) {

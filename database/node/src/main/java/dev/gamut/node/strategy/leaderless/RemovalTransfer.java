@@ -23,16 +23,16 @@ final class RemovalTransfer {
 
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
-  private final AcceptorScan retention;
-  private final AcceptorScan records;
+  private final PeerScan retention;
+  private final PeerScan records;
   private int unappliedPages;
   private boolean isClosed;
 
   RemovalTransfer(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     this.host = host;
     this.replica = replica;
-    this.retention = new AcceptorScan(host, (source, id, _) -> request(source, id, END));
-    this.records = new AcceptorScan(host, this::request);
+    this.retention = new PeerScan(host, (source, id, _) -> request(source, id, END));
+    this.records = new PeerScan(host, this::request);
   }
 
   void begin(List<NodeId> sources) {

@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
@@ -50,7 +51,7 @@ final class ReplicaMoveTask {
   private final Shared replica;
   private PartitionDescriptor descriptor;
   private final AcceptorStateReader stateReader;
-  private final AcceptorScan scan;
+  private final PeerScan scan;
   private final DotGapRepair gapRepair;
   private final SequenceExchange sequences;
   private final ConflictHandover conflicts;
@@ -84,15 +85,22 @@ final class ReplicaMoveTask {
     this.descriptor = descriptor;
     this.replica = replica;
     this.stateReader = new AcceptorStateReader(host, descriptor, replica.machine(), STATES_MAX);
-    this.scan = new AcceptorScan(host, this::ask);
+    this.scan = new PeerScan(host, this::ask);
     this.sequences = new SequenceExchange(host, replica);
     this.conflicts = new ConflictHandover(host, replica, descriptor.id());
     this.removals = new RemovalTransfer(host, replica);
-    this.gapRepair = new DotGapRepair(host, descriptor, replica, new AcceptorScan(host, this::ask));
+    this.gapRepair = new DotGapRepair(host, descriptor, replica, new PeerScan(host, this::ask));
+    replica.core().antiEntropy().limitFloor(this::reportableFloor);
   }
 
-  ConflictHandover conflicts() {
-    return conflicts;
+  /// Returns the clock floor that a handoff node may report, and advances its conflict handover.
+  private HybridTime reportableFloor(HybridTime floor) {
+    boolean isExempt = guest() != null || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+    return isExempt
+        ? floor
+        : conflicts.limit(
+            floor,
+            descriptor.replicas().stream().filter(node -> !descriptor.isRebuilding(node)).toList());
   }
 
   /// The catalog's next epoch has begun, or the replica.
@@ -267,12 +275,8 @@ final class ReplicaMoveTask {
       case SequenceExchange.ACKNOWLEDGMENT -> sequences.acknowledged(sender, in.varint());
       case ASK -> lockAndSendPage(sender, in.varint(), in.bytes());
       case PAGE -> handlePage(sender, AcceptorStateReader.Page.read(in));
-      case ConflictHandover.PAGE -> {
-        // A leaving node has no other target, and its move may delay the rebuild.
-        if (!isDiscarding || !descriptor.replicas().contains(sender)) {
-          conflicts.receivePage(sender, in.varint(), in.bytes());
-        }
-      }
+      case ConflictHandover.PAGE ->
+          conflicts.receivePage(sender, in.varint(), in.bytes(), isDiscarding);
       case ConflictHandover.ACKNOWLEDGMENT -> conflicts.acknowledged(in.varint());
       case RemovalTransfer.REQUEST -> removals.sendPage(sender, in.varint(), in.bytes());
       case RemovalTransfer.PAGE -> removals.receivePage(sender, in);

@@ -1,9 +1,13 @@
 package dev.gamut.node.strategy.replica;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.statemachine.ConflictLedger;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /// Deletes what a dropped replica left in the store.
@@ -18,8 +22,23 @@ public final class ReplicaDataRemoval {
   /// @param isWanted asked before each attempt: another replica may have begun in the meantime
   public static void remove(
       Store store, PartitionDescriptor partition, BooleanSupplier isWanted, Runnable done) {
+    remove(store, partition, false, isWanted, done);
+  }
+
+  /// Deletes a replica's data.
+  ///
+  /// @param retainsConflicts whether the next replica on this node inherits an undamaged conflict
+  ///   log
+  public static void remove(
+      Store store,
+      PartitionDescriptor partition,
+      boolean retainsConflicts,
+      BooleanSupplier isWanted,
+      Runnable done) {
+    Bytes protocol = StoreKeys.protocol(partition);
+    boolean isRetained = retainsConflicts && store.isWhole(protocol, StoreKeys.behind(protocol));
     Store.Batch batch = new Store.Batch();
-    addTo(batch, partition);
+    addTo(batch, partition, isRetained ? ConflictLedger.ranges(partition).reversed() : List.of());
     boolean isWhole = batch.changes().stream().allMatch(change -> isWhole(store, change));
     write(store, batch, isWanted, isWhole ? done : () -> store.flush(done));
   }
@@ -31,9 +50,13 @@ public final class ReplicaDataRemoval {
 
   /// Adds the deletion of all of a partition's data to a batch.
   public static void addTo(Store.Batch batch, PartitionDescriptor partition) {
+    addTo(batch, partition, List.of());
+  }
+
+  private static void addTo(
+      Store.Batch batch, PartitionDescriptor partition, List<Store.Range> retained) {
     Bytes protocol = StoreKeys.protocol(partition);
     Bytes derived = StoreKeys.derived(partition);
-    Bytes protocolEnd = protocol.prefixEnd();
     batch
         .deleteRange(StoreKeys.itemsFrom(partition), StoreKeys.itemsTo(partition))
         .deleteRange(derived, StoreKeys.behind(derived))
@@ -41,9 +64,12 @@ public final class ReplicaDataRemoval {
         .delete(StoreKeys.installing(partition.id()))
         .delete(StoreKeys.behind(partition.id()))
         .delete(StoreKeys.installed(partition.id()));
-    if (protocolEnd != null) {
-      batch.deleteRange(protocol, protocolEnd);
+    Bytes from = protocol;
+    for (Store.Range range : retained) {
+      batch.deleteRange(from, range.from());
+      from = requireNonNull(range.to());
     }
+    batch.deleteRange(from, StoreKeys.behind(protocol));
   }
 
   /// Writes a batch, waiting while the store is stalled.

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Anti-entropy: makes the replicas of a leaderless partition converge, whichever messages were
@@ -57,6 +58,7 @@ public final class AntiEntropy {
   /// Earlier than whatever a handoff node will stamp, durably.
   private HybridTime floor;
 
+  private UnaryOperator<HybridTime> floorLimit = UnaryOperator.identity();
   private long floorStatedNanos = Long.MIN_VALUE;
   private long epochStartedNanos;
 
@@ -182,6 +184,11 @@ public final class AntiEntropy {
     return peer != null
         && state.nowNanos() - epochStartedNanos >= nanos
         && peer.isSilentFor(nanos, state.now());
+  }
+
+  /// Sets a function that can lower the floor that a handoff node reports, to retain tombstones.
+  public void limitFloor(UnaryOperator<HybridTime> limit) {
+    floorLimit = limit;
   }
 
   /// Restores the stored sync state. Call it before the replica starts.
@@ -404,7 +411,7 @@ public final class AntiEntropy {
   }
 
   private void sendFrontiers(NodeId to, PeerState peer) {
-    HybridTime stated = replicaSet.isReplica() ? clock.last() : floor;
+    HybridTime stated = replicaSet.isReplica() ? clock.last() : floorLimit.apply(floor);
     long idle = isSilent(to, peer) ? probeNanos() : config.idleExchangeNanos();
     // With the highest unlisted dots, so that tombstones wait until all replicas have the others.
     Frontier reported = seen.join(unlisted);

@@ -8,7 +8,6 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.model.LostValue;
 import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
@@ -274,7 +273,8 @@ public final class LeaderlessStateMachine implements StateMachine {
   }
 
   private void apply(LogEntry entry, LogRecord record, Store.Batch batch, Done done) {
-    held.read(record.encodedKeys(), items -> apply(entry, record, items, batch, done));
+    held.read(
+        HandoffConflicts.keysToRead(record), items -> apply(entry, record, items, batch, done));
   }
 
   private void apply(
@@ -287,7 +287,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     ApplyResult applied =
         ApplyResult.of(
             record, encodedKey -> items.getOrDefault(encodedKey, Item.NOTHING), before, rules);
-    ledger.add(recordable(applied.lost()), !(record instanceof LogRecord.Conflicts), batch);
+    var lost = HandoffConflicts.recordable(applied.lost(), items, before, rules.replica());
+    ledger.add(lost, !(record instanceof LogRecord.Conflicts), batch);
     applied
         .items()
         .forEach(
@@ -316,13 +317,6 @@ public final class LeaderlessStateMachine implements StateMachine {
     done.result(new Result.Missing());
   }
 
-  /// A handoff node does not receive the later writes of a key.
-  private List<LostValue> recordable(List<LostValue> lost) {
-    return rules.replica()
-        ? lost
-        : lost.stream().map(each -> each.with(LostValue.Absence.UNKNOWN)).toList();
-  }
-
   @Override
   public List<Bytes> keysToRead(LogEntry entry) {
     if (ClientSequences.isRecord(entry.payload())) {
@@ -333,7 +327,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     }
     PaxosMessage question = records.question(entry);
     if (question == null) {
-      return held.storeKeys(records.peek(entry).encodedKeys());
+      return held.storeKeys(HandoffConflicts.keysToRead(records.peek(entry)));
     }
     List<Bytes> keys = new ArrayList<>(acceptor.keysToRead(question));
     keys.addAll(

@@ -8,9 +8,9 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
-/// Asks some replicas what their acceptors have promised and accepted, one replica after the other,
-/// page by page. What is lost on the way is asked again.
-final class AcceptorScan {
+/// Reads paged state, such as Paxos promises or removed writes, from several replicas in turn.
+/// Repeats a request that receives no response.
+final class PeerScan {
   private static final long PATIENCE_NANOS = 2_000_000_000L;
 
   private final ReplicaHost host;
@@ -23,18 +23,18 @@ final class AcceptorScan {
 
   /// Asks one of them for a page.
   interface Question {
-    void ask(NodeId acceptor, long id, Bytes from);
+    void ask(NodeId peer, long id, Bytes from);
   }
 
-  AcceptorScan(ReplicaHost host, Question question) {
+  PeerScan(ReplicaHost host, Question question) {
     this.host = host;
     this.question = question;
   }
 
   /// Begins anew.
-  void begin(Collection<NodeId> acceptors) {
+  void begin(Collection<NodeId> peers) {
     left.clear();
-    left.addAll(acceptors);
+    left.addAll(peers);
     from = Bytes.EMPTY;
     told = Frontier.EMPTY;
     asked = 0;

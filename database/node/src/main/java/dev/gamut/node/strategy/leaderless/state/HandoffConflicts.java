@@ -1,0 +1,59 @@
+package dev.gamut.node.strategy.leaderless.state;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.model.Item;
+import dev.gamut.model.LostValue;
+import dev.gamut.model.LostValue.Absence;
+import dev.gamut.model.Markers;
+import dev.gamut.protocol.leaderless.message.LogRecord;
+import java.util.List;
+import java.util.Map;
+
+/// Completes the conflict log entries of handoff nodes, which do not receive a key's later writes.
+final class HandoffConflicts {
+  private HandoffConflicts() {}
+
+  /// Returns the keys whose items are needed to apply a record.
+  static List<Bytes> keysToRead(LogRecord record) {
+    return record instanceof LogRecord.Conflicts(List<LostValue> lost)
+        ? lost.stream()
+            .filter(HandoffConflicts::isIncomplete)
+            .map(LostValue::place)
+            .distinct()
+            .toList()
+        : record.encodedKeys();
+  }
+
+  /// Returns entries as a node stores them.
+  static List<LostValue> recordable(
+      List<LostValue> lost, Map<Bytes, Item> items, Frontier seen, boolean isReplica) {
+    return lost.isEmpty()
+        ? lost
+        : lost.stream()
+            .map(
+                each ->
+                    isReplica
+                        ? adopt(each, items.getOrDefault(each.place(), Item.NOTHING), seen)
+                        : each.with(Absence.UNKNOWN))
+            .toList();
+  }
+
+  private static boolean isIncomplete(LostValue entry) {
+    return Absence.of(entry.lost()) == Absence.UNKNOWN;
+  }
+
+  /// A replica can record all later writes unless it has already removed the winner and its
+  /// successors.
+  private static LostValue adopt(LostValue entry, Item stored, Frontier seen) {
+    boolean isRemoved =
+        seen.covers(entry.winner().dot())
+            && Markers.removeAll(stored).siblings().stream()
+                .allMatch(each -> each.version().compareTo(entry.winner()) < 0);
+    Item.Sibling lost = entry.lost();
+    return isIncomplete(entry) && !isRemoved
+        ? new LostValue(
+            entry.place(), new Item.Sibling(lost.version(), lost.value()), entry.winner())
+        : entry;
+  }
+}
