@@ -226,7 +226,7 @@ final class LeaderlessCalls {
         yield null;
       }
       case Operation.Write _
-          when WriteAttempts.blocksRetries(call, terms, host)
+          when WriteAttempts.blocksRetries(call, terms)
               && !rounds.reaches(terms.writeQuorum(call)) -> {
         quorumMissing(call, TOO_FEW_WRITERS, rounds.reachable());
         yield null;

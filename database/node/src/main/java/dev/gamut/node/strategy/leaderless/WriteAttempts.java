@@ -4,7 +4,6 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Refusals;
-import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.Marking;
@@ -78,16 +77,11 @@ final class WriteAttempts {
     return remaining;
   }
 
-  /// Returns whether no other replica could execute a retry if only this one had applied a write.
-  /// Counters, and tables whose W may be below a majority, need more than W replicas for a lookup.
-  static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms, ReplicaHost host) {
-    if (call.request().operation() instanceof Operation.Update) {
-      return true;
-    }
-    return terms.writeQuorum(call) > 1
-        && !terms.table().quorums().sloppy()
-        && (terms.copies() < terms.majority()
-            || host.mayHaveMissedAlteration(call.request().envelope().epoch()));
+  /// Returns whether a retry could be blocked if only this replica had applied a write. A lookup
+  /// needs all replicas for a counter, and after W was lowered, which an isolated node cannot know.
+  static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms) {
+    return call.request().operation() instanceof Operation.Update
+        || (terms.writeQuorum(call) > 1 && !terms.table().quorums().sloppy());
   }
 
   /// Returns whether a request is a delete that replaces whatever precedes its execution.
