@@ -135,23 +135,40 @@ final class PartialOutageTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 1", "1, 2"})
-  void anIsolatedCoordinatorDoesNotBlockAWriteAfterAChangeOfTheQuorum(int before, int after) {
+  @CsvSource({"2, 1, true", "2, 1, false", "1, 2, true"})
+  void anIsolatedCoordinatorDoesNotBlockAWriteAfterAChangeOfTheQuorum(
+      int before, int after, boolean isKnownToClient) {
     cluster.create(
         TableSpec.leaderless("t")
             .withReplicas(3)
             .withPartitions(1)
             .with(new Quorums(2, before, false, ConflictPolicy.SIBLINGS)));
     NodeId node = new NodeId(3);
+    ProgramClient client =
+        cluster.newClient(ClientConfig.of(List.of("n1:1")).withSite(node + ":1"));
+    write(client, put("before", ALWAYS));
     var _ = cluster.cutFromPeers(node);
     cluster.world.runFor(5 * SECOND);
     var quorum = TableAlteration.parse(Map.of("writeQuorum", after));
     cluster.change(new CatalogChange.AlterTable("t", quorum));
-    ProgramClient client =
-        cluster.newClient(ClientConfig.of(List.of("n1:1")).withSite(node + ":1"));
+    if (isKnownToClient) {
+      expect(Reply.CatalogIs.class, client, new Call.GetCatalog(LIMIT_NANOS));
+    }
 
     WriteTerms terms = new WriteTerms(false, after == 1 ? 0 : after, LIMIT_NANOS);
     write(client, new Call.Put("t", Key.of("k"), Value.text("v"), ALWAYS, terms));
+  }
+
+  @Test
+  void aDistantClientActsOnRejectionsThatItsHedgedReadsOvertake() {
+    cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
+    ProgramClient client = cluster.clientNear(new NodeId(1));
+    cluster.setRoundTrip(ROUND_TRIP_NANOS);
+    assertEquals(0, scan(client));
+    cluster.change(
+        new CatalogChange.AlterTable("t", TableAlteration.parse(Map.of("readQuorum", 3))));
+
+    assertEquals(0, scan(client));
   }
 
   /// Creates a sloppy table with the converged item `k`, whose replicas are far from the client.

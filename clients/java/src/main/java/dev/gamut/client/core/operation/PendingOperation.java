@@ -108,6 +108,10 @@ public final class PendingOperation extends CatalogWaiter {
   /// Whether a node has rejected an attempt for lack of a quorum.
   boolean hasLackedQuorum;
 
+  /// Whether the last rejection was ignored because a later attempt was in flight. That attempt is
+  /// not hedged, or a distant client would never act on a rejection.
+  boolean hasIgnoredRejection;
+
   /// The longest time that a node took to report that it cannot look up this write's other
   /// attempts, so that a retry would fail; 0 if none has.
   long blockedLookupNanos;

@@ -192,7 +192,8 @@ final class RetryHandler {
 
   private void tryAgain(OperationAttempt attempt, Result result) {
     PendingOperation pending = attempt.pending;
-    if (!isCurrent(attempt)) {
+    pending.hasIgnoredRejection = !isCurrent(attempt);
+    if (pending.hasIgnoredRejection) {
       DefensiveBranch.SUPERSEDED_ATTEMPT_IGNORED.taken();
       return;
     }

@@ -151,7 +151,7 @@ final class TimeoutPolicy {
       dispatcher.waitUntil(pending, pending.attemptAtNanos + dispatcher.channels().silentNanos());
       // A rejected write can start again only at a moment when none of its attempts is in flight.
       boolean isDraining = pending.hasLackedQuorum && !pending.outcome.isCertain();
-      if (attempt.peer.isUnresponsiveFor(attempt) && !isDraining) {
+      if (attempt.peer.isUnresponsiveFor(attempt) && !isDraining && !pending.hasIgnoredRejection) {
         askAnother(pending, attempt, budget, nowNanos);
       }
     } else {
