@@ -28,6 +28,9 @@ final class CatalogWatch extends TimedTask {
   /// After so long without an answer the cluster counts as out of reach.
   private static final long SILENCE_NANOS = 3_000_000_000L;
 
+  /// Each open connection is used at least this often. A write on a dead one can end as unknown.
+  private static final long KEEPALIVE_NANOS = 6_000_000_000L;
+
   /// The longest that calls wait for a [#refresh].
   private static final long REFRESH_NANOS_MAX = 250_000_000;
 
@@ -38,6 +41,7 @@ final class CatalogWatch extends TimedTask {
   private boolean isInContact;
   private long answeredNanos;
   private long nextRefreshNanos;
+  private long keptAliveNanos;
   private final List<Runnable> awaitingRefresh = new ArrayList<>();
 
   /// The catalog of the watch that this one [#follow]s.
@@ -46,6 +50,7 @@ final class CatalogWatch extends TimedTask {
   CatalogWatch(OperationDispatcher dispatcher) {
     this.dispatcher = dispatcher;
     nextRefreshNanos = dispatcher.now();
+    keptAliveNanos = dispatcher.now();
   }
 
   /// Asks from now on, now and then.
@@ -127,7 +132,24 @@ final class CatalogWatch extends TimedTask {
       contact.accept(false);
     }
     poll(nowNanos);
+    keepAlive(nowNanos);
     dispatcher.queue().set(this, nowNanos + intervalNanos);
+  }
+
+  /// Probes the idle connections if the cluster is too large for the polls to do so in time.
+  private void keepAlive(long nowNanos) {
+    CatalogView view = dispatcher.catalog().view();
+    if (view == null
+        || nowNanos - keptAliveNanos < KEEPALIVE_NANOS
+        || view.members().size() * intervalNanos <= KEEPALIVE_NANOS) {
+      return;
+    }
+    keptAliveNanos = nowNanos;
+    for (RequestChannel node : view.members()) {
+      if (node.isOpen() && node.isIdle()) {
+        poll(node, nowNanos);
+      }
+    }
   }
 
   private void poll(long nowNanos) {
@@ -139,16 +161,15 @@ final class CatalogWatch extends TimedTask {
     for (int i = 0; i < nodes.size(); i++) {
       RequestChannel node = nodes.get(turn++ % nodes.size());
       if (node.isUsable(nowNanos)) {
-        ask(
-            node,
-            nowNanos
-                + dispatcher
-                    .channels()
-                    .withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2),
-            () -> {});
+        poll(node, nowNanos);
         break;
       }
     }
+  }
+
+  private void poll(RequestChannel node, long nowNanos) {
+    long nanos = dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
+    ask(node, nowNanos + nanos, () -> {});
   }
 
   private void ask(RequestChannel node, long deadlineNanos, Runnable then) {

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Flag;
 import dev.gamut.model.Key;
+import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
@@ -179,6 +181,26 @@ final class CatalogWatchTest {
     set(Flag.on("a"));
     cluster.world.runMillis(900);
     assertTrue(knows(Flag.on("a")));
+  }
+
+  @Test
+  void aDeadIdleConnectionIsNoticedWithinTenSecondsInALargeCluster() {
+    List<Member> members = new ArrayList<>(cluster.catalog.members());
+    for (int id = 4; id <= 12; id++) {
+      ToyNode node = cluster.node(id);
+      node.script = received -> cluster.aboutCatalog(node, received);
+      members.add(new Member(new NodeId(id), node.address, ""));
+    }
+    cluster.catalog = cluster.catalog.withMembers(cluster.catalog.version() + 1, members);
+    cluster.world.turn(cluster.core::prepare);
+    cluster.world.runMillis(30_100);
+
+    members.forEach(member -> cluster.node(member.id().value()).script = null);
+    cluster.world.runMillis(10_000);
+
+    assertEquals(
+        members.size(),
+        cluster.core.channels().stream().filter(node -> !node.reason().isEmpty()).count());
   }
 
   @Test
