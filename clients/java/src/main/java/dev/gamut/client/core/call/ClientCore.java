@@ -431,10 +431,7 @@ public final class ClientCore {
       case Call.GetTable unused -> false;
       case Call.Explain unused -> false;
       case Call.GetConflicts unused -> false;
-      case Call.Query query ->
-          table != null
-              && table.table().index(query.range().index()) != null
-              && !table.table().hidesKeys();
+      case Call.Query query -> table != null && table.table().index(query.range().index()) != null;
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
       default -> (table != null || tableOf(call) == null) && !ItemCalls.isTooLarge(call, view);
     };
@@ -464,6 +461,10 @@ public final class ClientCore {
   private void inTable(Asked asked, Call.OfTable call, TableView table) {
     if (!table.table().isCut()) {
       unsplitTables.handle(asked, call, table.table());
+      return;
+    }
+    if (HiddenTables.blocks(call, table)) {
+      HiddenTables.probe(dispatcher, asked, table, this::start);
       return;
     }
     switch (call) {

@@ -1,0 +1,48 @@
+package dev.gamut.client.core.call;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SliceScan;
+import dev.gamut.client.core.operation.CatalogView.TableView;
+import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.model.Level;
+import dev.gamut.wire.Operation;
+import java.util.function.Consumer;
+
+/// Handles reads of range tables whose split points the cached catalog hides from its user. A plan
+/// made from the placeholders would read the wrong partitions once the user is granted the table.
+final class HiddenTables {
+  private HiddenTables() {}
+
+  /// Returns whether a call needs split points that are hidden.
+  static boolean blocks(Call call, TableView table) {
+    return table.table().hidesKeys()
+        && (call instanceof Call.Scan
+            || call instanceof SliceScan
+            || call instanceof Call.Query
+            || call instanceof Call.ReadChanges
+            || call instanceof Call.GetConflicts);
+  }
+
+  /// Sends a minimal read, which a node either forbids, or serves only after the client has fetched
+  /// the real split points. The call then fails or restarts.
+  static void probe(
+      OperationDispatcher dispatcher,
+      ClientCore.Asked asked,
+      TableView table,
+      Consumer<ClientCore.Asked> restart) {
+    Operation scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 1, 1, true);
+    ReadTerms terms = new ReadTerms(Level.eventual(), false, asked.call().timeoutNanos());
+    dispatcher.submit(
+        table.spec(Bytes.EMPTY, scan, terms, asked.deadlineNanos()),
+        reply -> {
+          if (reply instanceof Reply.Failed) {
+            asked.answer(reply);
+          } else {
+            dispatcher.steps().run(asked.done(), () -> restart.accept(asked));
+          }
+        });
+  }
+}
