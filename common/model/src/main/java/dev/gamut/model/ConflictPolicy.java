@@ -34,7 +34,7 @@ public enum ConflictPolicy {
   public Item shown(Item item) {
     return switch (this) {
       case SIBLINGS, LAST_WRITER_WINS -> item.shown();
-      case ADD_WINS -> item.shown().latest();
+      case ADD_WINS -> Markers.withoutOutdated(item).shown().latest();
       case COUNTER -> CounterTotal.shown(item);
     };
   }

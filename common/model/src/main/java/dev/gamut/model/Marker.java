@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import java.math.BigDecimal;
@@ -26,8 +27,25 @@ public sealed interface Marker {
   ///
   /// @param spared the name of a retried put, whose other attempts `dots` may include; else none
   record SessionPast(Frontier dots, WriteName spared) implements Marker {
+    /// The reserved origin whose sequence numbers are timestamps.
+    private static final long TIME_ORIGIN = Long.MAX_VALUE;
+
+    /// Returns the past of a session whose token has overflowed, and retains only a timestamp.
+    public static Frontier until(HybridTime time) {
+      return time.value() > 0 ? Frontier.ofRange(TIME_ORIGIN, 1, time.value()) : Frontier.EMPTY;
+    }
+
     boolean supersedes(Item.Sibling sibling) {
-      return dots.covers(sibling.dot()) && (spared.isNone() || !spared.equals(sibling.name()));
+      return dots.covers(sibling.dot()) && !spares(sibling);
+    }
+
+    /// Returns whether the session may have seen a value, according to [#until].
+    boolean outdates(Item.Sibling sibling) {
+      return dots.covers(TIME_ORIGIN, sibling.version().time().value()) && !spares(sibling);
+    }
+
+    private boolean spares(Item.Sibling sibling) {
+      return !spared.isNone() && spared.equals(sibling.name());
     }
   }
 

@@ -99,6 +99,29 @@ public final class Markers {
     return marker.value().bytes().length() >= SEALED_BYTES;
   }
 
+  /// Returns the marker to which a value loses by its timestamp, or null.
+  public static Item.@Nullable Sibling outdating(Item item, Item.Sibling value) {
+    for (Item.Sibling each : item.siblings()) {
+      if (Marker.isMarker(each)
+          && decoded(each) instanceof Marker.SessionPast past
+          && past.outdates(value)) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /// Removes the values that lose to a marker by their timestamps. Merging retains them, because
+  /// they may be concurrent writes, which a replica must first record as conflicts.
+  public static Item withoutOutdated(Item item) {
+    Item left = item;
+    for (Marker marker : of(item)) {
+      left = marker instanceof Marker.SessionPast past ? supersede(left, past::outdates) : left;
+    }
+    // The merge removes their other attempts.
+    return left.siblings().size() == item.siblings().size() ? item : merge(left, Item.NOTHING);
+  }
+
   /// Returns an item without its markers.
   public static Item removeAll(Item item) {
     return areIn(item) ? item.with(each -> !Marker.isMarker(each)) : item;
@@ -110,7 +133,7 @@ public final class Markers {
     Item folded = removeAll(item);
     for (Marker marker : of(item)) {
       if (marker instanceof Marker.SessionPast past && past.spared().isNone()) {
-        folded = folded.fill(past.dots());
+        folded = folded.fill(past.dots().minus(NameDots.among(past.dots())));
       }
     }
     return folded;

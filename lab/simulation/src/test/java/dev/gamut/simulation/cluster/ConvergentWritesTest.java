@@ -370,4 +370,26 @@ final class ConvergentWritesTest {
     isolateDistantNode();
     assertInstanceOf(Reply.Read.class, call(NEAR, causal));
   }
+
+  @Test
+  void afterATokenOverflowAnAddReplacesTheSessionsUnreachableValue() {
+    create(ConflictPolicy.ADD_WINS);
+    isolateDistantNode();
+    SessionToken overflowed = new SessionToken(HybridTime.ZERO, new LinkedHashMap<>(), true, false);
+    WriteTerms session = PLAIN.in(new SessionMarks(overflowed));
+    write(DISTANT, put("first", session));
+    write(NEAR, put("second", session));
+    write(NEAR, delete(PLAIN));
+    assertConvergesTo(null);
+
+    // The replicas cannot tell the value from one that the session has not seen.
+    Call log = new Call.GetConflicts("t", KEY, 10, TIMEOUT_NANOS);
+    assertEquals(1, assertInstanceOf(Reply.Conflicts.class, cluster.call(log)).conflicts().size());
+
+    isolateDistantNode();
+    write(NEAR, put("third", session));
+    write(DISTANT, put("concurrent", PLAIN));
+    write(NEAR, delete(PLAIN));
+    assertConvergesTo("concurrent");
+  }
 }

@@ -7,6 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
+import dev.gamut.model.Marker;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
@@ -242,7 +243,7 @@ record SessionPastReads(
           });
     }
 
-    private NodeCall withPast(NodeCall resumed) {
+    private NodeCall withPast(NodeCall resumed, boolean isComplete) {
       SessionNeed session = call.sessionNeed();
       if (session == null
           || !(call.request().operation() instanceof Operation.Put put)
@@ -250,7 +251,7 @@ record SessionPastReads(
         return resumed;
       }
 
-      Frontier past = Frontier.EMPTY;
+      Frontier past = isComplete ? Frontier.EMPTY : Marker.SessionPast.until(session.stamp());
       WriteName name = WriteName.of(call.request().envelope().operation());
       for (Item.Sibling sibling : merged.live()) {
         if (sibling.version().time().compareTo(session.stamp()) <= 0
@@ -267,7 +268,7 @@ record SessionPastReads(
       }
       hasEnded = true;
       if (isComplete || need == Need.IF_REACHABLE) {
-        NodeCall resumed = mark == null ? withPast(delayed(call)) : call;
+        NodeCall resumed = mark == null ? withPast(delayed(call), isComplete) : call;
         resume.accept(
             isComplete || !replica.terms().isDecided(call) ? resumed : withoutPast(resumed));
       } else {

@@ -11,6 +11,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
+import dev.gamut.model.Marker;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionGaps;
@@ -99,11 +100,17 @@ record SessionRequests(
       return put.past();
     }
     SessionNeed need = call.sessionNeed();
-    SessionMark mark = need == null ? null : need.mark();
-    return mark != null
-            && policy != ConflictPolicy.COUNTER
-            && replacesPast(call.request().operation(), policy)
-        ? SessionGaps.upTo(mark)
+    Operation operation = call.request().operation();
+    if (need == null || policy == ConflictPolicy.COUNTER || !replacesPast(operation, policy)) {
+      return Frontier.EMPTY;
+    }
+    SessionMark mark = need.mark();
+    if (mark != null) {
+      return SessionGaps.upTo(mark);
+    }
+    // A delete has read all nodes. This put could not, because it runs on a handoff node.
+    return operation instanceof Operation.Put
+        ? Marker.SessionPast.until(need.stamp())
         : Frontier.EMPTY;
   }
 

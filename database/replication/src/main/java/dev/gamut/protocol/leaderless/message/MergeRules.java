@@ -1,5 +1,7 @@
 package dev.gamut.protocol.leaderless.message;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
@@ -62,7 +64,11 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
   /// and notes what is [#lost] by that: what replicas hand to each other, or decide, is still
   /// whole.
   public Item settle(Item known) {
-    return keepsSiblings() ? known : known.latest();
+    return switch (conflict) {
+      case LAST_WRITER_WINS -> known.latest();
+      case ADD_WINS -> Markers.withoutOutdated(known);
+      case SIBLINGS, COUNTER -> known;
+    };
   }
 
   /// The values that settling drops although no write that superseded them had seen them. A delete
@@ -85,6 +91,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
       return List.of();
     }
     Item.Sibling winner = winner(addsWin ? values : Markers.removeAll(known).siblings());
+    winner = addsWin ? requireNonNullElse(Markers.outdating(known, winner), winner) : winner;
     List<LostValue> lost = new ArrayList<>();
     for (Item.Sibling sibling : values) {
       boolean isWinner = sibling.dot().equals(winner.dot());
