@@ -170,7 +170,7 @@ public final class Leaderless {
               List<TransferredItem> items,
               Bytes next) -> {
         if (to.equals(replicaSet.self())) {
-          antiEntropy.catching().unlistedScan().pageRead(items, next, seen());
+          antiEntropy.catching().ownItemsRead(id, items, next, seen());
         } else {
           state.send(to, new LeaderlessMessage.FullSyncResponse(id, items, next));
         }
@@ -345,7 +345,7 @@ public final class Leaderless {
       case LeaderlessMessage.Fetched fetched ->
           antiEntropy.catching().fetched(from, fetched, transferred(fetched.items()));
       case LeaderlessMessage.FullSyncResponse walked ->
-          antiEntropy.catching().fullSyncPage(from, walked, transferred(walked.items()));
+          antiEntropy.catching().fullSyncPage(from, walked, transferred(walked.items()), seen());
       case LeaderlessMessage.AboutHashes about -> consistencyCheck.received(from, about);
     }
   }
@@ -360,12 +360,16 @@ public final class Leaderless {
           new LeaderlessEffect.ReadItem(encodedKey, new Continuation.WholeItem(from, id));
       case LeaderlessMessage.Fetch(long id, Frontier wanted, int bytesMax) ->
           new LeaderlessEffect.ReadMissed(
-              wanted, config.page(bytesMax), new Continuation.Missed(from, id));
-      case LeaderlessMessage.FullSyncRequest(long id, Bytes encodedKey, int bytesMax) ->
-          new LeaderlessEffect.ReadAll(
-              encodedKey,
+              wanted,
               config.page(bytesMax),
               config.window(bytesMax),
+              new Continuation.Missed(from, id));
+      case LeaderlessMessage.FullSyncRequest(long id, Bytes start, int bytesMax, var filter) ->
+          new LeaderlessEffect.ReadAll(
+              start,
+              config.page(bytesMax),
+              config.window(bytesMax),
+              filter,
               new Continuation.Walk(from, id));
     };
   }
@@ -424,7 +428,8 @@ public final class Leaderless {
           state.send(from, new LeaderlessMessage.WriteResponse(id));
       case Continuation.WrittenBack(long id) -> reading.repairing().storedHere(id);
       case Continuation.Fetched(long id) -> antiEntropy.catching().merged(id, seen());
-      case Continuation.Walked(long id, Bytes next) -> antiEntropy.catching().proceed(id, next);
+      case Continuation.Walked(long id, Bytes next) ->
+          antiEntropy.catching().proceed(id, next, seen());
       case Continuation.Listed(Bytes next) -> antiEntropy.catching().unlistedScan().proceed(next);
       case Continuation.Floor(HybridTime time) -> antiEntropy.stated(time);
       case Continuation.Housekeeping() -> {}

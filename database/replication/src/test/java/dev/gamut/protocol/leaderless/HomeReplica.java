@@ -287,6 +287,12 @@ final class HomeReplica {
   private LeaderlessEvent walked(LeaderlessEffect.ReadAll read) {
     List<TransferredItem> transferred = new ArrayList<>();
     for (Bytes encodedKey : items.tailMap(read.from()).keySet()) {
+      if (!read.filter().reaches(encodedKey)) {
+        break;
+      }
+      if (!read.filter().selects(encodedKey, items.getOrDefault(encodedKey, Item.NOTHING))) {
+        continue;
+      }
       if (!transferred.isEmpty()) {
         return new LeaderlessEvent.WalkRead(read.purpose(), transferred, encodedKey);
       }
@@ -294,7 +300,7 @@ final class HomeReplica {
       Frontier dots = new Item(item.siblings(), Frontier.EMPTY).seen();
       transferred.add(new TransferredItem(encodedKey, item, dots));
     }
-    return new LeaderlessEvent.WalkRead(read.purpose(), transferred, null);
+    return new LeaderlessEvent.WalkRead(read.purpose(), transferred, read.filter().end());
   }
 
   int unsyncedCount() {

@@ -19,14 +19,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Reads items of a leaderless partition in the form in which other replicas get them: with all
 /// that this replica has seen in their contexts.
 final class ItemTransferReader {
-  /// Keys of one answer: their items are read one after the other.
+  /// Keys of one page: their items are read one after the other.
   private static final int KEYS_MAX = 512;
+
+  /// The pages that are read for one response, however few of their items it contains.
+  private static final int PAGES_MAX = 32;
 
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -69,12 +71,31 @@ final class ItemTransferReader {
 
   /// Reads the items of the keys of some dots, as many as there is room for.
   void read(LeaderlessEffect.ReadMissed missed, Consumer<List<TransferredItem>> answer) {
-    Frontier wanted = missed.wanted().meet(machine.seen());
+    read(
+        missed,
+        missed.wanted().meet(machine.seen()),
+        new Window(missed.bytesMax(), missed.windowBytes()),
+        answer);
+  }
+
+  private void read(
+      LeaderlessEffect.ReadMissed missed,
+      Frontier wanted,
+      Window window,
+      Consumer<List<TransferredItem>> answer) {
     new Reading(
             machine.dotLog().find(wanted, host.limits().page(KEYS_MAX)),
             Map.of(),
             missed.bytesMax(),
-            items -> answer.accept(machine.rules().replica() ? items : stillHeld(items, wanted)))
+            items -> {
+              window.add(machine.rules().replica() ? items : stillHeld(items, wanted));
+              if (items.isEmpty() || window.isFull()) {
+                answer.accept(window.items);
+              } else {
+                Frontier rest = wanted.minus(TransferredItem.dotsOf(items));
+                host.loop().post(() -> read(missed, rest, window, answer));
+              }
+            })
         .run();
   }
 
@@ -94,43 +115,73 @@ final class ItemTransferReader {
 
   /// Reads consecutive pages of items until the window is full.
   void readAll(LeaderlessEffect.ReadAll walk, Walked answer) {
+    readAll(walk, walk.from(), new Window(walk.bytesMax(), walk.windowBytes()), answer);
+  }
+
+  private void readAll(LeaderlessEffect.ReadAll walk, Bytes start, Window window, Walked answer) {
     readPage(
         walk,
+        start,
         (items, next) -> {
-          int room = walk.windowBytes() - items.stream().mapToInt(TransferredItem::sizeBytes).sum();
-          if (next == null || items.isEmpty() || room < walk.bytesMax()) {
-            answer.take(items, next);
-            return;
+          window.add(items);
+          if (next == null || window.isFull()) {
+            answer.take(window.items, next == null ? walk.filter().end() : next);
+          } else {
+            host.loop().post(() -> readAll(walk, next, window, answer));
           }
-          readAll(
-              new LeaderlessEffect.ReadAll(next, walk.bytesMax(), room, walk.purpose()),
-              (more, end) ->
-                  answer.take(Stream.concat(items.stream(), more.stream()).toList(), end));
         });
+  }
+
+  /// The pages of one response.
+  private static final class Window {
+    private final List<TransferredItem> items = new ArrayList<>();
+    private final int pageBytes;
+    private long freeBytes;
+    private int pageCount;
+
+    Window(int pageBytes, int windowBytes) {
+      this.pageBytes = pageBytes;
+      this.freeBytes = windowBytes;
+    }
+
+    void add(List<TransferredItem> page) {
+      items.addAll(page);
+      freeBytes -= page.stream().mapToLong(TransferredItem::sizeBytes).sum();
+      pageCount++;
+    }
+
+    boolean isFull() {
+      return freeBytes < pageBytes || pageCount == PAGES_MAX;
+    }
   }
 
   /// Reads items in key order, up to a byte limit. As in [#item], an item that changes during the
   /// scan is read again.
-  private void readPage(LeaderlessEffect.ReadAll walk, Walked answer) {
+  private void readPage(LeaderlessEffect.ReadAll walk, Bytes start, Walked answer) {
+    Bytes end = walk.filter().end();
     Bytes from =
-        walk.from().isEmpty()
+        start.isEmpty()
             ? StoreKeys.itemsFrom(descriptor)
-            : StoreKeys.item(descriptor.table(), walk.from());
+            : StoreKeys.item(descriptor.table(), start);
+    Bytes to =
+        end == null ? StoreKeys.itemsTo(descriptor) : StoreKeys.item(descriptor.table(), end);
     Frontier bases = machine.rules().known(machine.seen());
     PendingItemReads.Scan scan = machine.looks().beginScan();
     host.store()
         .scan(
-            new Store.Range(
-                from, StoreKeys.itemsTo(descriptor), host.limits().page(KEYS_MAX), walk.bytesMax()),
+            new Store.Range(from, to, host.limits().page(KEYS_MAX), walk.bytesMax()),
             page -> {
               machine.looks().end(scan);
               Map<Bytes, Frontier> encodedKeys = new LinkedHashMap<>();
               Map<Bytes, Item> unchanged = new HashMap<>();
               for (Store.Entry entry : page.entries()) {
                 Bytes key = StoreKeys.encodedKeyOf(entry.key());
-                encodedKeys.put(key, Frontier.EMPTY);
-                if (!scan.mayHaveChanged(key)) {
-                  unchanged.put(key, ItemWriter.decode(entry.value()).fill(bases));
+                Item stored = ItemWriter.decode(entry.value());
+                if (walk.filter().selects(key, stored)) {
+                  encodedKeys.put(key, Frontier.EMPTY);
+                  if (!scan.mayHaveChanged(key)) {
+                    unchanged.put(key, stored.fill(bases));
+                  }
                 }
               }
               Bytes next = page.next();

@@ -229,7 +229,7 @@ final class CatchUpBoundsTest {
   void aDistantPeerIsAskedForSeveralPagesUntilARequestTimesOut() {
     latencyTicks = 4;
     runHalfway();
-    assertEquals(4 * requestedBytes.getFirst(), requestedBytes.getLast());
+    assertEquals(1 << 20, requestedBytes.getLast());
     responses.clear();
     runUntil(() -> !responses.isEmpty());
     assertEquals(requestedBytes.getFirst(), requestedBytes.getLast());

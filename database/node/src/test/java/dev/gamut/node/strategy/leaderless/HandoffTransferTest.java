@@ -87,7 +87,7 @@ final class HandoffTransferTest {
     new ItemTransferReader(node.host, PARTITION, node.machine)
         .read(
             new LeaderlessEffect.ReadMissed(
-                wanted, 1 << 20, new Continuation.Missed(new NodeId(4), 1)),
+                wanted, 1 << 20, 0, new Continuation.Missed(new NodeId(4), 1)),
             page::addAll);
   }
 

@@ -20,6 +20,7 @@ import dev.gamut.node.strategy.SlowDisk;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.SyncFilter;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ final class ItemTransferReaderTest {
     new ItemTransferReader(home.host, PARTITION, home.machine)
         .readAll(
             new LeaderlessEffect.ReadAll(
-                Bytes.EMPTY, 1_000, 0, new Continuation.Walk(new NodeId(3), 1)),
+                Bytes.EMPTY, 1_000, 0, SyncFilter.ALL, new Continuation.Walk(new NodeId(3), 1)),
             (items, _) -> page.addAll(items));
     home.store.readsLate(false);
   }
@@ -80,7 +81,10 @@ final class ItemTransferReaderTest {
     new ItemTransferReader(host, PARTITION, home.machine)
         .read(
             new LeaderlessEffect.ReadMissed(
-                Frontier.ofRange(2, 1, count), 1 << 20, new Continuation.Missed(new NodeId(3), 1)),
+                Frontier.ofRange(2, 1, count),
+                1 << 20,
+                0,
+                new Continuation.Missed(new NodeId(3), 1)),
             page::addAll);
     long rounds = disk.roundsUntil(() -> !page.isEmpty());
     assertEquals(count, page.size());
@@ -98,7 +102,8 @@ final class ItemTransferReaderTest {
     var purpose = new Continuation.Walk(new NodeId(3), 1);
     new ItemTransferReader(home.host, PARTITION, home.machine)
         .readAll(
-            new LeaderlessEffect.ReadAll(Bytes.EMPTY, 100_000, windowBytes, purpose),
+            new LeaderlessEffect.ReadAll(
+                Bytes.EMPTY, 100_000, windowBytes, SyncFilter.ALL, purpose),
             (items, next) -> {
               page.addAll(items);
               assertEquals(keys.get(items.size()), next);

@@ -9,6 +9,7 @@ import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.SyncFilter;
 import dev.gamut.protocol.leaderless.message.SyncPosition;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
@@ -17,19 +18,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Transfers the writes that a replica has been missing for some time.
 ///
 ///     fetch       request the keys of the missing dots from a peer's dot log
-///     full sync   if no dot log has them, copy all of a peer's items in key order ([FullSync])
+///     full sync   if no dot log has them, scan a peer's items in key order ([FullSync]), and
+///                 copy those that may differ ([SyncFilter])
 ///
 /// The next page is requested only when the previous one is applied, and the dots of a full sync
 /// are added to the frontier only at its end. Memory use therefore depends neither on the size of
 /// the partition nor on the speed of the store. During a full sync, the replica also fetches the
 /// new writes that it misses, because the dot logs may drop them before the sync ends. From a
-/// replica in another site, each origin is fetched by a separate request. A distant source of a
-/// full sync sends a *window* of several pages in one response.
+/// replica in another site, each origin is fetched by a separate request. A distant source sends
+/// a *window* of several pages in one response.
 public final class CatchUp {
   /// The number of request timeouts without progress after which a full sync yields to other
   /// transfers.
@@ -56,7 +59,6 @@ public final class CatchUp {
 
   private int pageBytesMax;
   private int windowBytesMax;
-  private boolean isLatencyBound;
   private long receivedBytes;
   private @Nullable NodeId latestSource;
 
@@ -127,7 +129,7 @@ public final class CatchUp {
       sync = new FullSync(interrupted, state.nowNanos());
       interrupted = null;
     }
-    if (sync != null && !requests.hasPage()) {
+    if (sync != null && sync.scan == null && !requests.hasPage()) {
       resume(sync, seen);
     }
     if (sync != null) {
@@ -151,7 +153,7 @@ public final class CatchUp {
     NodeId source = current.chooseSource(peers, seen, state.unresponsive());
     if (source != null) {
       DefensiveBranch.FULL_SYNC_RESUMED.taken();
-      requestPage(source, current, pageBytesMax);
+      requestPage(source, current, pageBytesMax, seen);
     } else if (replicaSet.sourceReplicas().stream().allMatch(this::hasReported)) {
       suspend(current);
     }
@@ -171,7 +173,7 @@ public final class CatchUp {
       suspended = null;
     }
     sync = new FullSync(source, peer.replica, start, state.nowNanos());
-    requestPage(source, sync, pageBytesMax);
+    requestPage(source, sync, pageBytesMax, seen);
   }
 
   private boolean hasReported(NodeId replica) {
@@ -192,7 +194,7 @@ public final class CatchUp {
           }
         });
     if (!holders.isEmpty() && !requests.hasFetch()) {
-      fetch(holders.get(Math.floorMod(fetchCount++, holders.size())), missing);
+      fetch(holders.get(Math.floorMod(fetchCount++, holders.size())), missing, pageBytesMax);
     }
   }
 
@@ -220,12 +222,12 @@ public final class CatchUp {
     } else {
       Frontier missing = of.missingThere().minus(seen);
       if (!replicaSet.isFar(best)) {
-        fetch(best, missing);
+        fetch(best, missing, pageBytesMax);
         return;
       }
       for (int i = 0; i < missing.originCount(); i++) {
         long origin = missing.origin(i);
-        fetch(best, missing.meet(Frontier.ofRange(origin, 1, missing.last(origin))));
+        fetch(best, missing.meet(Frontier.ofRange(origin, 1, missing.last(origin))), pageBytesMax);
       }
     }
   }
@@ -258,17 +260,48 @@ public final class CatchUp {
     return more == 0 && of.isForgotten() ? Boolean.compare(than.replica, of.replica) : more;
   }
 
-  private void fetch(NodeId from, Frontier wanted) {
+  private void fetch(NodeId from, Frontier wanted, int bytesMax) {
     if (!wanted.isEmpty()) {
       long id = requests.add(from, wanted);
-      state.send(from, new LeaderlessMessage.Fetch(id, wanted, pageBytesMax));
+      state.send(from, new LeaderlessMessage.Fetch(id, wanted, bytesMax));
     }
   }
 
-  private void requestPage(NodeId source, FullSync current, int bytesMax) {
-    long id = requests.add(source, Frontier.EMPTY);
+  private void requestPage(NodeId source, FullSync current, int bytesMax, Frontier seen) {
     Bytes from = current.position().next();
-    state.send(source, new LeaderlessMessage.FullSyncRequest(id, from, bytesMax));
+    SyncFilter filter = canFilter(seen) ? current.filter : SyncFilter.ALL;
+    if (filter != null && filter.reaches(from)) {
+      long id = requests.add(source, Frontier.EMPTY);
+      state.send(
+          source, new LeaderlessMessage.FullSyncRequest(id, from, bytesMax, filter.from(from)));
+      return;
+    }
+    Continuation.Walk purpose = new Continuation.Walk(replicaSet.self(), state.nextId());
+    current.scan = new FullSync.Scan(purpose.id(), seen, source, bytesMax);
+    state.add(
+        new LeaderlessEffect.ReadAll(
+            from, pageBytesMax, windowBytesMax, SyncFilter.of(seen), purpose));
+  }
+
+  /// A new replica can lack deletes whose tombstones are collected, so no item names them.
+  private boolean canFilter(Frontier seen) {
+    return state.isUpgraded()
+        && !seen.isEmpty()
+        && replicaSet.completeReplicas().contains(replicaSet.self());
+  }
+
+  /// Continues with the result of a scan of this replica's own items.
+  public void ownItemsRead(
+      long id, List<TransferredItem> items, @Nullable Bytes next, Frontier seen) {
+    if (id == UnlistedDotScan.READ_ID) {
+      unlistedScan.pageRead(items, next, seen);
+    } else if (sync != null && sync.scan != null && sync.scan.id() == id) {
+      FullSync.Scan scan = sync.scan;
+      List<Bytes> keys = items.stream().map(TransferredItem::encodedKey).toList();
+      sync.filter = new SyncFilter(scan.seen(), new TreeSet<>(keys), next);
+      sync.scan = null;
+      requestPage(scan.source(), sync, scan.bytesMax(), seen);
+    }
   }
 
   /// What was fetched arrived; it is merged, and then the next is fetched.
@@ -288,9 +321,10 @@ public final class CatchUp {
       }
     } else if (!believed.isEmpty()) {
       accept(from, fetched.id(), believed);
-      state.add(
-          new LeaderlessEffect.Log(
-              state.frontierLimit().fetched(believed), new Continuation.Fetched(fetched.id())));
+      logPages(
+          believed,
+          (page, _) -> state.frontierLimit().fetched(page),
+          new Continuation.Fetched(fetched.id()));
     }
   }
 
@@ -312,61 +346,75 @@ public final class CatchUp {
     boolean isPart = sync != null || replicaSet.isFar(answered.peer());
     Frontier left = (isPart ? answered.wanted() : peer.missingThere()).minus(seen);
     peer.compare(seen, state.now());
-    fetch(answered.peer(), left);
+    int shareBytes = Math.max(pageBytesMax, windowBytesMax / (requests.count() + 1));
+    fetch(answered.peer(), left, answered.isLatencyBound() ? shareBytes : pageBytesMax);
   }
 
   /// Some of what the other holds arrived. All of it must be taken, or none of the rest: in the end
   /// this replica will say that it has seen all that the other had.
   public void fullSyncPage(
-      NodeId from, LeaderlessMessage.FullSyncResponse page, List<TransferredItem> believed) {
+      NodeId from,
+      LeaderlessMessage.FullSyncResponse page,
+      List<TransferredItem> believed,
+      Frontier seen) {
     FullSync current = sync;
     if (!requests.isAwaited(from, page.id())
         || current == null
         || believed.size() < page.items().size()) {
       return;
     }
-    isLatencyBound = requests.isLatencyBound(page.id());
     accept(from, page.id(), believed);
     if (believed.isEmpty()) {
-      proceed(page.id(), page.next());
+      proceed(page.id(), page.next(), seen);
     } else {
-      logPages(page, current);
+      logPages(
+          believed,
+          (items, next) ->
+              partialMerge(items, current.resumableAt(next == null ? page.next() : next)),
+          new Continuation.Walked(page.id(), page.next()));
     }
   }
 
+  private interface PageRecord {
+    /// @param next the first key of the following page, or null for the last page of a window
+    LogRecord of(List<TransferredItem> page, @Nullable Bytes next);
+  }
+
   /// Logs one record per page, because a whole window can exceed the size limit of a record.
-  private void logPages(LeaderlessMessage.FullSyncResponse response, FullSync current) {
+  private void logPages(List<TransferredItem> window, PageRecord record, Continuation then) {
     List<TransferredItem> page = new ArrayList<>();
     long bytes = 0;
-    for (TransferredItem item : response.items()) {
+    for (TransferredItem item : window) {
       if (bytes >= state.start().config().fetchBytesMax()) {
-        logPage(page, current.resumableAt(item.encodedKey()), new Continuation.Housekeeping());
+        state.add(
+            new LeaderlessEffect.Log(
+                record.of(page, item.encodedKey()), new Continuation.Housekeeping()));
         page = new ArrayList<>();
         bytes = 0;
       }
       page.add(item);
       bytes += item.sizeBytes();
     }
-    Bytes next = response.next();
-    logPage(page, current.resumableAt(next), new Continuation.Walked(response.id(), next));
+    state.add(new LeaderlessEffect.Log(record.of(page, null), then));
   }
 
-  private void logPage(List<TransferredItem> items, @Nullable SyncPosition end, Continuation then) {
+  private static LogRecord partialMerge(List<TransferredItem> items, @Nullable SyncPosition end) {
     Frontier listed =
         Defect.LIST_DOTS_OF_FULL_SYNC.isPlanted() ? TransferredItem.dotsOf(items) : Frontier.EMPTY;
-    state.add(new LeaderlessEffect.Log(new LogRecord.PartialMerge(items, listed, end), then));
+    return new LogRecord.PartialMerge(items, listed, end);
   }
 
   /// A page of the full sync is durable and applied.
-  public void proceed(long id, @Nullable Bytes next) {
+  public void proceed(long id, @Nullable Bytes next, Frontier seen) {
     FullSync current = sync;
     if (!requests.contains(id) || current == null) {
       return;
     }
     if (next != null && !Defect.END_WALK_EARLY.isPlanted()) {
       current.advance(next, state.nowNanos());
-      NodeId source = Objects.requireNonNull(requests.remove(id)).peer();
-      requestPage(source, current, isLatencyBound ? windowBytesMax : pageBytesMax);
+      TransferRequests.Request answered = Objects.requireNonNull(requests.remove(id));
+      int bytesMax = answered.isLatencyBound() ? windowBytesMax : pageBytesMax;
+      requestPage(answered.peer(), current, bytesMax, seen);
       return;
     }
     sync = null;

@@ -4,12 +4,13 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
+import dev.gamut.protocol.leaderless.message.SyncFilter;
 import dev.gamut.protocol.leaderless.message.SyncPosition;
 import dev.gamut.protocol.leaderless.state.UnresponsiveReplicas;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The position and the source of a full sync: a copy of all of a peer's items in key order.
+/// The position and the source of a full sync: a copy of a peer's items in key order.
 ///
 /// Any replica can continue a sync that another began. The target then shrinks to the dots that
 /// both had seen. A handoff node or a leaving replica may have discarded writes that it has seen,
@@ -22,6 +23,15 @@ final class FullSync {
   private @Nullable NodeId source;
 
   private long advancedNanos;
+
+  /// The result of the latest scan of this replica's own items.
+  @Nullable SyncFilter filter;
+
+  /// The scan that is in progress.
+  @Nullable Scan scan;
+
+  /// A scan of this replica's own items, and the request that waits for it.
+  record Scan(long id, Frontier seen, NodeId source, int bytesMax) {}
 
   /// Starts a sync from a source that has seen the position's target.
   FullSync(NodeId source, boolean fromReplica, SyncPosition position, long nowNanos) {

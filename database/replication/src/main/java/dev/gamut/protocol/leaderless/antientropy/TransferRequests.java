@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class TransferRequests {
   private static final int TIMEOUT_FACTOR_MAX = 32;
 
-  /// The response time above which round trips, not the stores, limit a full sync.
+  /// The response time above which round trips, not the stores, limit a transfer.
   private static final long DISTANT_NANOS = 10_000_000;
 
   private final LeaderlessState state;
@@ -27,7 +27,10 @@ final class TransferRequests {
   private long expiredId;
 
   /// @param wanted the dots to fetch; empty for a page of a full sync
-  record Request(NodeId peer, Frontier wanted, long sentNanos, boolean isReceived) {
+  /// @param isLatencyBound whether the response showed that a larger one would save time, which is
+  ///   not so on a link that is too slow for the usual timeout
+  record Request(
+      NodeId peer, Frontier wanted, long sentNanos, boolean isReceived, boolean isLatencyBound) {
     boolean isPage() {
       return wanted.isEmpty();
     }
@@ -40,7 +43,7 @@ final class TransferRequests {
   /// Registers a request and returns its id.
   long add(NodeId peer, Frontier wanted) {
     long id = state.nextId();
-    requests.put(id, new Request(peer, wanted, state.nowNanos(), false));
+    requests.put(id, new Request(peer, wanted, state.nowNanos(), false, false));
     return id;
   }
 
@@ -50,6 +53,10 @@ final class TransferRequests {
 
   boolean hasFetch() {
     return !requests.values().stream().allMatch(Request::isPage);
+  }
+
+  int count() {
+    return requests.size();
   }
 
   boolean isEmpty() {
@@ -84,23 +91,18 @@ final class TransferRequests {
     return request != null && request.peer().equals(from) && !request.isReceived();
   }
 
-  /// Returns whether the response that has just arrived shows that a larger one would save time.
-  /// That is not so on a link that is too slow for the usual timeout.
-  boolean isLatencyBound(long id) {
-    Request request = requests.get(id);
-    return request != null
-        && timeoutFactor == 1
-        && state.nowNanos() - request.sentNanos() >= DISTANT_NANOS;
-  }
-
   /// Records that the response is being applied.
   void received(long id) {
     Request request = requests.get(id);
     if (request == null) {
       return;
     }
-    requests.put(id, new Request(request.peer(), request.wanted(), request.sentNanos(), true));
-    if (timeoutFactor > 1 && state.nowNanos() - request.sentNanos() < timeoutNanos() / 4) {
+    long elapsedNanos = state.nowNanos() - request.sentNanos();
+    boolean isLatencyBound = timeoutFactor == 1 && elapsedNanos >= DISTANT_NANOS;
+    requests.put(
+        id,
+        new Request(request.peer(), request.wanted(), request.sentNanos(), true, isLatencyBound));
+    if (timeoutFactor > 1 && elapsedNanos < timeoutNanos() / 4) {
       timeoutFactor /= 2;
     }
   }

@@ -7,6 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.message.Continuation;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.SyncFilter;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import java.util.List;
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 /// replica may then have the only copy of a write, which the others fetch only once it is listed.
 /// No dot is left unlisted while the scan runs.
 public final class UnlistedDotScan {
+  /// The ID of this scan's reads, which no request has.
+  static final long READ_ID = 0;
+
   private static final long NEVER = Long.MAX_VALUE;
 
   private final LeaderlessState state;
@@ -64,7 +68,7 @@ public final class UnlistedDotScan {
   }
 
   /// Merges the items of a page that have unlisted siblings into themselves, which lists them.
-  public void pageRead(List<TransferredItem> items, @Nullable Bytes next, Frontier seen) {
+  void pageRead(List<TransferredItem> items, @Nullable Bytes next, Frontier seen) {
     boolean skips = Defect.FORGET_UNLISTED_DOTS.isPlanted();
     log(items.stream().filter(item -> !skips && !seen.coversAll(item.dots())).toList(), next);
   }
@@ -76,9 +80,10 @@ public final class UnlistedDotScan {
   /// Continues after a page is applied.
   public void proceed(@Nullable Bytes next) {
     if (next != null) {
-      Continuation.Walk purpose = new Continuation.Walk(state.start().replicaSet().self(), 0);
+      Continuation.Walk purpose = new Continuation.Walk(state.start().replicaSet().self(), READ_ID);
       state.add(
-          new LeaderlessEffect.ReadAll(next, state.start().config().fetchBytesMax(), 0, purpose));
+          new LeaderlessEffect.ReadAll(
+              next, state.start().config().fetchBytesMax(), 0, SyncFilter.ALL, purpose));
       return;
     }
     state.add(new LeaderlessEffect.Log(new LogRecord.AllListed(), new Continuation.Housekeeping()));

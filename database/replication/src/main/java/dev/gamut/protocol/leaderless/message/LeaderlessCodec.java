@@ -44,8 +44,13 @@ public final class LeaderlessCodec {
           wanted.write(out.u8(10).varint(id).i32(bytesMax));
       case LeaderlessMessage.Fetched(long id, List<TransferredItem> items) ->
           out.u8(11).varint(id).list(items, each -> each.write(out));
-      case LeaderlessMessage.FullSyncRequest(long id, Bytes from, int bytesMax) ->
-          out.u8(12).varint(id).bytes(from).i32(bytesMax);
+      case LeaderlessMessage.FullSyncRequest(long id, Bytes from, int bytesMax, var filter) -> {
+        boolean isFiltered = !filter.equals(SyncFilter.ALL);
+        out.u8(isFiltered ? 23 : 12).varint(id).bytes(from).i32(bytesMax);
+        if (isFiltered) {
+          filter.write(out);
+        }
+      }
       case LeaderlessMessage.RetryLookupRequest(var id, var encodedKey, var name, var ageNanos) -> {
         name.write(out.u8(20).varint(id).bytes(encodedKey));
         out.varint(ageNanos);
@@ -85,7 +90,12 @@ public final class LeaderlessCodec {
           case 9 -> readFrontierIs(in);
           case 10 -> readFetch(in);
           case 11 -> new LeaderlessMessage.Fetched(in.varint(), in.list(4, TransferredItem::read));
-          case 12 -> new LeaderlessMessage.FullSyncRequest(in.varint(), in.bytes(), in.i32());
+          case 12, 23 ->
+              new LeaderlessMessage.FullSyncRequest(
+                  in.varint(),
+                  in.bytes(),
+                  in.i32(),
+                  kind == 23 ? SyncFilter.read(in) : SyncFilter.ALL);
           case 13 ->
               new LeaderlessMessage.FullSyncResponse(
                   in.varint(), in.list(4, TransferredItem::read), in.bool() ? in.bytes() : null);

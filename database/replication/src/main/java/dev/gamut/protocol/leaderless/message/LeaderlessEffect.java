@@ -23,7 +23,8 @@ public sealed interface LeaderlessEffect {
   record ReadItem(Bytes encodedKey, Continuation purpose) implements LeaderlessEffect {}
 
   /// Reads the current items of the keys of some dots. Answered with [LeaderlessEvent.MissedRead].
-  record ReadMissed(Frontier wanted, int bytesMax, Continuation.Missed purpose)
+  /// The sizes are those of [ReadAll].
+  record ReadMissed(Frontier wanted, int bytesMax, int windowBytes, Continuation.Missed purpose)
       implements LeaderlessEffect {}
 
   /// Reads items in the order of their places, as many as there is room for. Answered with
@@ -31,7 +32,8 @@ public sealed interface LeaderlessEffect {
   ///
   /// @param bytesMax the size of a page
   /// @param windowBytes further pages are added while the result has room for a full one
-  record ReadAll(Bytes from, int bytesMax, int windowBytes, Continuation.Walk purpose)
+  record ReadAll(
+      Bytes from, int bytesMax, int windowBytes, SyncFilter filter, Continuation.Walk purpose)
       implements LeaderlessEffect {}
 
   /// Reads which values some keys hold. Answered with [LeaderlessEvent.KeysRead].

@@ -128,9 +128,11 @@ public sealed interface LeaderlessMessage {
 
   record KeyHashesResponse(long id, KeyPage page) implements AboutHashes {}
 
-  /// Hand me all that you hold, from a place on, about so many bytes at a time: you do not know any
-  /// more which keys I lack.
-  record FullSyncRequest(long id, Bytes from, int bytesMax) implements Question {}
+  /// Requests the items from a key on, because no dot log has the keys of the missing writes.
+  ///
+  /// @param filter [SyncFilter#ALL] before cluster version 1
+  record FullSyncRequest(long id, Bytes from, int bytesMax, SyncFilter filter)
+      implements Question {}
 
   /// @param next where to go on; null when that was all
   record FullSyncResponse(long id, List<TransferredItem> items, @Nullable Bytes next)

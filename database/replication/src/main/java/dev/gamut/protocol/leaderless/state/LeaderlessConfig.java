@@ -36,8 +36,8 @@ public record LeaderlessConfig(
     ConsistencyCheckConfig comparing) {
   private static final long MILLISECOND = 1_000_000;
 
-  /// The maximum size of a full sync response, in pages.
-  private static final int WINDOW_PAGES = 4;
+  /// The maximum size of a transfer response, which can have several pages.
+  private static final int WINDOW_BYTES_MAX = 1 << 20;
 
   /// Longer than clients repeat a call.
   public static final long NAMES_KEPT_NANOS = 30_000 * MILLISECOND;
@@ -103,9 +103,9 @@ public record LeaderlessConfig(
     return Math.clamp(bytesMax, 1, fetchBytesMax);
   }
 
-  /// Returns the size of a full sync response for a receiver that has room for `bytesMax`.
+  /// Returns the size of a transfer response for a receiver that has room for `bytesMax`.
   public int window(int bytesMax) {
-    return Math.clamp(bytesMax, 1, WINDOW_PAGES * fetchBytesMax);
+    return Math.clamp(bytesMax, 1, Math.max(fetchBytesMax, WINDOW_BYTES_MAX));
   }
 
   /// Returns the number of gaps in a frontier beyond which merged items leave their dots unlisted.

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -113,6 +114,12 @@ final class LeaderlessCodecTest {
     return new KeyPage(frontier(entropy), frontier(entropy), keys, next);
   }
 
+  private static SyncFilter filter(RandomSource entropy) {
+    return entropy.chance(0.5)
+        ? SyncFilter.ALL
+        : new SyncFilter(frontier(entropy), new TreeSet<>(List.of(bytes(entropy))), bytes(entropy));
+  }
+
   static LeaderlessMessage message(RandomSource entropy) {
     long id = number(entropy);
     return switch (entropy.below(19)) {
@@ -127,7 +134,8 @@ final class LeaderlessCodecTest {
       case 8 ->
           new LeaderlessMessage.FrontierUpdate(frontier(entropy), new HybridTime(number(entropy)));
       case 9 -> new LeaderlessMessage.Fetch(id, frontier(entropy), size(entropy));
-      case 10 -> new LeaderlessMessage.FullSyncRequest(id, bytes(entropy), size(entropy));
+      case 10 ->
+          new LeaderlessMessage.FullSyncRequest(id, bytes(entropy), size(entropy), filter(entropy));
       case 11 ->
           new LeaderlessMessage.FullSyncResponse(
               id, List.of(transferred(entropy)), entropy.chance(0.5) ? null : bytes(entropy));
@@ -230,6 +238,19 @@ final class LeaderlessCodecTest {
         "0e07" + "0500000000000000".repeat(MerkleBuckets.GROUP_COUNT),
         new LeaderlessMessage.MerkleTreeRequest(
             7, Collections.nCopies(MerkleBuckets.GROUP_COUNT, 5L)));
+  }
+
+  @Test
+  void fullSyncRequestsMatchTheirSamples() {
+    Bytes key = Bytes.utf8("k");
+    SyncFilter filter =
+        new SyncFilter(Frontier.ofRange(9, 1, 300), new TreeSet<>(List.of(key)), Bytes.utf8("l"));
+    assertBytes(
+        "0c07016b00020000",
+        new LeaderlessMessage.FullSyncRequest(7, key, 512, SyncFilter.ALL.from(key)));
+    assertBytes(
+        "1707016b00020000" + "01090100ab02" + "01016b" + "01016c",
+        new LeaderlessMessage.FullSyncRequest(7, key, 512, filter));
   }
 
   private static void assertBytes(String hex, LeaderlessMessage message) {
