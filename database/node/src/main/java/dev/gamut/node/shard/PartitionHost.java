@@ -8,7 +8,6 @@ import dev.gamut.base.Now;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.node.admission.Backpressure;
@@ -321,14 +320,6 @@ public final class PartitionHost implements ReplicaHost {
   @Override
   public ClusterVersion clusterVersion() {
     return shard.clusterVersion();
-  }
-
-  @Override
-  public boolean mayHaveMissedAlteration(long epoch) {
-    long generation = NameGeneration.ofEpoch(epoch);
-    return generation > 0
-        && shard.history().fences().values().stream()
-            .allMatch(fence -> fence.generation() < generation);
   }
 
   @Override

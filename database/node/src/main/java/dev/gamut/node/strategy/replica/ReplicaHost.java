@@ -150,11 +150,6 @@ public interface ReplicaHost {
   /// Returns the cluster version as this node knows it. It can rise at any time.
   ClusterVersion clusterVersion();
 
-  /// Returns whether a request's epoch may reflect an alteration that this node has missed.
-  default boolean mayHaveMissedAlteration(long epoch) {
-    return false;
-  }
-
   /// Returns how long backups need the changes of a table to be tracked; 0 for not at all.
   default long trackingMillis(TableId table) {
     return 0;
