@@ -22,6 +22,12 @@ public final class ReplicaScans implements AutoCloseable {
   /// Each retry waits for the node until the timeout.
   private static final int RETRIES_FOR_NODE = 3;
 
+  /// The partition's bounds are placeholders, so a scan would repeat and omit items.
+  private static final Reply GRANTED_TOO_LATE =
+      Reply.Failed.of(
+          Failure.Reason.FORBIDDEN,
+          "the user was granted the table only after the read began: take a new snapshot");
+
   private final SnapshotCalls client;
   private final long timeoutNanos;
   private final Omissions omissions;
@@ -100,6 +106,9 @@ public final class ReplicaScans implements AutoCloseable {
                 new BackupCall.ScanReplicas(
                     table.id(), from, skipped, settled, countMax, PAGE_BYTES, timeoutNanos));
         Reply.MergedPage merged = reply instanceof Reply.MergedPage page ? page : null;
+        if (merged != null && table.hidesKeys()) {
+          throw client.failure(GRANTED_TOO_LATE);
+        }
         List<NodeId> unread = merged == null ? partition.replicas() : merged.unread();
         settled = merged == null ? settled : merged.settled();
         List<NodeId> unsettled = except(except(partition.replicas(), unread), settled);

@@ -1,20 +1,31 @@
 package dev.gamut.cli.data;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Text;
+import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
+import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.backup.CommandClient;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
+import dev.gamut.client.snapshot.Omissions;
+import dev.gamut.client.snapshot.ReplicaScans;
+import dev.gamut.client.snapshot.RowPages;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
+import dev.gamut.wire.frame.Hello;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -92,6 +103,21 @@ final class MissingPartitionsTest {
     Run read = run(get.toArray(String[]::new));
     assertUnavailable("Could not be read: k\\d+, ", read);
     assertEquals(left, read.out().lines().count());
+  }
+
+  @Test
+  void replicasAreNotMergedWithinHiddenSplitPoints() throws IOException, InterruptedException {
+    cluster.client().createTable(TableSpec.leaderless("people").byRange("b", "c"));
+    var hidden = requireNonNull(cluster.client().catalog().table("people")).withoutKeys();
+    PartitionDescriptor middle = hidden.partitions().get(1);
+    try (TcpClient client = TcpClient.of(cluster.addresses(), Hello.ANY_CLUSTER)) {
+      CommandClient calls = new CommandClient(client, new ConnectionOptions());
+      RowPages pages =
+          new ReplicaScans(calls, calls.members(), new Omissions())
+              .pages(hidden, middle, middle.from());
+      RuntimeException error = assertThrows(RuntimeException.class, () -> pages.next(1));
+      assertTrue(error.toString().contains("take a new snapshot"), error::toString);
+    }
   }
 
   /// One replica may have what the others lack.
