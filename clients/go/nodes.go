@@ -3,25 +3,38 @@ package gamutdb
 import (
 	"math/rand/v2"
 	"sync/atomic"
+	"time"
 )
+
+// recent is less than the ten seconds after which the failure of a node must not affect requests.
+const recent = 5 * time.Second
 
 // nodes chooses the node for a call's first attempt. It avoids silent nodes, because a write that
 // one receives can keep an unknown outcome. Retries still go to every node in turn, and so discover
 // that a node has recovered.
 type nodes struct {
-	first    atomic.Int32
-	isSilent []atomic.Bool
+	first       atomic.Int32
+	isSilent    []atomic.Bool
+	respondedAt []atomic.Pointer[time.Time]
 }
 
 func newNodes(count int) *nodes {
-	n := &nodes{isSilent: make([]atomic.Bool, count)}
+	n := &nodes{isSilent: make([]atomic.Bool, count), respondedAt: make([]atomic.Pointer[time.Time], count)}
 	n.first.Store(rand.Int32N(int32(count)))
 	return n
 }
 
 func (n *nodes) preferred() int { return int(n.first.Load()) }
 
+// mayBeFrozen reports whether a node has not responded recently, and is not the only one.
+func (n *nodes) mayBeFrozen(node int) bool {
+	last := n.respondedAt[node].Load()
+	return len(n.respondedAt) > 1 && (last == nil || time.Since(*last) > recent)
+}
+
 func (n *nodes) responded(node int) {
+	now := time.Now()
+	n.respondedAt[node].Store(&now)
 	if n.isSilent[node].CompareAndSwap(true, false) {
 		n.first.Store(int32(node))
 	}

@@ -208,9 +208,19 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 		if isProbed {
 			timeout = silence
 		}
-		received, failure := c.attempt(ctx, c.bases[node], r, timeout)
+		sent, isPing := r, r.writeCount > 0 && !isLost && c.nodes.mayBeFrozen(node)
+		if isPing {
+			sent = &request{method: http.MethodGet, target: "/livez", header: http.Header{}}
+		}
+		received, failure := c.attempt(ctx, c.bases[node], sent, timeout)
 		if received != nil {
 			c.nodes.responded(node)
+		}
+		if isPing && received != nil {
+			if time.Now().Before(deadline) {
+				continue
+			}
+			return nil, unavailable("not sent: timed out", context.DeadlineExceeded)
 		}
 		if c.open.Err() != nil && r.writeCount == 0 && !r.isRelease {
 			return nil, c.ended(ctx)
@@ -234,7 +244,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			c.transport.CloseIdleConnections() // They may be dead too.
 		}
 		failures++
-		isLost = isLost || (r.writeCount > 0 && failure.isUnknown())
+		isLost = isLost || (sent.writeCount > 0 && failure.isUnknown())
 		if isLost || (received != nil && received.status == http.StatusOK) {
 			effectiveAt = cmp.Or(effectiveAt, now)
 		}

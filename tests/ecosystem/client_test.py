@@ -14,7 +14,7 @@ from urllib.parse import parse_qs, urlsplit
 import gamutdb
 
 from driver import Driver, key
-from scripted import ScriptedCluster, error
+from scripted import Call, ScriptedCluster, error
 from testbed import wait_for
 
 CLIENTS = ["python", "python-async", "typescript", "go"]
@@ -131,7 +131,7 @@ class SharedTest(unittest.TestCase):
         others = self.cluster.script
 
         def script(call):
-            if frozen.endswith(f":{call.port}"):
+            if frozen.endswith(f":{call.port}") and call.path != "/livez":
                 gate.wait()
             return others(call)
 
@@ -141,6 +141,23 @@ class SharedTest(unittest.TestCase):
         self.cluster.calls.clear()
         d.ok("put", **ITEM, value=2)
         self.assertEqual(f"127.0.0.1:{self.cluster.calls[0].port}", healthy)
+
+    @each_client()
+    def test_a_write_is_not_sent_to_a_node_that_froze_while_the_client_was_idle(self) -> None:
+        d, gate = self.driver(self.cluster.node(), self.cluster.node()), self.cluster.gate()
+        d.ok("put", **ITEM, value=1)
+        self.assertEqual(self.calls("/livez"), [])
+        frozen = self.cluster.calls[-1].port
+
+        def script(call: Call) -> None:
+            if call.port == frozen:
+                gate.wait()
+
+        self.cluster.script = script
+        time.sleep(5.1)
+        d.ok("put", **ITEM, value=2)
+        ages = [call.headers["Gamut-Attempt-Age-Millis"] for call in self.calls("/items/")]
+        self.assertEqual(ages, ["0", "0"])
 
     @each_client()
     def test_a_retry_has_an_age_only_if_an_earlier_attempt_may_have_been_applied(self):

@@ -1,3 +1,6 @@
+// Less than the ten seconds after which the failure of a node must not affect requests.
+const RECENT_MS = 5_000;
+
 /**
  * Chooses the node for a call's first attempt. It avoids silent nodes, because a write that one
  * receives can keep an unknown outcome. Retries still go to every node in turn, and so discover
@@ -6,12 +9,19 @@
 export class Nodes {
   preferred: number;
   private readonly silent = new Set<number>();
+  private readonly respondedAt: number[] = [];
 
   constructor(private readonly count: number) {
     this.preferred = Math.floor(Math.random() * count);
   }
 
+  /** Returns whether a node has not responded recently, and is not the only one. */
+  mayBeFrozen(node: number): boolean {
+    return this.count > 1 && performance.now() - (this.respondedAt[node] ?? -Infinity) > RECENT_MS;
+  }
+
   responded(node: number): void {
+    this.respondedAt[node] = performance.now();
     if (this.silent.delete(node)) this.preferred = node;
   }
 

@@ -42,6 +42,7 @@ const LAST_WAIT_MS = SILENCE_MS + 2_000;
 const RELOAD_PAUSES_MS = [0, 250, 500, 750];
 // Each call in progress occupies a connection. Further calls wait.
 const CALLS_MAX = 128;
+const PING: Attempt = { method: "GET", path: "/livez", headers: {} };
 
 export class Session {
   /** Session tokens cannot be merged, so the calls of a session run one at a time. */
@@ -231,7 +232,8 @@ export class Cluster {
       const probe = wait > LAST_WAIT_MS ? request.probe : undefined;
       let timeout = probe ? SILENCE_MS : wait + budget + GRACE_MS;
       if (request.isStrict) timeout = Math.min(timeout, deadline - now);
-      const result = await this.pool.send(address, request, timeout);
+      const isPing = request.isWrite === true && !isLost && this.nodes.mayBeFrozen(node);
+      const result = await this.pool.send(address, isPing ? PING : request, timeout);
       if (request.signal?.aborted) {
         const isSlow = performance.now() - now >= wait + SLOW_MS;
         if (isSlow && this.nodes.preferred === node) this.nodes.leave(node, true);
@@ -243,7 +245,12 @@ export class Cluster {
         this.roundTripMs = Number(result.headers["gamut-round-trip-millis"]) || this.roundTripMs;
       }
       deadline = Math.max(deadline, waitEnd + (request.timeoutMs ?? this.timeoutMs));
-      const error = failure(request, address, result, isLost);
+      if (isPing && "headers" in result) {
+        if ((now = performance.now()) < deadline) continue;
+        throw new UnavailableError("not sent: timed out", "unavailable");
+      }
+      const outcome = isPing ? { ...result, wasSent: false } : result;
+      const error = failure(request, address, outcome, isLost);
       if (error === undefined) return result as Response;
       const isTimedOut = "cause" in result && performance.now() - now >= timeout * 0.9;
       if (probe && isTimedOut) {

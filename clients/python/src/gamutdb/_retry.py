@@ -247,7 +247,9 @@ class Cluster:
             distance = 0 if request.attempt_timeout else _ROUND_TRIPS_PER_ATTEMPT * self._round_trip
             budget = min(limit + distance, deadline - now)
             age = 0 if effective_at is None else max(1e-6, now - effective_at)
-            data = self._encode(request, addresses[node], budget, age)
+            is_ping = request.is_write and not is_lost and self._nodes.may_be_frozen(node)
+            sent = Request("GET", "/livez") if is_ping else request
+            data = self._encode(sent, addresses[node], budget, age)
             wait = max(0, request.wait_until - now)
             probe = request.probe if wait > _LAST_WAIT_SECONDS else None
             timeout = SILENCE_SECONDS if probe else wait + budget + _GRACE_SECONDS
@@ -262,6 +264,12 @@ class Cluster:
             assert result is not None
             if isinstance(result, Response):
                 self._nodes.responded(node)
+                if is_ping:
+                    if (now := monotonic()) >= deadline:
+                        raise UnavailableError("not sent: timed out", "unavailable")
+                    continue
+            elif is_ping:
+                result.was_sent = False
             if not outlasts_close:
                 self.check_open()
             error = self._failure(request, addresses[node], result, is_lost)
