@@ -6,6 +6,7 @@ import dev.gamut.base.Text;
 import dev.gamut.real.RealWorld;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
+import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.Connection;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -13,8 +14,6 @@ import java.util.concurrent.TimeUnit;
 
 /// Rejects a data directory at a new address while its node still responds at the previous one.
 final class OriginalNodeCheck {
-  private static final long TIMEOUT_SECONDS = 5;
-
   private OriginalNodeCheck() {}
 
   /// Call it before this node listens, because both addresses may lead here.
@@ -27,7 +26,9 @@ final class OriginalNodeCheck {
     world
         .dialer(NodeConfig.clusterUuid(config.clusterId()), "gamut")
         .dial(previous, new Probe(config.nodeId(), isRunning));
-    if (isRunning.completeOnTimeout(false, TIMEOUT_SECONDS, TimeUnit.SECONDS).join()) {
+    if (isRunning
+        .completeOnTimeout(false, Hello.HANDSHAKE_NANOS_MAX, TimeUnit.NANOSECONDS)
+        .join()) {
       throw new ConfigException(
           Text.format(
               "%s is a copy of the data directory of %s, which is still running at %s. To move"

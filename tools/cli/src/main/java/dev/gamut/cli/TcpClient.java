@@ -77,10 +77,15 @@ public final class TcpClient implements AutoCloseable {
 
   /// Returns the time that is added to a default timeout for the distance between the nodes.
   public long distanceNanos() {
+    return withRoundTrips(0, RoundTripEstimate.PER_DEFAULT_TIMEOUT);
+  }
+
+  /// Extends a timeout by a number of round trips between the most distant nodes.
+  public long withRoundTrips(long nanos, int count) {
     if (world.dialer() instanceof NettyDialer dialer) {
       dialer.awaitFirstAttempt();
     }
-    return RoundTripEstimate.PER_DEFAULT_TIMEOUT * world.dialer().clusterRoundTripNanos();
+    return nanos + count * world.dialer().clusterRoundTripNanos();
   }
 
   /// The locks of the cluster, which are more than calls and replies.

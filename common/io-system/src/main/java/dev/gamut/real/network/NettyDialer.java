@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// reason and knows best what to do.
 public final class NettyDialer implements Connection.Dialer {
   private static final int UNACKNOWLEDGED_MILLIS_MAX = 10_000;
+  private static final long FIRST_ATTEMPT_SECONDS = 3;
 
   /// The head start of the direct attempt, as between the address families of RFC 8305.
   private static final long RELAY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -69,9 +70,9 @@ public final class NettyDialer implements Connection.Dialer {
     return clusterRoundTripNanos;
   }
 
-  /// Blocks until a connection has opened or failed, for at most the handshake timeout.
+  /// Blocks until a connection has opened or failed, for at most three seconds.
   public void awaitFirstAttempt() {
-    firstAttempt.completeOnTimeout(false, self.handshakeNanosMax(), TimeUnit.NANOSECONDS).join();
+    firstAttempt.completeOnTimeout(false, FIRST_ATTEMPT_SECONDS, TimeUnit.SECONDS).join();
   }
 
   private void start(Race race) {

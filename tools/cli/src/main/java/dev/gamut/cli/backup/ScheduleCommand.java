@@ -61,7 +61,7 @@ public final class ScheduleCommand implements Runnable {
   /// Returns the schedule for `gamut status`, or null if there is none or it cannot be read.
   public static @Nullable BackupScheduleView view(TcpClient client, long timeoutNanos)
       throws InterruptedException {
-    return client.ask(new BackupCall.GetSchedule(timeoutNanos))
+    return client.ask(new BackupCall.GetSchedule(client.withRoundTrips(timeoutNanos, 6)))
             instanceof Reply.CatalogIs(Catalog catalog)
         ? BackupScheduleView.of(catalog.backups(), Instant.now())
         : null;

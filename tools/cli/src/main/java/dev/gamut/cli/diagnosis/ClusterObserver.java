@@ -55,7 +55,7 @@ public final class ClusterObserver {
   /// @param servers the addresses that the client was given
   public static ObservedCluster of(TcpClient client, List<String> servers)
       throws InterruptedException {
-    Reply reply = client.ask(new Call.GetCatalog(CATALOG_NANOS));
+    Reply reply = client.ask(new Call.GetCatalog(client.withRoundTrips(CATALOG_NANOS, 4)));
     if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {
       throw AddressProbe.explain(servers, Replies.unexpected(reply));
     }
