@@ -114,7 +114,8 @@ public final class Leaderless {
   public void reconfigure(ReplicaSet.Members members, Now now, List<LeaderlessEffect> effects) {
     state.begin(now, effects);
     List<NodeId> before = replicaSet.askedOfNames();
-    boolean wasTakingOver = replicaSet.isTakingOver();
+    // The remaining replicas take over from a removed one, without its record of recent writes.
+    boolean wasTakingOver = replicaSet.isTakingOver() || replicaSet.shrinksTo(members);
     replicaSet.reconfigure(members);
     deduplication.reconfigure(before, wasTakingOver);
     antiEntropy.reconfigure();

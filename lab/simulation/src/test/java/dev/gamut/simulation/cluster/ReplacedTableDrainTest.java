@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -94,6 +95,7 @@ final class ReplacedTableDrainTest {
 
   @ParameterizedTest
   @MethodSource("all")
+  @Tag("slow")
   void theFeedSurvivesShrinkingToOneNodeAndMovingBack(TableSpec source) {
     migrate(source, ONE_REPLICA);
     evacuate(3, Member.State.DRAINING);
@@ -133,6 +135,7 @@ final class ReplacedTableDrainTest {
 
   @ParameterizedTest
   @MethodSource("replicated")
+  @Tag("slow")
   void theFeedSurvivesALostReplica(TableSpec source) {
     migrate(source, TWO_REPLICAS);
     lose(3);
