@@ -138,17 +138,33 @@ public final class ExportCommand extends DataCommand.OfTable {
             showProgress();
           }
         };
-    // No quorum scan of these tables sees every acknowledged write.
-    if (level == null && (table.spec().strategy().isOfSites() || table.spec().quorums().sloppy())) {
-      readMerged(client, table, scan, each);
-    } else {
-      scan.readAll(table, each);
+    Table converted =
+        needsMerge(table)
+            ? readMerged(client, table, scan, each)
+            : scan.readAll(table, this::restartsIn, each);
+    if (converted != null) {
+      write(client, converted, scan, out);
     }
     out.flush();
   }
 
+  /// No quorum scan of these tables sees every acknowledged write.
+  private boolean needsMerge(Table table) {
+    return level == null
+        && (table.spec().strategy().isOfSites() || table.spec().quorums().sloppy());
+  }
+
+  /// Unless the old table has served an item, its cutover may precede the export, and so may writes
+  /// that only some replicas of the new table have.
+  private boolean restartsIn(Table converted) {
+    return count == 0 && needsMerge(converted);
+  }
+
   /// Reads all sites and handoff nodes, as a backup does.
-  private void readMerged(TcpClient client, Table table, ScanPages scan, Consumer<Reply.Row> each)
+  ///
+  /// @return the table in which the export restarts, or null if it is complete
+  private @Nullable Table readMerged(
+      TcpClient client, Table table, ScanPages scan, Consumer<Reply.Row> each)
       throws IOException, InterruptedException {
     AtomicReference<Bytes> last = new AtomicReference<>(Bytes.EMPTY);
     try (ClusterSnapshot reader = new ClusterSnapshot(new CommandClient(client, connection))) {
@@ -160,10 +176,12 @@ public final class ExportCommand extends DataCommand.OfTable {
           noteMissing(reader);
         }
         noteMissing(reader);
+        return null;
       } catch (ClusterSnapshot.ViewLostException _) {
         // The table was converted, so all writes have reached the new one. Its order may differ.
-        scan.readAll(
+        return scan.readAll(
             table,
+            this::restartsIn,
             row -> {
               if (row.key().place(order).compareTo(requireNonNull(last.get())) > 0) {
                 each.accept(row);

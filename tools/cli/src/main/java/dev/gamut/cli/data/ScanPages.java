@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The items of a range, page after page.
@@ -78,18 +79,22 @@ public final class ScanPages {
   /// change of its key order the new table is read from the start, without the keys seen before.
   ///
   /// @param first the table when the caller began
+  /// @param stopsAt whether to stop instead of continuing in a converted table
+  /// @return the table at which it stopped, or null once all items are read
   /// @throws CommandException if it is dropped, renamed or replaced by a restore
-  public void readAll(Table first, Consumer<Reply.Row> each) throws InterruptedException {
-    readAll(first, false, each);
+  public @Nullable Table readAll(Table first, Predicate<Table> stopsAt, Consumer<Reply.Row> each)
+      throws InterruptedException {
+    return readAll(first, false, stopsAt, each);
   }
 
   /// Reads every key like [#readAll], but without values, from several partitions in parallel, and
   /// therefore in no particular order.
   public void readKeys(Table first, Consumer<Key> each) throws InterruptedException {
-    readAll(first, true, row -> each.accept(row.key()));
+    var _ = readAll(first, true, _ -> false, row -> each.accept(row.key()));
   }
 
-  private void readAll(Table first, boolean keysOnly, Consumer<Reply.Row> each)
+  private @Nullable Table readAll(
+      Table first, boolean keysOnly, Predicate<Table> stopsAt, Consumer<Reply.Row> each)
       throws InterruptedException {
     List<UnreadSlices> earlier = new ArrayList<>();
     Consumer<Reply.Row> once =
@@ -102,11 +107,15 @@ public final class ScanPages {
     UnreadSlices unread = new UnreadSlices(first, keysOnly);
     for (Reply failure; (failure = readSlices(current, unread, keysOnly, once)) != null; ) {
       current = converted(current, failure);
+      if (stopsAt.test(current)) {
+        return current;
+      }
       if (current.spec().partitionBy() != unread.order()) {
         earlier.add(unread);
         unread = new UnreadSlices(current, keysOnly);
       }
     }
+    return null;
   }
 
   private record InFlight(Slice slice, PageRequest page, CompletableFuture<Reply> reply) {}

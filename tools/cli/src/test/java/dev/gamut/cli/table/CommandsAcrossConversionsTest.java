@@ -144,6 +144,24 @@ final class CommandsAcrossConversionsTest {
     return TcpClient.of(List.of(node.address()), Hello.ANY_CLUSTER);
   }
 
+  @Test
+  void aScanCanStopAtATableThatWasConvertedBeforeItBegan() throws InterruptedException {
+    assertTrue(open(TableSpec.consensus("outdated")).put("k", "v").isApplied());
+    try (TcpClient client = connect()) {
+      var outdated = Tables.find(client, "outdated", LONG.toNanos());
+      convert(TableSpec.leaderless("outdated"));
+      List<Key> keys = new ArrayList<>();
+      var stoppedAt =
+          pages(client, "outdated", new ScanRange.All())
+              .readAll(
+                  outdated,
+                  table -> table.spec().strategy().hasQuorums(),
+                  row -> keys.add(row.key()));
+      assertEquals(Tables.find(client, "outdated", LONG.toNanos()), stoppedAt);
+      assertEquals(List.of(), keys);
+    }
+  }
+
   /// Twelve partitions, so that some are finished and others not started at each conversion.
   @Test
   @Tag("slow")
