@@ -419,7 +419,7 @@ public final class ClientCore {
   /// Whether a call can go by a catalog that may be old.
   private static boolean suffices(CatalogView view, Call call, @Nullable TableView table) {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
-    if ((session != null && view.mayBeOutdatedFor(session, table))
+    if ((session != null && view.needsRefreshFor(session, table))
         || SessionCheck.refusal(call, view) != null) {
       return false;
     }

@@ -190,6 +190,13 @@ public final class CatalogView {
             && copy.partitions().stream().anyMatch(each -> each.id().compareTo(latest) <= 0));
   }
 
+  /// Returns whether a read of the session must fetch the catalog first. A migration is no reason
+  /// to: its cutover locks every replica that would serve the read.
+  public boolean needsRefreshFor(SessionView session, @Nullable TableView table) {
+    boolean isMigrating = table != null && TableCopy.copy(table.table().spec()) != null;
+    return mayBeOutdatedFor(session, isMigrating ? null : table);
+  }
+
   /// Returns whether a session has used a table that takes over a name only in a later catalog.
   public boolean isOutdatedFor(SessionView session, String name) {
     long used = session.tables().generationOf(name);
