@@ -73,6 +73,11 @@ public final class CopyMarks {
     return unlocked;
   }
 
+  /// Returns whether the replica has taken any step as the target of a migration or restore.
+  public boolean hasBeenFilled() {
+    return token != 0 || step != 0 || openedFor != 0;
+  }
+
   public long openedFor() {
     return openedFor;
   }

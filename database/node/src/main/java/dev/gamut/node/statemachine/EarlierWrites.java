@@ -15,6 +15,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// What a partition tells the copy of its table of earlier writes, so that none takes effect twice:
@@ -34,11 +35,6 @@ public final class EarlierWrites {
   /// evicted.
   public static WriteName evictionOf(OperationId id) {
     return new WriteName(EVICTED_IDS, OperationId.grantedMillis(id.expires()));
-  }
-
-  /// Takes the fencing tokens of a page.
-  public interface FenceReader {
-    void read(ByteReader in) throws MalformedException;
   }
 
   /// How a copy combines a page with what it already knows.
@@ -65,13 +61,11 @@ public final class EarlierWrites {
   }
 
   /// Adds a page to the outcomes of a copy.
-  public static void adopt(Bytes page, Rule rule, DeduplicationTable outcomes, FenceReader fences) {
+  public static void adopt(
+      Bytes page, Rule rule, DeduplicationTable outcomes, Consumer<Bytes> fences) {
     try {
       ByteReader in = new ByteReader(page);
-      Bytes seen = in.bytes();
-      if (!seen.isEmpty()) {
-        fences.read(new ByteReader(seen));
-      }
+      fences.accept(in.bytes());
       outcomes.adopt(in, rule);
       in.finish();
     } catch (MalformedException e) {
@@ -82,9 +76,14 @@ public final class EarlierWrites {
   /// The pages of a leaderless replica.
   ///
   /// @param inherited what it was told itself, if its table has replaced another one
+  /// @param fences the fencing tokens that it has inherited
   /// @param table that the replica belongs to
   public static List<Bytes> pages(
-      DeduplicationTable inherited, List<CallerWrites> recent, TableSpec table, Paging paging) {
+      DeduplicationTable inherited,
+      Bytes fences,
+      List<CallerWrites> recent,
+      TableSpec table,
+      Paging paging) {
     DeduplicationTable remembered = new DeduplicationTable(Bytes.EMPTY);
     HybridTime expires = HybridTime.ofMillis(paging.nowMillis() + KEPT_MILLIS);
     recent.forEach(caller -> remembered.adopt(caller, write -> outcome(write, table), expires));
@@ -93,7 +92,7 @@ public final class EarlierWrites {
         inherited.clientCount() == 0 ? List.of(remembered) : List.of(inherited, remembered)) {
       WriteName from = WriteName.NONE;
       do {
-        ByteWriter out = new ByteWriter().bytes(Bytes.EMPTY);
+        ByteWriter out = new ByteWriter().bytes(pages.isEmpty() ? fences : Bytes.EMPTY);
         from = each.writeFrom(from, paging.sizeMax(), _ -> true, out);
         pages.add(out.take());
       } while (!from.isNone());

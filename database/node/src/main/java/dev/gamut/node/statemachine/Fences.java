@@ -51,6 +51,11 @@ public final class Fences {
 
   private record Seen(String lock, long token) {}
 
+  /// Creates the tokens of a convergent replica, which only retains them for a later migration.
+  public Fences(PartitionDescriptor descriptor) {
+    this(descriptor, COUNT_MAX);
+  }
+
   /// @param countMax locks that are known apart
   Fences(PartitionDescriptor descriptor, int countMax) {
     this.countMax = countMax;
@@ -89,8 +94,27 @@ public final class Fences {
     out.varint(floor).list(lowestFirst, each -> out.text(each.lock()).varint(each.token()));
   }
 
-  /// Takes over what another partition has seen.
-  void adopt(ByteReader in, Store.Batch batch) throws MalformedException {
+  /// Returns the output of [#writeTo], or no bytes if there are no tokens.
+  public Bytes toBytes() {
+    ByteWriter out = new ByteWriter();
+    if (floor != 0 || !locks.isEmpty()) {
+      writeTo(out);
+    }
+    return out.take();
+  }
+
+  /// Takes over what another partition has seen, as returned by [#toBytes].
+  public void adopt(Bytes tokens, Store.Batch batch) {
+    try {
+      if (!tokens.isEmpty()) {
+        adopt(new ByteReader(tokens), batch);
+      }
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the fencing tokens of another replica cannot be read", e);
+    }
+  }
+
+  private void adopt(ByteReader in, Store.Batch batch) throws MalformedException {
     long other = in.varint();
     if (other > floor) {
       floor = other;
@@ -149,7 +173,7 @@ public final class Fences {
   }
 
   /// Forgets what is in memory, and reads it back from the store.
-  void load(Store store, Runnable done) {
+  public void load(Store store, Runnable done) {
     locks.clear();
     lowestFirst.clear();
     floor = 0;
@@ -159,7 +183,7 @@ public final class Fences {
   /// Reads the tokens of a partition from the store.
   public static void read(
       Store store, PartitionDescriptor partition, Consumer<FencingTokens> done) {
-    Fences stored = new Fences(partition, COUNT_MAX);
+    Fences stored = new Fences(partition);
     stored.load(
         store,
         () -> {

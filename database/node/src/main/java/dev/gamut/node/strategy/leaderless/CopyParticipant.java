@@ -195,6 +195,7 @@ final class CopyParticipant {
     List<CallerWrites> forgotten = replica.machine().sequences().forgotten();
     return EarlierWrites.pages(
         replica.machine().copyRecords().inherited(),
+        replica.machine().copyRecords().fences().toBytes(),
         Stream.concat(replica.core().callerWrites(NAMES_MAX).stream(), forgotten.stream()).toList(),
         gate.table(),
         new EarlierWrites.Paging(sizeMax, host.wallMillis()));

@@ -18,7 +18,7 @@ final class RemovalTransfer {
   static final int REQUEST = 7;
   static final int PAGE = 8;
 
-  /// A position after all records. Its page has only their retention time.
+  /// A position after all records. Its page has their retention time and the fencing tokens.
   private static final Bytes END = Bytes.wrap(new byte[] {-1, -1, -1});
 
   private final ReplicaHost host;
@@ -59,6 +59,8 @@ final class RemovalTransfer {
   }
 
   void sendPage(NodeId to, long id, Bytes position) {
+    Bytes fences =
+        position.equals(END) ? replica.machine().copyRecords().fences().toBytes() : Bytes.EMPTY;
     replica
         .machine()
         .migration()
@@ -74,7 +76,7 @@ final class RemovalTransfer {
                           .u8(PAGE)
                           .varint(id)
                           .optional(page.next(), out::bytes);
-                      new LogRecord.Removals(page.untilMillis(), page.writes()).write(out);
+                      new LogRecord.Removals(page.untilMillis(), page.writes(), fences).write(out);
                     });
               }
             });

@@ -30,7 +30,11 @@ final class RemovalTransferTest {
     home.endTurn();
 
     assertEquals(
-        List.of("02080500" + "010f0901016b" + "000001000000000002000000000000000300000000000000"),
+        List.of(
+            "02080500"
+                + "010f0901016b"
+                + "000001000000000002000000000000000300000000000000"
+                + "00"),
         home.host.sent.stream().map(each -> each.body().toHex()).toList());
   }
 }

@@ -98,7 +98,9 @@ public sealed interface LogRecord {
   ///
   /// @param untilMillis the end of their retention; 0 if that replica records nothing
   /// @param writes by encoded key
-  record Removals(long untilMillis, SortedMap<Bytes, Version> writes) implements LogRecord {}
+  /// @param fences the fencing tokens that the replica has inherited; empty for none
+  record Removals(long untilMillis, SortedMap<Bytes, Version> writes, Bytes fences)
+      implements LogRecord {}
 
   /// A lower bound for everything that this replica stamps from now on.
   record ClockFloor(HybridTime at) implements LogRecord {}
@@ -181,9 +183,10 @@ public sealed interface LogRecord {
         out.optional(position, present -> present.write(out));
       }
       case AllListed() -> out.u8(11);
-      case Removals(long untilMillis, SortedMap<Bytes, Version> writes) -> {
+      case Removals(long untilMillis, SortedMap<Bytes, Version> writes, Bytes fences) -> {
         out.u8(15).varint(untilMillis).varint(writes.size());
         writes.forEach((key, version) -> version.write(out.bytes(key)));
+        out.bytes(fences);
       }
     }
   }
@@ -229,7 +232,7 @@ public sealed interface LogRecord {
     for (int left = in.count(Version.SIZE); left > 0; left--) {
       writes.put(in.bytes(), Version.read(in));
     }
-    return new Removals(untilMillis, writes);
+    return new Removals(untilMillis, writes, in.bytes());
   }
 
   private static Collect readCollect(ByteReader in) throws MalformedException {

@@ -51,8 +51,11 @@ final class SyncFormatTest {
   @Test
   void removalsMatchTheirSample() throws MalformedException {
     assertSample(
-        "010f" + "07" + "01" + "016b" + "00".repeat(Version.SIZE),
-        new LogRecord.Removals(7, new TreeMap<>(Map.of(Bytes.utf8("k"), Version.NONE))));
+        "010f" + "07" + "01" + "016b" + "00".repeat(Version.SIZE) + "020500",
+        new LogRecord.Removals(
+            7,
+            new TreeMap<>(Map.of(Bytes.utf8("k"), Version.NONE)),
+            Bytes.wrap(new byte[] {5, 0})));
   }
 
   @Test

@@ -15,6 +15,7 @@ import dev.gamut.node.statemachine.CopyMarks;
 import dev.gamut.node.statemachine.DeduplicationTable;
 import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.statemachine.EarlierWrites.Rule;
+import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.statemachine.StateLoader;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /// Applies what the log of a leaderless replica has of the replacement of a table by a copy
 /// ([CopyRequest]). Such a record has format 3, beside [LogRecord]'s format 1: `format u8 = 3 ·
@@ -47,6 +49,7 @@ public final class CopyRecords {
   private final ShownChanges changes;
   private final CopyMarks marks;
   private final MigrationWatch watch;
+  private final Fences fences;
 
   /// Of writes to the table whose place this one has taken.
   private final DeduplicationTable inherited;
@@ -65,6 +68,7 @@ public final class CopyRecords {
     this.held = held;
     this.tree = tree;
     this.marks = new CopyMarks(descriptor);
+    this.fences = new Fences(descriptor);
     this.inherited = new DeduplicationTable(StoreKeys.protocol(descriptor));
   }
 
@@ -88,6 +92,11 @@ public final class CopyRecords {
 
   public CopyMarks marks() {
     return marks;
+  }
+
+  /// Returns the fencing tokens of earlier ordered tables, which a later one enforces again.
+  public Fences fences() {
+    return fences;
   }
 
   public DeduplicationTable inherited() {
@@ -124,13 +133,13 @@ public final class CopyRecords {
   }
 
   private Bytes note(CopyRequest request, LogEntry entry, Store.Batch batch) {
+    Consumer<Bytes> adoptFences = tokens -> fences.adopt(tokens, batch);
     switch (request) {
       case CopyRequest.LockAll lock -> marks.lock(lock.attempt());
-      // Leaderless tables take no fencing tokens.
       case CopyRequest.AdoptState(_, _, Bytes page) ->
-          EarlierWrites.adopt(page, Rule.OVERWRITE_WITHOUT_FINGERPRINTS, inherited, _ -> {});
+          EarlierWrites.adopt(page, Rule.OVERWRITE_WITHOUT_FINGERPRINTS, inherited, adoptFences);
       case CopyRequest.MergeOutcomes(_, List<Bytes> pages) ->
-          pages.forEach(page -> EarlierWrites.adopt(page, Rule.MERGE, inherited, _ -> {}));
+          pages.forEach(page -> EarlierWrites.adopt(page, Rule.MERGE, inherited, adoptFences));
       case CopyRequest.NoteProgress noted -> {
         return marks.note(noted);
       }
@@ -183,10 +192,10 @@ public final class CopyRecords {
     inherited.clear();
     Runnable last =
         () -> {
-          if (marks.openedFor() == 0 && !isMigrated) {
+          if (!marks.hasBeenFilled() && !isMigrated) {
             done.run();
           } else {
-            watch.load(done);
+            fences.load(store, () -> watch.load(done));
           }
         };
     StateLoader.load(store, inherited, descriptor, () -> marks.load(store, last));

@@ -279,7 +279,8 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   private void apply(
       LogEntry entry, LogRecord record, Map<Bytes, Item> items, Store.Batch batch, Done done) {
-    if (record instanceof LogRecord.Removals(long untilMillis, var writes)) {
+    if (record instanceof LogRecord.Removals(long untilMillis, var writes, Bytes fences)) {
+      copying.fences().adopt(fences, batch);
       migration.adopt(untilMillis, writes, batch);
     }
     migration.advance(entry.time(), batch);

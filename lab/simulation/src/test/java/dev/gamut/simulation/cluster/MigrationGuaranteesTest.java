@@ -1,0 +1,95 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.ThreeSites.expect;
+import static dev.gamut.simulation.cluster.ThreeSites.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.wire.CatalogChange;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A migration suspends neither fencing nor the availability of sessions.
+final class MigrationGuaranteesTest {
+  private static final Condition ALWAYS = new Condition.Always();
+  private static final TableSpec CONSENSUS =
+      TableSpec.consensus("t").withReplicas(3).withPartitions(2);
+  private static final TableSpec LEADERLESS =
+      TableSpec.leaderless("t").withReplicas(1).withPartitions(1);
+
+  private final ThreeSites sites = new ThreeSites();
+
+  private static Call fencedPut(long token) {
+    return ConvertingCluster.put("t", "k", "v", new Condition.Fenced("lock", token, ALWAYS));
+  }
+
+  private PartitionDescriptor partition() {
+    return sites.table("t").partitions().getFirst();
+  }
+
+  @Test
+  void fencingTokensOutlastConvergentTablesAndTheirReplicas() {
+    sites.create(CONSENSUS);
+    write(sites.client, fencedPut(7));
+    sites.convert(TableSpec.multiLeader("t").withReplicas(1).byRange("m"));
+    sites.convert(LEADERLESS);
+    NodeId from = partition().replicas().getFirst();
+    NodeId to = new NodeId(from.value() % 3 + 1);
+    sites.change(new CatalogChange.MoveReplica(partition().id(), from, to, false));
+    assertTrue(
+        sites.holdsWithin(() -> sites.catalog().replacedBy(partition().table()) == null, 90));
+    assertEquals(List.of(to), partition().participants());
+    sites.restart(to);
+    sites.convert(CONSENSUS);
+    assertEquals(
+        Failure.Reason.FENCED,
+        expect(Reply.Failed.class, sites.client, fencedPut(6)).failure().reason());
+    write(sites.client, fencedPut(7));
+  }
+
+  static Stream<TableSpec> independentOfCatalog() {
+    return Stream.of(LEADERLESS, TableSpec.local("t").withPartitions(1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("independentOfCatalog")
+  void aSessionOfManyTablesDoesNotWaitForTheCatalog(TableSpec source) {
+    sites.create(source);
+    write(sites.client, ConvertingCluster.put("t", "k", "text prevents the cutover", ALWAYS));
+    var _ = sites.begin(LEADERLESS.counters());
+    NodeId node = partition().replicas().getFirst();
+    ProgramClient client = sites.clientNear(node);
+    ReadTerms terms =
+        new ReadTerms(Level.session(), false, TIMEOUT_NANOS)
+            .in(new SessionMarks(SessionToken.EMPTY));
+    for (int i = 0; i < 9; i++) {
+      sites.create(LEADERLESS.named("later" + i));
+      var _ = expect(Reply.Read.class, client, new Call.Get("later" + i, Key.of("k"), terms));
+    }
+    NetworkPartition _ = sites.isolate(node, client);
+    sites.world.runFor(10 * SECOND);
+    long startNanos = sites.world.nowNanos();
+    assertNotNull(expect(Reply.Read.class, client, new Call.Get("t", Key.of("k"), terms)).item());
+    long millis = (sites.world.nowNanos() - startNanos) / 1_000_000;
+    assertTrue(millis < 100, () -> "the read took " + millis + " ms");
+  }
+}
