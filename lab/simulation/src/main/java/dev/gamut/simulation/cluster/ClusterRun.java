@@ -1,6 +1,5 @@
 package dev.gamut.simulation.cluster;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.TestMode;
 import dev.gamut.checker.history.History;
@@ -8,7 +7,6 @@ import dev.gamut.checker.linearizability.CheckResult;
 import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
-import dev.gamut.model.Item;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.FaultKind;
@@ -31,7 +29,6 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -316,9 +313,7 @@ public final class ClusterRun {
     String apart = settling.convergence();
     if (apart == null && shape.strategy().hasQuorums()) {
       apart = settling.leaderless();
-      Map<Bytes, Item> held = cluster.held(load.table());
-      load.readLast(held);
-      apart = apart == null ? settling.delivery(() -> load.feedFault(held)) : apart;
+      load.readLast(cluster.held(load.table()));
     }
     String unfinished = apart == null ? settling.transactions() : apart;
     String wrong = unfinished == null ? settling.indexes() : unfinished;

@@ -16,7 +16,6 @@ final class ConvergenceWait {
   private static final long CONVERGED_WITHIN_NANOS = 30 * SECOND;
   private static final long MOVED_WITHIN_NANOS = 60 * SECOND;
   private static final long COLLECTED_WITHIN_NANOS = 60 * SECOND;
-  private static final long DELIVERED_WITHIN_NANOS = 5 * SECOND;
 
   private final SimulatedWorld world;
   private final SimulatedCluster cluster;
@@ -109,11 +108,6 @@ final class ConvergenceWait {
   @Nullable String leaderless() {
     String uncompared = compared();
     return uncompared == null ? collected() : uncompared;
-  }
-
-  /// Waits until consumers have received the last changes.
-  @Nullable String delivery(Supplier<@Nullable String> look) {
-    return waitFor(look, DELIVERED_WITHIN_NANOS);
   }
 
   /// Waits until all replicas have compared with each other what they hold since they converged.

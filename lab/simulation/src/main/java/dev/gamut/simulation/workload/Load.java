@@ -303,11 +303,6 @@ public final class Load {
     return operators.fault();
   }
 
-  /// Returns how a consumer of the change feed differs from the converged items, or null.
-  public @Nullable String feedFault(Map<Bytes, Item> held) {
-    return operators.feedFault(held);
-  }
-
   /// Finishes the contract test after replicas have converged. Returns its violations, or null.
   public @Nullable String checkContract() {
     return contract == null ? null : contract.check();

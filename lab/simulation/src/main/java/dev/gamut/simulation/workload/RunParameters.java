@@ -183,17 +183,12 @@ public record RunParameters(
   boolean hasContractTable(SimulatedWorld world) {
     return beside.contains(Workload.CONTRACT)
         || Stream.of(
+                Workload.BOUNDED_READS,
                 Workload.COUNTERS,
                 Workload.EVENTUAL_READS,
                 Workload.REPEATED_WRITES,
                 Workload.SESSIONS)
             .anyMatch(kind -> has(world, kind));
-  }
-
-  /// Whether somebody reads with a bound at a distant node. Two entries at a time would not keep up
-  /// with the writes there.
-  boolean hasBoundedReads(SimulatedWorld world) {
-    return strategy.ordersWrites() && replicas > 1 && has(world, Workload.BOUNDED_READS) && !tight;
   }
 
   /// Whether an operator has other replicas lead all the time.

@@ -1,9 +1,7 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.call.ClientCore;
-import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
@@ -11,7 +9,6 @@ import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +26,6 @@ final class SideWorkloads {
   private final LockUsers locks = new LockUsers();
   private final List<GlobalIndexUser> indexed = new ArrayList<>();
   private final GlobalIndexUser.SharedIndex shared = new GlobalIndexUser.SharedIndex();
-  private final List<LeaderlessFollower> followers = new ArrayList<>();
   private final @Nullable ExpiringItems expiring;
   private final @Nullable TransactionUsers transactions;
   private final @Nullable TravellingTables travelling;
@@ -48,17 +44,6 @@ final class SideWorkloads {
     boolean isMixed = shape.strategy().ordersWrites() && shape.has(world, Workload.MIXED_ITEMS);
     mixed = isMixed ? new MixedItems(world, shape) : null;
     typed = new TypedCalls(world, shape);
-  }
-
-  /// What is wrong with the changes of leaderless tables; null for nothing.
-  @Nullable String feedFault(Map<Bytes, Item> held) {
-    for (LeaderlessFollower follower : followers) {
-      String fault = follower.fault(held, shape.damagedDisks(world.seed()) > 0);
-      if (fault != null) {
-        return fault;
-      }
-    }
-    return null;
   }
 
   /// What is wrong with the transactions, global indexes and travelling tables of a run; null for
@@ -111,9 +96,6 @@ final class SideWorkloads {
     if (shape.isForUsersOnly(world)) {
       new Intruder(seat, table, addresses, world.entropy("intruder")).begin();
     }
-    if (shape.hasBoundedReads(world)) {
-      new BoundedReads(seat, shape, world.entropy("bounded reads")).begin();
-    }
     if (shape.hasBackups(world) && transactions != null) {
       new CutReader(seat, world.entropy("backups")).begin();
     }
@@ -130,18 +112,12 @@ final class SideWorkloads {
   }
 
   private void follow(Seat seat, TableSpec table) {
-    if (table.changesMillis() == 0) {
+    if (table.changesMillis() == 0 || !table.strategy().ordersWrites()) {
       return;
     }
     String client = seat.process().machine().name();
     RandomSource entropy = world.entropy("follower of " + client + " in " + table.name());
-    if (table.strategy().ordersWrites()) {
-      new ChangeFollower(seat, table, List.of(), entropy).begin();
-    } else {
-      LeaderlessFollower follower = new LeaderlessFollower(seat, table, entropy);
-      followers.add(follower);
-      follower.begin();
-    }
+    new ChangeFollower(seat, table, List.of(), entropy).begin();
   }
 
   private void followByPage(Seat seat, TableSpec table, List<String> addresses) {

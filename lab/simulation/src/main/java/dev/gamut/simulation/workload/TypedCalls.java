@@ -67,8 +67,6 @@ final class TypedCalls {
     boolean hasTransactions = shape.strategy().ordersWrites() && entropy.chance(0.6);
     if (hasTransactions) {
       tables.add(TypedTransactions.TABLE);
-    } else {
-      tables.add(entropy.chance(0.5) ? TypedCounter.TABLE : TypedSet.TABLE);
     }
   }
 
@@ -118,12 +116,11 @@ final class TypedCalls {
     return switch (table) {
       case TypedUpdates.TABLE -> new TypedUpdates(setup, carts, isMerging);
       case TypedTransactions.TABLE -> new TypedTransactions(setup, ledgers);
-      case TypedCounter.TABLE -> new TypedCounter(setup, client);
       case TypedScans.TABLE -> new TypedScans(setup, listings, shape.strategy().ordersWrites());
       case TypedLocks.TABLE -> new TypedLocks(setup, lock);
       case TypedFeed.TABLE ->
           client == 0 && index == 0 ? feed.new Writer(setup) : feed.new Member(setup);
-      default -> new TypedSet(setup);
+      default -> throw new IllegalArgumentException("no workload uses " + table);
     };
   }
 
@@ -163,10 +160,6 @@ final class TypedCalls {
   }
 
   private TableSpec withQuorums(String table) {
-    if (!table.equals(TypedUpdates.TABLE)) {
-      TableSpec kind = specs.withQuorums(table, true);
-      return table.equals(TypedCounter.TABLE) ? kind.counters() : kind.addWins();
-    }
     TableSpec kind = specs.withQuorums(table, isMerging);
     if (!kind.strategy().isOfSites() && entropy.chance(0.15)) {
       return kind.with(kind.quorums().onlyConditional());

@@ -38,7 +38,7 @@ public enum Workload {
   /// Tables are replaced by copies with another strategy or other partitions.
   CONVERTED_TABLES,
 
-  /// Applications use the update loops, transactions, counters and sets of the typed Java API.
+  /// Applications use the update loops and transactions of the typed Java API.
   TYPED_CALLS,
 
   /// Every kind of write, retry and slow reader meets on the same items.

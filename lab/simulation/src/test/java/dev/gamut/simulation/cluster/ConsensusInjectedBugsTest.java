@@ -13,7 +13,6 @@ import static dev.gamut.simulation.cluster.ScriptedFault.stallDisk;
 import static dev.gamut.simulation.cluster.ScriptedFault.stallStore;
 import static dev.gamut.simulation.event.FaultKind.CONNECTION_RESET;
 import static dev.gamut.simulation.event.FaultKind.READS_SLOW;
-import static dev.gamut.simulation.workload.Workload.BOUNDED_READS;
 import static dev.gamut.simulation.workload.Workload.CHANGES_BY_PAGE;
 import static dev.gamut.simulation.workload.Workload.CONTRACT;
 import static dev.gamut.simulation.workload.Workload.FLAGS;
@@ -78,10 +77,10 @@ final class ConsensusInjectedBugsTest {
             .with(FLAGS)
             .seconds(8)
             .latency(30),
-        detect(Defect.TRUST_ANY_BOUND, "reads with a bound show what is older")
-            .with(BOUNDED_READS)
+        detect(Defect.TRUST_ANY_BOUND, "guarantees .*\\b7[,\\]]")
+            .with(CONTRACT)
             .seconds(8)
-            .latency(100),
+            .every(2_000, isolate(1_900)),
         detect(Defect.SKIP_SESSION_MARK, "guarantees .*\\b8[,\\]]").with(CONTRACT).latency(100),
         detect(Defect.DEGRADE_NAMED_LEVELS, "a linearizable read was given less").with(FLAGS),
         detect(Defect.SCAN_WITHOUT_READ_INDEX, NOT_LINEARIZABLE)

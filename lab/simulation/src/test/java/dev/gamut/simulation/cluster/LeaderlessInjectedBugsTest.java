@@ -12,7 +12,7 @@ import static dev.gamut.simulation.event.FaultKind.FRAME_LOST;
 import static dev.gamut.simulation.workload.Workload.CONTRACT;
 import static dev.gamut.simulation.workload.Workload.INDEX_AND_EXPIRY;
 import static dev.gamut.simulation.workload.Workload.LEADERLESS_COUNTERS;
-import static dev.gamut.simulation.workload.Workload.TYPED_CALLS;
+import static dev.gamut.simulation.workload.Workload.SETS;
 
 import dev.gamut.base.Defect;
 import dev.gamut.model.ConflictPolicy;
@@ -39,10 +39,9 @@ final class LeaderlessInjectedBugsTest {
             .leaderless()
             .load(2, 20, 100)
             .fault(FRAME_LOST, 0.2),
-        detect(Defect.IGNORE_TWINS, "a typed set has its elements")
+        detect(Defect.IGNORE_TWINS, STALE_READ)
             .leaderless()
-            .with(TYPED_CALLS)
-            .clients(3)
+            .with(SETS)
             .load(1, 4, 2)
             .seconds(12)
             .every(2_500, isolate(1_500)),
@@ -74,11 +73,10 @@ final class LeaderlessInjectedBugsTest {
         detect(Defect.CORRUPT_TAKEN_VALUE, "anti-entropy: .* Differs")
             .leaderless(ONE_REPLICA)
             .load(1, 100, 20),
-        detect(Defect.TRUST_POSITION_OF_ANOTHER, "change feed: the last change of")
+        detect(Defect.TRUST_POSITION_OF_ANOTHER, "guarantees .*\\b22[,\\]]")
             .leaderless()
-            .changeFeed()
-            .clients(4)
-            .load(1, 40, 50)
+            .with(CONTRACT)
+            .seconds(10)
             .every(1_500, kill(1_000)));
   }
 
