@@ -89,10 +89,10 @@ final class AvailabilityRules {
   }
 
   /// A transaction with an operation ID reports an unavailable partition as a conflict, because its
-  /// retry needs a new ID.
-  static boolean isAbortedAsUnavailable(Exchange call) {
+  /// retry needs a new ID. So does one that a failover aborts.
+  private boolean isAbortedAsUnavailable(Exchange call) {
     return call.result().status() == Status.CONFLICT
-        && call.result().message().contains("unavailable: ");
+        && (call.result().message().contains("unavailable: ") || !rejections.mayCollide(call));
   }
 
   /// A replica whose disk may have had the only copy of a write is not rebuilt without force (26).
@@ -104,12 +104,19 @@ final class AvailabilityRules {
                 recent.contains(fault)
                     || (fault.kind() == Fault.Kind.DISK_LOSS
                         && fault.fromNanos() < call.end()
-                        && timeline
-                            .settings(
-                                fault.fromNanos() - Environment.CONVERGENCE_NANOS, fault.toNanos())
-                            .stream()
-                            .anyMatch(table -> table.writeQuorum() == 1)))
+                        && mayHaveHadOnlyCopy(fault, call)))
         .toList();
+  }
+
+  /// A feed also needs the local tables that migrations have replaced since its position (21).
+  private boolean mayHaveHadOnlyCopy(Fault loss, Exchange call) {
+    long position = call.basis() == null ? -Environment.NEVER : call.basis().start();
+    return timeline
+            .settings(loss.fromNanos() - Environment.CONVERGENCE_NANOS, loss.toNanos())
+            .stream()
+            .anyMatch(table -> table.writeQuorum() == 1)
+        || (call.reads(Request.Path.FEED)
+            && timeline.settings(position, loss.toNanos()).stream().anyMatch(Settings::isLocal));
   }
 
   private static String kind(Exchange call) {

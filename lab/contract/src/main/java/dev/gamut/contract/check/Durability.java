@@ -84,18 +84,6 @@ record Durability(Timeline timeline, Environment environment) {
         .anyMatch(each -> !each.isOrdered() && replaced >= awaited(each, hasFault));
   }
 
-  /// Returns whether a node may have left with the only copy of a local table that a migration has
-  /// replaced. Its items were copied, but its changes are gone (21).
-  boolean mayHaveDrainedLocalPredecessor(Exchange call) {
-    return environment.faults(Fault.Kind.MAINTENANCE).stream()
-            .anyMatch(scaling -> !scaling.nodes().isEmpty() && scaling.fromNanos() < call.end())
-        && timeline.commands.stream()
-            .filter(
-                command -> command.mayHaveRun(Request.Verb.MIGRATE) && command.start() < call.end())
-            .flatMap(migration -> timeline.settings(migration.start(), migration.start()).stream())
-            .anyMatch(Settings::isLocal);
-  }
-
   /// During a fault, a read must not wait for more replicas than its level needs (30).
   private static int awaited(Settings table, boolean hasFault) {
     if (!hasFault) {

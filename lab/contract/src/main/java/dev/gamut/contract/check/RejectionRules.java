@@ -76,9 +76,7 @@ final class RejectionRules {
                   && timeline.ranDuring(call.start(), call.end(), Request.Verb.RENAME));
       case REJECTED -> !isValid(call);
       case CONFLICT ->
-          call.request() instanceof Request.Write write
-              && write.form() == Request.Form.TRANSACTION
-              && (mayCollide(call) || AvailabilityRules.isAbortedAsUnavailable(call));
+          call.request() instanceof Request.Write write && write.form() == Request.Form.TRANSACTION;
       case CONDITION_FAILED ->
           mutations(call)
               .anyMatch(
@@ -95,14 +93,13 @@ final class RejectionRules {
       case GONE ->
           timeline.durability().isExceeded(call)
               || timeline.durability().mayHaveOnlyNewReplicas(call)
-              || timeline.durability().mayHaveDrainedLocalPredecessor(call)
               || timeline.ranBefore(
                   call.end(), Request.Verb.DROP, Request.Verb.RESTORE, Request.Verb.RENAME);
     };
   }
 
   /// Guarantee 30 excepts contention. Another write can hold a key until nodes have recovered.
-  private boolean mayCollide(Exchange call) {
+  boolean mayCollide(Exchange call) {
     return timeline.table.calls().stream()
         .anyMatch(
             other ->

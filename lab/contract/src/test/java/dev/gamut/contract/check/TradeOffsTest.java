@@ -200,14 +200,10 @@ final class TradeOffsTest {
   }
 
   @Test
-  void theChangesOfAReplacedLocalTableAreGoneOnlyAfterADrain() {
+  void aDrainRetainsTheChangesOfAReplacedLocalTable() {
     Script script = new Script("strategy=local", "replicas=1");
     script.command(Verb.MIGRATE, Map.of("strategy", "consensus", "replicas", "3"));
-    script.time = 100;
     script.drain();
-    script.status = Status.GONE;
-    script.readAll(Path.FEED, "");
-    script.time = 50;
     script.status = Status.GONE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.readAll(Path.FEED, ""));
   }
@@ -222,9 +218,15 @@ final class TradeOffsTest {
     Result aborted = Result.of(Status.CONFLICT, "'k' of table t: unavailable: no leader");
     script.describe("n1", "n2", "n3");
     script.cutFrom("n2", "n3");
+    script.add(transaction, Result.of(Status.CONFLICT, ""), null);
     script.add(transaction, aborted, null);
     script.node = "n2";
     script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.add(transaction, aborted, null));
+
+    Script healthy = new Script();
+    healthy.assertViolatedBy(
+        Guarantee.AVAILABILITY,
+        () -> healthy.add(transaction, Result.of(Status.CONFLICT, ""), null));
   }
 
   @Test
@@ -344,6 +346,22 @@ final class TradeOffsTest {
     script.describe("n1", "n2", "n3");
     script.cutFrom("n2", "n3");
     script.node = "n2";
+    Result failed = Result.of(Status.UNAVAILABLE, "");
+    script.add(before.request(), failed, before);
+    script.assertViolatedBy(
+        Guarantee.AVAILABILITY, () -> script.add(after.request(), failed, after));
+  }
+
+  @Test
+  void aLostDiskBlocksAFeedOnlyFromAPositionInAReplacedLocalTable() {
+    Script script = new Script("strategy=local", "replicas=1");
+    Exchange before = script.readAll(Path.FEED, "1");
+    script.command(Verb.MIGRATE, Map.of("strategy", "consensus", "replicas", "3"));
+    Exchange after = script.readAll(Path.FEED, "2");
+    script.describe("n1", "n2", "n3");
+    script.time += 60_000;
+    script.loseDisk();
+    script.time += 60_000;
     Result failed = Result.of(Status.UNAVAILABLE, "");
     script.add(before.request(), failed, before);
     script.assertViolatedBy(
