@@ -7,6 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -158,9 +159,15 @@ public sealed interface Reply {
   /// @param next what the next page is asked with
   /// @param isGone whether some that were asked for are no longer kept: all behind `next` are
   /// @param doubt why a replica could not be asked that may still keep them; empty when all were
+  /// @param past that of the changes' authors, if the table has a global index
   record PartitionChanges(
-      List<Result.EncodedChange> records, Bytes next, boolean isGone, String doubt)
-      implements Reply {}
+      List<Result.EncodedChange> records, Bytes next, boolean isGone, String doubt, CausalPast past)
+      implements Reply {
+    public PartitionChanges(
+        List<Result.EncodedChange> records, Bytes next, boolean isGone, String doubt) {
+      this(records, next, isGone, doubt, CausalPast.EMPTY);
+    }
+  }
 
   /// An item with its key.
   record Row(Key key, Item item) {}

@@ -67,7 +67,8 @@ final class IndexBuild implements Backfill.Target {
 
   void begin() {
     long build = turn.surroundings().entropy().nextLong() & Long.MAX_VALUE;
-    turn.note(IndexState.building(build), () -> clear(build, null));
+    List<Call> unseal = IndexRows.seals(turn.worker.rows).stream().map(turn::delete).toList();
+    turn.note(IndexState.building(build), () -> turn.write(unseal, () -> clear(build, null)));
   }
 
   private void clear(long build, @Nullable Bytes resume) {

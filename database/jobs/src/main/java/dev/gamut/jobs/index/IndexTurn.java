@@ -3,7 +3,9 @@ package dev.gamut.jobs.index;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CausalRelay;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
@@ -14,6 +16,7 @@ import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.jobs.turn.TableReader;
 import dev.gamut.jobs.turn.Turn;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.IndexOverflow;
@@ -26,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -52,11 +56,39 @@ final class IndexTurn {
   private long knownMillis;
   private IndexHorizon horizon = new IndexHorizon();
 
+  /// The unconfirmed causal past of each partition's changes, where there is any.
+  private final Map<PartitionId, CausalPast> pasts = new TreeMap<>();
+
   IndexTurn(IndexWorker worker, Turn turn) {
     this.worker = worker;
     this.turn = turn;
     this.reader =
-        new TableReader(turn, worker.table(), worker.table, () -> new IndexBuild(this).begin());
+        new TableReader(turn, this::askTable, worker.table, () -> new IndexBuild(this).begin());
+  }
+
+  private void askTable(Call call, Consumer<Reply> done) {
+    worker
+        .table()
+        .accept(
+            call,
+            reply -> {
+              if (call instanceof Call.ReadChanges read
+                  && reply instanceof Reply.PartitionChanges page) {
+                pasts.compute(
+                    read.partition(), (_, _) -> page.past().isEmpty() ? null : page.past());
+              }
+              done.accept(reply);
+            });
+  }
+
+  /// Returns the terms of a write after which readers can observe that a document has no row.
+  private WriteTerms withCausalPast() {
+    WriteTerms terms = WriteTerms.within(Turn.TIMEOUT_NANOS);
+    return pasts.values().stream()
+        .reduce(CausalPast::and)
+        .map(CausalRelay::new)
+        .map(terms::in)
+        .orElse(terms);
   }
 
   Surroundings surroundings() {
@@ -105,8 +137,7 @@ final class IndexTurn {
   }
 
   Call delete(Key row) {
-    return new Call.Delete(
-        worker.rows.name(), row, condition(), WriteTerms.within(Turn.TIMEOUT_NANOS));
+    return new Call.Delete(worker.rows.name(), row, condition(), withCausalPast());
   }
 
   void note(IndexState state, Runnable then) {
@@ -141,7 +172,13 @@ final class IndexTurn {
 
   void recordBuild(long build, ChangePosition end, Runnable then) {
     horizon.setBuild(build);
-    extendHorizon(end, then);
+    List<Call> seals = IndexRows.seals(worker.rows).stream().map(this::seal).toList();
+    write(seals, () -> extendHorizon(end, then));
+  }
+
+  private Call seal(Key key) {
+    Value empty = Value.bytes(Bytes.EMPTY);
+    return new Call.Put(worker.rows.name(), key, empty, condition(), withCausalPast());
   }
 
   private void extendHorizon(ChangePosition position, Runnable then) {

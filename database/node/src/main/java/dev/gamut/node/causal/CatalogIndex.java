@@ -70,6 +70,12 @@ final class CatalogIndex {
     return requireNonNull(tables.get(partition.table())).spec();
   }
 
+  /// Returns whether a request is for the table of a global index.
+  boolean isForIndex(Request request) {
+    Table table = tables.get(tableIds.get(request.envelope().partition()));
+    return table != null && GlobalIndex.isTable(table.spec());
+  }
+
   /// Returns the keys that a request reads or writes.
   List<Dependencies.Scope> scopesOf(Request request) {
     TableId table = tableIds.getOrDefault(request.envelope().partition(), TableId.CATALOG);
@@ -78,7 +84,8 @@ final class CatalogIndex {
       case Operation.Write write -> List.of(scope(table, write.encodedKey()));
       case Operation.OfTransaction(TransactionRequest.Submitted all) -> scopesOf(all.steps());
       case Operation.OfTransaction(TransactionRequest.Prepare part) -> scopesOf(part.steps());
-      case Operation.PagedRead _ -> List.of(scope(table, Bytes.EMPTY));
+      case Operation.PagedRead _, Operation.ReadChanges _, Operation.OfCopy _ ->
+          List.of(scope(table, Bytes.EMPTY));
       default -> List.of();
     };
   }

@@ -21,6 +21,7 @@ import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.StoredDots;
 import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -94,9 +95,12 @@ public final class CausalRequests {
     Bytes session = request.envelope().session();
     CausalPast sent = session.isEmpty() ? null : SessionNeed.causalPast(session);
     if (sent == null) {
-      if (request.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare _)
-          && hasDependencies()) {
+      if (isPrepare(request) && hasDependencies()) {
         first.run(() -> prepare(call));
+      } else if (isPrepare(request)) {
+        router.accept(new Tracked(call, withReceipt(request), CausalPast.EMPTY), from);
+      } else if (request.operation() instanceof Operation.OfCopy(CopyRequest.LockAll _)) {
+        router.accept(new Locking(call), from);
       } else {
         router.accept(call, from);
       }
@@ -109,20 +113,47 @@ public final class CausalRequests {
     }
   }
 
+  private static boolean isPrepare(Request request) {
+    return request.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare _);
+  }
+
+  private static Request withReceipt(Request request) {
+    return new Request(
+        request.envelope().at(request.envelope().level(), true), request.operation());
+  }
+
   private boolean hasDependencies() {
     return !registry.current().entries().isEmpty();
   }
 
-  /// A transaction reaches its other partitions in requests, which can overtake peer frames.
+  /// A transaction reaches its other partitions in requests, which can overtake peer frames. So can
+  /// their responses.
   private void prepare(NodeCall call) {
     CausalPast past = new CausalPast(SessionMark.NONE, dependenciesOf(call.request()));
     Bytes need = past.appendTo(new SessionNeed(HybridTime.ZERO, SessionMark.NONE).encode());
-    router.accept(
-        past.isEmpty() ? call : new Tracked(call, withSession(call.request(), need), past), first);
+    Request request = past.isEmpty() ? call.request() : withSession(call.request(), need);
+    router.accept(new Tracked(call, withReceipt(request), past), first);
+  }
+
+  /// Records another node's dependencies of a request's keys, if they have overtaken its peer
+  /// frames.
+  private void adopt(Request request, CausalPast relayed) {
+    SessionMark known = dependenciesOf(request);
+    SessionMark missing =
+        confirmations
+            .remainder(relayed.inherited())
+            .filter(dot -> known.sequenceOf(dot.origin()) < dot.sequence());
+    if (!missing.isEmpty()) {
+      var _ = registry.add(confirmations.index().scopesOf(request), missing);
+    }
   }
 
   private void write(NodeCall call, CausalPast sent) {
-
+    if (confirmations.index().isForIndex(call.request())) {
+      adopt(call.request(), sent);
+      router.accept(call, first);
+      return;
+    }
     Waiting write = new Waiting(call, sent, first.monotonicNanos());
     List<Dot> awaited = awaited(write);
     if (awaited.isEmpty()) {
@@ -248,6 +279,50 @@ public final class CausalRequests {
     waiting.clear();
   }
 
+  /// Delays a migration's cutover until the catalog's voters have the table's dependencies. Every
+  /// node then receives them before it learns of the cutover.
+  private final class Locking implements DelegatingCall {
+    private final NodeCall call;
+
+    Locking(NodeCall call) {
+      this.call = call;
+    }
+
+    @Override
+    public NodeCall call() {
+      return call;
+    }
+
+    @Override
+    public void answer(Result result, @Nullable Receipt receipt) {
+      if (result instanceof Result.CopyState && hasDependencies()) {
+        first.run(
+            () -> {
+              Dependencies awaited =
+                  registry.current().within(confirmations.index().scopesOf(request()).getFirst());
+              confirmations.poll(awaited.dots());
+              answerOnceShared(awaited, result, receipt);
+            });
+      } else {
+        call.answer(result, receipt);
+      }
+    }
+
+    private void answerOnceShared(Dependencies awaited, Result result, @Nullable Receipt receipt) {
+      long nowNanos = first.monotonicNanos();
+      if (registry.isSharedWithCatalog(awaited)) {
+        call.answer(result, receipt);
+      } else if (nowNanos < deadlineNanos()) {
+        var _ =
+            first
+                .loop()
+                .schedule(nowNanos + POLL_NANOS, () -> answerOnceShared(awaited, result, receipt));
+      } else {
+        call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.TIMED_OUT)), null);
+      }
+    }
+  }
+
   /// A call whose receipt returns the session's past.
   private final class Tracked implements DelegatingCall {
     private final NodeCall call;
@@ -278,7 +353,13 @@ public final class CausalRequests {
       if (attempt != 0 && isRejection(result)) {
         first.run(() -> registry.withdraw(attempt));
       }
-      if (receipt == null || (sent.isEmpty() && !hasDependencies())) {
+      if (receipt != null && isPrepare(request) && !CausalPast.of(receipt).isEmpty()) {
+        first.run(
+            () -> {
+              adopt(request, CausalPast.of(receipt));
+              call.answer(result, past().addTo(receipt));
+            });
+      } else if (receipt == null || (sent.isEmpty() && !hasDependencies())) {
         call.answer(result, receipt);
       } else {
         first.run(() -> call.answer(result, past().addTo(receipt)));

@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionMark;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,6 +111,27 @@ record Dependencies(List<Entry> entries) {
       }
     }
     return inherited;
+  }
+
+  /// Returns the entries that apply to some key of a table.
+  Dependencies within(Scope table) {
+    return new Dependencies(
+        entries.stream()
+            .filter(
+                each ->
+                    !each.isWithdrawn()
+                        && (table.contains(each.scope()) || each.scope().contains(table)))
+            .toList());
+  }
+
+  /// Returns whether an entry is present, possibly widened.
+  boolean includes(Entry entry) {
+    return entries.stream()
+        .anyMatch(
+            each ->
+                each.implies(entry)
+                    || (each.dot().origin() == CausalPast.WILDCARD
+                        && each.scope().contains(entry.scope())));
   }
 
   List<Dot> dots() {

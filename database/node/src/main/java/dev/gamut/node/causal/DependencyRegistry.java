@@ -6,6 +6,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Member;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.SiteTolerance;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.storage.journal.RecoveredGroup;
 import java.util.HashMap;
@@ -22,6 +23,8 @@ final class DependencyRegistry {
 
   /// Peers repeat their dependencies in every frame.
   private final Map<NodeId, Bytes> lastReceived = new HashMap<>();
+
+  private final Map<NodeId, Dependencies> ofPeers = new HashMap<>();
 
   private volatile Dependencies current = Dependencies.NONE;
   private boolean isRecovered;
@@ -104,11 +107,27 @@ final class DependencyRegistry {
   void receive(NodeId from, Bytes encoded) throws MalformedException {
     if (isRecovered && !encoded.equals(lastReceived.get(from))) {
       Dependencies received = Dependencies.read(new ByteReader(encoded));
+      ofPeers.put(from, received);
       lastReceived.put(from, Bytes.wrap(encoded.toByteArray()));
       update(
           current.and(
               received.without(confirmations::isConfirmed).entries(), confirmations.wildcard()));
     }
+  }
+
+  /// Returns whether a majority of the catalog's voters has the unconfirmed ones of some entries.
+  boolean isSharedWithCatalog(Dependencies awaited) {
+    List<Dependencies.Entry> entries = awaited.without(confirmations::isConfirmed).entries();
+    List<NodeId> voters = SiteTolerance.catalogVoters(node.catalog().get());
+    long informed =
+        voters.stream()
+            .filter(
+                voter ->
+                    voter.equals(node.settings().self())
+                        || entries.stream()
+                            .allMatch(ofPeers.getOrDefault(voter, Dependencies.NONE)::includes))
+            .count();
+    return informed > voters.size() / 2;
   }
 
   void runMaintenance() {

@@ -19,12 +19,15 @@ import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.Condition;
+import dev.gamut.model.IndexRange;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionToken;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.MessageFormat;
@@ -32,6 +35,7 @@ import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -126,6 +130,7 @@ final class CausalReadsTest {
 
   private void cut() {
     cuts.add(world.network().partition(nodes.subList(0, 1), nodes.subList(1, 3)));
+    world.network().dropFrames(_ -> false);
     world.runFor(6 * SECOND);
   }
 
@@ -200,6 +205,98 @@ final class CausalReadsTest {
     assertWaitsForCause();
   }
 
+  /// Places the only replica of the effects on the node that writes the causes.
+  private void createEffectsOnIsolatedNode() {
+    isolate(1, ordered().withPartitions(1).withReplicas(1).withChanges(Duration.ofHours(1)));
+    heal();
+    moveReplica("effects", ISOLATED);
+  }
+
+  private void moveReplica(String table, int node) {
+    PartitionDescriptor partition = cluster.table(table).partitions().getFirst();
+    NodeId from = partition.replicas().getFirst();
+    NodeId to = requireNonNull(nodes.get(node).id());
+    if (!from.equals(to)) {
+      cluster.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
+      world.runFor(10 * SECOND);
+    }
+  }
+
+  /// Keeps the causes from replicating. Client connections continue to work.
+  private void dropPeerFrames(boolean dropsDependencies) {
+    long causes = cluster.table("causes").partitions().getFirst().id().value();
+    WireFormat format = new WireFormat(_ -> null);
+    world
+        .network()
+        .dropFrames(
+            frame ->
+                format.split(MessageFormat.Traffic.PEER, frame).stream()
+                    .anyMatch(
+                        each ->
+                            each.partition() == causes
+                                || each.type().startsWith("Channel16")
+                                || (dropsDependencies && each.type().startsWith("Channel17"))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void absenceFromAGlobalIndexInheritsTheCauseOfTheDelete(boolean isBroadcast) {
+    createEffectsOnIsolatedNode();
+    cluster.change(new CatalogChange.CreateIndex("effects", IndexSpec.global("i", "a")));
+    Value document = Value.document("{\"a\":1}");
+    author.write(ISOLATED, new Call.Put("effects", KEY, document, ALWAYS, author.writing(0)));
+    world.runFor(5 * SECOND);
+    dropPeerFrames(!isBroadcast);
+    author.put(ISOLATED, "causes", KEY);
+    author.write(ISOLATED, new Call.Delete("effects", KEY, ALWAYS, author.writing(0)));
+    world.runFor(20 * SECOND);
+    cut();
+    IndexRange range = IndexRange.equalTo("i", List.of(1));
+    Call query =
+        new Call.Query("effects", range, PageRequest.first(9), reader.reading(Level.session()));
+    assertEquals(
+        List.of(), assertInstanceOf(Reply.Queried.class, reader.call(MAJORITY, query)).rows());
+    assertEquals("UNAVAILABLE", reader.readCause());
+  }
+
+  private void writeWithoutBroadcast() {
+    dropPeerFrames(true);
+    author.put(ISOLATED, "causes", KEY);
+    author.write(ISOLATED, new Call.Put("effects", KEY, VALUE, ALWAYS, author.writing(0)));
+  }
+
+  @Test
+  void aConditionOnAnotherPartitionInheritsItsCause() {
+    createEffectsOnIsolatedNode();
+    cluster.create(TableSpec.consensus("home").withReplicas(1).withPartitions(1));
+    moveReplica("home", MAJORITY);
+    writeWithoutBroadcast();
+    world.runFor(6 * SECOND);
+    List<Call.Part> parts =
+        List.of(
+            new Call.Part("home", KEY, ALWAYS, ConvertingCluster.put("home", "k", "v", ALWAYS)),
+            new Call.Part("effects", KEY, new Condition.Present(), null));
+    reader.write(MAJORITY, new Call.Transact(parts, reader.writing(0)));
+    cut();
+    assertEquals("UNAVAILABLE", reader.readCause());
+  }
+
+  @Test
+  void aMigratedEffectRetainsItsCause() {
+    createEffectsOnIsolatedNode();
+    writeWithoutBroadcast();
+    world.runFor(6 * SECOND);
+    Table before = cluster.begin(ordered().withChanges(Duration.ofHours(1)));
+    if (!cluster.isReplacedWithin(before, 20)) {
+      dropPeerFrames(false);
+      assertTrue(cluster.isReplacedWithin(before, 60));
+    }
+    cut();
+    var _ = reader.call(MAJORITY, new Call.GetCatalog(TIMEOUT_NANOS));
+    reader.observe(MAJORITY, KEY);
+    assertEquals("UNAVAILABLE", reader.readCause());
+  }
+
   @Test
   void dependenciesSurviveACrashOfAllNodes() {
     writeCause(leaderless("effects", 1));
@@ -215,19 +312,10 @@ final class CausalReadsTest {
   void anEffectThatIsReplicatedBeforeItsCauseBringsItsDependencies() {
     writeCause(leaderless("effects", 1));
     author.put(ISOLATED, "effects", KEY);
-    long causes = cluster.table("causes").partitions().getFirst().id().value();
-    WireFormat format = new WireFormat(_ -> null);
-    world
-        .network()
-        .dropFrames(
-            frame ->
-                format.split(MessageFormat.Traffic.PEER, frame).stream()
-                    .anyMatch(
-                        each -> each.partition() == causes || each.type().startsWith("Channel16")));
+    dropPeerFrames(false);
     heal();
     assertEquals("found", new User().get(ISOLATED, "effects", KEY, Level.atomic()));
     cut();
-    world.network().dropFrames(_ -> false);
     reader.observe(MAJORITY, KEY);
     assertWaitsForCause();
   }

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -21,10 +22,12 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
+import dev.gamut.simulation.world.MessageFormat;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
@@ -116,7 +119,8 @@ final class IndexQueriesTest {
     List<Key> written = new ArrayList<>();
     sites.workerReplies =
         (call, reply) -> {
-          if (call instanceof TableBoundCall(_, Call.Put put)) {
+          if (call instanceof TableBoundCall(_, Call.Put put)
+              && put.key().partitionKey().equals(IndexRows.STATE.partitionKey())) {
             written.add(put.key());
           }
           return reply;
@@ -161,6 +165,45 @@ final class IndexQueriesTest {
     }
     sites.workerReplies = (_, reply) -> reply;
     sites.world.runFor(5 * SECOND);
+    assertEquals(1, assertInstanceOf(Reply.Queried.class, replies.getFirst()).rows().size());
+  }
+
+  @Test
+  void anEventualQueryWaitsForAFollowerThatHasTheHeaderButNotTheRows() {
+    sites.create(
+        TableSpec.consensus("t")
+            .withReplicas(3)
+            .withPartitions(5)
+            .withChanges(Duration.ofHours(1)));
+    put("k", "1");
+    NodeId stale = new NodeId(3);
+    ProgramClient reader = sites.clientOf(stale);
+    sites.copier.machine().pause(5 * SECOND);
+    sites.change(new CatalogChange.CreateIndex("t", IndexSpec.global("i", "a", "b")));
+    sites.world.runFor(2 * SECOND);
+    NetworkPartition cut = sites.isolate(stale);
+    sites.world.runFor(30 * SECOND);
+    IndexRange range = IndexRange.equalTo("i", List.of("y"));
+    Bytes row = Key.of(requireNonNull(range.firstValue())).place(PartitionBy.HASH);
+    long lagging = sites.table("t.i").locate(row).id().value();
+    WireFormat format = new WireFormat(_ -> null);
+    sites
+        .world
+        .network()
+        .dropFrames(
+            frame ->
+                format.split(MessageFormat.Traffic.PEER, frame).stream()
+                    .anyMatch(
+                        each ->
+                            each.partition() == lagging || each.type().startsWith("Channel16")));
+    sites.heal(cut);
+
+    List<Reply> replies = new ArrayList<>();
+    ReadTerms terms = new ReadTerms(Level.eventual(), false, 20 * SECOND);
+    reader.submit(new Call.Query("t", range, PageRequest.first(9), terms), replies::add);
+    sites.world.runFor(5 * SECOND);
+    sites.world.network().dropFrames(_ -> false);
+    sites.world.runFor(15 * SECOND);
     assertEquals(1, assertInstanceOf(Reply.Queried.class, replies.getFirst()).rows().size());
   }
 

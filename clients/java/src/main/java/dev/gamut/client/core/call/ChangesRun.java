@@ -8,6 +8,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CausalRelay;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -15,7 +16,9 @@ import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.FollowedTables;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
@@ -44,6 +47,7 @@ final class ChangesRun {
   private final CatalogRefresh newerCatalog;
   private final ClientCore.Asked asked;
   private final Call.ReadChanges call;
+  private final CausalRelay relay = new CausalRelay(CausalPast.EMPTY);
   private final TableView table;
   private final PartitionDescriptor partition;
 
@@ -150,7 +154,9 @@ final class ChangesRun {
     boolean isFromNow = after.equals(ReadChanges.FROM_NOW) && !partition.isLeaderless();
     Level level = isFromNow ? Level.linearizable() : Level.eventual();
     Operation operation = new ReadChanges(after, Limits.PAGE_COUNT_MAX, call.sizeMax(), waitMillis);
-    ReadTerms terms = new ReadTerms(level, false, call.timeoutNanos());
+    boolean isIndexed =
+        table.table().indexes().stream().anyMatch(each -> each.scope() == IndexSpec.Scope.GLOBAL);
+    ReadTerms terms = new ReadTerms(level, false, 0, call.timeoutNanos(), isIndexed ? relay : null);
     return table.spec(partition.from(), operation, terms, deadlineNanos);
   }
 
@@ -161,7 +167,9 @@ final class ChangesRun {
   private void answered(Reply reply) {
     switch (reply) {
       case Reply.Part(Result.ChangesResult page) -> {
-        var changes = new Reply.PartitionChanges(page.records(), page.next(), page.isGone(), "");
+        var changes =
+            new Reply.PartitionChanges(
+                page.records(), page.next(), page.isGone(), "", relay.causalPast());
         if (!page.isGone() && gone != null && isStartInSites()) {
           startUnlessIsolated(changes, gone);
           return;

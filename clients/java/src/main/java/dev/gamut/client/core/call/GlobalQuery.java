@@ -78,7 +78,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private final List<Reply.Row> found = new ArrayList<>();
   private final OverflowRows overflow;
   private final boolean recordsHorizon;
-  private IndexHeader before = new IndexHeader(null, null);
+  private IndexHeader before = new IndexHeader(null, null, 0);
 
   /// Collects the header that was read after the latest rows, and the page, in parallel.
   private ResponseCollector<Reply> result = new ResponseCollector<>(2, this::verify);
@@ -369,15 +369,14 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   @Override
   public void scanRows(ScanRange scanned, PageRequest request, Consumer<Reply.Page> done) {
-    askRows(
-        new Call.Scan(rows.name(), scanned, request, ofRows()),
-        reply -> {
-          if (reply instanceof Reply.Page page) {
-            done.accept(page);
-          } else {
-            fail(reply);
-          }
-        });
+    new IndexRowScan(this::askRows, rows, this::ofRows, terms.session(), this::fail)
+        .read(scanned, request, before.build() != 0, done, this::waitForBuild);
+  }
+
+  private void waitForBuild() {
+    found.clear();
+    sizeLeft = query.page().sizeMax();
+    waitFor("is being built");
   }
 
   /// Reads documents of a page of rows from one on: at first few, as nobody knows how large they
@@ -465,9 +464,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     try {
       IndexHeader after = IndexHeader.of(header);
       if (after.isRebuiltSince(before)) {
-        found.clear();
-        sizeLeft = query.page().sizeMax();
-        waitFor("is being built");
+        waitForBuild();
         return;
       }
       if (recordsHorizon) {

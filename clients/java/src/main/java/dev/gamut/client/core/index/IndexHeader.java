@@ -7,10 +7,13 @@ import dev.gamut.model.Key;
 import org.jspecify.annotations.Nullable;
 
 /// The rows [IndexRows#STATE] and [IndexRows#HORIZON] of a global index; null if absent.
-public record IndexHeader(@Nullable Item state, @Nullable Item horizon) {
+///
+/// @param build see [IndexHorizon#build]
+public record IndexHeader(@Nullable Item state, @Nullable Item horizon, long build) {
   /// Extracts the rows from the first page of [IndexRows#HEADER].
-  public static IndexHeader of(Reply.Page page) {
-    return new IndexHeader(find(page, IndexRows.STATE), find(page, IndexRows.HORIZON));
+  public static IndexHeader of(Reply.Page page) throws MalformedException {
+    Item horizon = find(page, IndexRows.HORIZON);
+    return new IndexHeader(find(page, IndexRows.STATE), horizon, IndexHorizon.of(horizon).build());
   }
 
   private static @Nullable Item find(Reply.Page page, Key key) {
@@ -23,7 +26,6 @@ public record IndexHeader(@Nullable Item state, @Nullable Item horizon) {
 
   /// Returns whether a rebuild, which first deletes all rows, has started since an earlier header.
   public boolean isRebuiltSince(IndexHeader earlier) throws MalformedException {
-    return IndexState.of(state).position() == null
-        || IndexHorizon.of(horizon).build() != IndexHorizon.of(earlier.horizon).build();
+    return IndexState.of(state).position() == null || build != earlier.build;
   }
 }

@@ -8,8 +8,14 @@ import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexValues;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Table;
 import dev.gamut.model.Token;
 import dev.gamut.model.Value;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The rows of a global index: one for each entry of each document. The partition key is the value
@@ -45,6 +51,34 @@ public final class IndexRows {
     Bytes rest = cut(entry.slice(end, entry.length()));
     boolean fits = end + rest.length() + encodedKey.length() <= Limits.KEY_SIZE_MAX;
     return new Key(entry.slice(0, end), Bytes.concat(rest, fits ? encodedKey : hash(encodedKey)));
+  }
+
+  /// Returns one key in each partition of an index's table. These *seals* exist while the table has
+  /// all rows of a build.
+  public static List<Key> seals(Table rows) {
+    Set<Integer> found = new HashSet<>();
+    return candidates()
+        .filter(key -> found.add(partitionOf(rows, key)))
+        .limit(rows.partitions().size())
+        .toList();
+  }
+
+  /// Returns the seal in the partition of a row.
+  public static Key sealOf(Table rows, Key row) {
+    int partition = partitionOf(rows, row);
+    return candidates()
+        .filter(key -> partitionOf(rows, key) == partition)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static Stream<Key> candidates() {
+    return Stream.iterate(0, i -> i + 1)
+        .map(i -> Key.of(new ByteWriter(8).u8(0).u8(2).varint(i).take()));
+  }
+
+  private static int partitionOf(Table rows, Key key) {
+    return rows.indexOf(key.place(PartitionBy.HASH));
   }
 
   public static Value value(Bytes encodedKey) {

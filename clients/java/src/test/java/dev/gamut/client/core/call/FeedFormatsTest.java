@@ -94,6 +94,8 @@ final class FeedFormatsTest {
     horizon.setBuild(5);
     assertEquals("010107ac0205", horizon.encode().bytes().toHex());
 
+    assertEquals("000200", IndexRows.seals(table(7)).getFirst().partitionKey().toHex());
+
     Key marker =
         IndexRows.row(IndexOverflow.marker(IndexSpec.global("i", "a", "b")), Bytes.utf8("k"));
     assertEquals("00 f06b", marker.partitionKey().toHex() + " " + marker.sortKey().toHex());

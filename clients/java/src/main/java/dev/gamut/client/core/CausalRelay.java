@@ -1,0 +1,58 @@
+package dev.gamut.client.core;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.CausalPast;
+import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionNeed;
+import org.jspecify.annotations.Nullable;
+
+/// Sends and receives the [CausalPast] of one call that belongs to no session. A global index uses
+/// it to pass the past of a table's writes on to its readers. Not thread-safe.
+public final class CausalRelay implements DelegatingSessionView {
+  private static final Bytes NO_NEED = new SessionNeed(HybridTime.ZERO, SessionMark.NONE).encode();
+
+  private CausalPast past;
+  private long position = -1;
+
+  public CausalRelay(CausalPast past) {
+    this.past = past;
+  }
+
+  /// Returns the log index at which the call was served, or -1 if it needed no request.
+  public long position() {
+    return position;
+  }
+
+  @Override
+  public @Nullable SessionView session() {
+    return null;
+  }
+
+  @Override
+  public boolean wantsReceipts() {
+    return true;
+  }
+
+  @Override
+  public Bytes needOf(PartitionId partition) {
+    return NO_NEED;
+  }
+
+  @Override
+  public void saw(Receipt receipt) {
+    position = receipt.position();
+  }
+
+  @Override
+  public CausalPast causalPast() {
+    return past;
+  }
+
+  @Override
+  public void updateCausalPast(CausalPast removed, CausalPast added) {
+    past = past.without(removed).and(added);
+  }
+}
