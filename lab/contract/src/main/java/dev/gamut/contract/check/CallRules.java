@@ -96,7 +96,7 @@ final class CallRules {
   }
 
   private void checkFence(Access write) {
-    if (write.guard() != Request.Guard.FENCE || timeline.durability().isExceeded(write.call)) {
+    if (write.guard() != Request.Guard.FENCE) {
       return;
     }
     for (Access earlier : accesses.of(write.item.key())) {
@@ -106,8 +106,7 @@ final class CallRules {
           && token(earlier) > token(write)
           && !timeline.ranDuring(
               earlier.start, write.call.end(), Request.Verb.DROP, Request.Verb.RESTORE)
-          && timeline.settings(earlier.start, write.call.end()).stream()
-              .allMatch(Settings::isOrdered)) {
+          && write.call.end() <= timeline.durability().protectedUntil(earlier.call)) {
         findings.require(
             !write.isOk(),
             Guarantee.FENCING,

@@ -369,6 +369,17 @@ final class TradeOffsTest {
   }
 
   @Test
+  void aFencingTokenOutlivesAConvergentTable() {
+    Script script = new Script();
+    script.write(Request.Action.PUT, "a", Request.Guard.FENCE, "lock:2", null);
+    script.command(Verb.MIGRATE, Map.of("strategy", "leaderless"));
+    script.command(Verb.MIGRATE, Map.of("strategy", "consensus"));
+    script.assertViolatedBy(
+        Guarantee.FENCING,
+        () -> script.write(Request.Action.PUT, "b", Request.Guard.FENCE, "lock:1", null));
+  }
+
+  @Test
   void aRebuildDoesNotEndASession() {
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
     siblings.session = 1;

@@ -73,10 +73,21 @@ record JavaReads(Gamut gamut, Duration deadline) {
     if (!(reply instanceof Reply.TableIs found)) {
       return Replies.failure(reply);
     }
-    TableSpec spec = found.table().spec();
-    return spec.quorums().sloppy() || spec.strategy().isOfSites()
-        ? snapshot(table)
-        : scan(table, ReadTerms.allAcknowledged(deadline.toNanos()));
+    if (needsSnapshot(found.table().spec())) {
+      return snapshot(table);
+    }
+    Result rows = scan(table, ReadTerms.allAcknowledged(deadline.toNanos()));
+    // Like `gamut export`, this restarts if the scan shows that the catalog was outdated.
+    boolean restarts =
+        rows.isOk()
+            && gamut.call(new Call.RecallTable(table, deadline.toNanos()))
+                instanceof Reply.TableIs scanned
+            && needsSnapshot(scanned.table().spec());
+    return restarts ? snapshot(table) : rows;
+  }
+
+  private static boolean needsSnapshot(TableSpec spec) {
+    return spec.quorums().sloppy() || spec.strategy().isOfSites();
   }
 
   private Result scan(String table, ReadTerms terms) {

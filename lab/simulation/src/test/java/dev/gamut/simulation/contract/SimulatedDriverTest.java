@@ -8,12 +8,15 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
 import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -39,9 +42,7 @@ final class SimulatedDriverTest {
     world.runFor(10 * SECOND);
     assertTrue(command("n1", Verb.CREATE, Map.of("partitions", "1", "ttl", "3s")).isOk());
     String backup = read(Path.SNAPSHOT, "backup").token();
-    var isolated = world.machines().stream().filter(each -> each.name().endsWith("n1")).toList();
-    var others = world.machines().stream().filter(each -> !isolated.contains(each)).toList();
-    var cut = world.network().partition(isolated, others);
+    var cut = isolate("n1");
     assertTrue(command("n2", Verb.ALTER, Map.of("ttl", "never")).isOk());
 
     world.after(8 * SECOND, () -> world.network().mend(cut));
@@ -55,6 +56,33 @@ final class SimulatedDriverTest {
     assertEquals("1", read(Path.COUNT, "").token());
   }
 
+  @Test
+  void anExportThatPlannedForAReplacedTableNeedsEverySite() {
+    world.runFor(10 * SECOND);
+    assertTrue(command("n1", Verb.CREATE, Map.of("partitions", "1")).isOk());
+    var client =
+        world.machines().stream()
+            .filter(each -> each.name().equals("c-n1"))
+            .findFirst()
+            .orElseThrow();
+    var export = start("n1", new Request.Read("t", Path.EXPORT, List.of(), "", "", 0, null));
+    world.runFor(SECOND / 1_000);
+    client.pause(4 * SECOND);
+    assertTrue(
+        command("n2", Verb.MIGRATE, Map.of("strategy", "multi-leader", "replicas", "1")).isOk());
+    var _ = isolate("n3");
+    assertEquals(List.of(), export);
+
+    world.runFor(60 * SECOND);
+    assertEquals(Status.UNAVAILABLE, export.getFirst().status());
+  }
+
+  private NetworkPartition isolate(String node) {
+    var isolated = world.machines().stream().filter(each -> each.name().endsWith(node)).toList();
+    var others = world.machines().stream().filter(each -> !isolated.contains(each)).toList();
+    return world.network().partition(isolated, others);
+  }
+
   private Result command(String node, Verb verb, Map<String, String> options) {
     return call(node, new Request.Command("t", verb, options));
   }
@@ -63,7 +91,7 @@ final class SimulatedDriverTest {
     return call("n1", new Request.Read("t", path, List.of(), argument, "", 0, null));
   }
 
-  private Result call(String node, Request request) {
+  private List<Result> start(String node, Request request) {
     Driver driver =
         target.drivers().stream()
             .filter(each -> each.node().equals(node))
@@ -71,6 +99,11 @@ final class SimulatedDriverTest {
             .orElseThrow();
     List<Result> results = new ArrayList<>();
     target.start(() -> driver.call(request), results::add);
+    return results;
+  }
+
+  private Result call(String node, Request request) {
+    List<Result> results = start(node, request);
     assertTrue(world.runUntil(() -> !results.isEmpty(), world.nowNanos() + 120 * SECOND));
     return results.getFirst();
   }
