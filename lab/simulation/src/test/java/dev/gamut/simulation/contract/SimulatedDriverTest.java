@@ -65,8 +65,9 @@ final class SimulatedDriverTest {
             .filter(each -> each.name().equals("c-n1"))
             .findFirst()
             .orElseThrow();
+    assertTrue(read(Path.EXPORT, "").isOk());
     var export = start("n1", new Request.Read("t", Path.EXPORT, List.of(), "", "", 0, null));
-    world.runFor(SECOND / 1_000);
+    world.runFor(SECOND / 10_000);
     client.pause(4 * SECOND);
     assertTrue(
         command("n2", Verb.MIGRATE, Map.of("strategy", "multi-leader", "replicas", "1")).isOk());
