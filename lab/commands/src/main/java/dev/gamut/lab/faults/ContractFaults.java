@@ -155,7 +155,7 @@ final class ContractFaults implements AutoCloseable {
   private void restart(LocalNode node, long downSinceNanos)
       throws IOException, InterruptedException {
     cluster.local().start(node);
-    cluster.awaitServing(node);
+    cluster.awaitAccepting(node);
     record(downSinceNanos, List.of(node.name()), List.of());
   }
 

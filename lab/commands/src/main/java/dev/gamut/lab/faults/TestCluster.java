@@ -77,6 +77,10 @@ public final class TestCluster implements AutoCloseable {
     scratch.awaitServing(node);
   }
 
+  void awaitAccepting(LocalNode node) throws IOException, InterruptedException {
+    scratch.awaitAccepting(node);
+  }
+
   /// Reads the list of nodes again, after a command has added or removed one.
   public void refresh() throws IOException {
     scratch.refresh();

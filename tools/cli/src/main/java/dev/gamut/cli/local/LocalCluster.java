@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
 public final class LocalCluster {
 
   /// How long a node that starts may make no progress.
-  private static final long PATIENCE_SECONDS = 60;
+  static final long PATIENCE_SECONDS = 60;
 
   private static final long SITES_SECONDS_MAX = 10;
   private static final long CATALOG_NANOS_MAX = 1_000_000_000L;

@@ -3,7 +3,9 @@ package dev.gamut.cli.local;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.Interruption;
 import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.certificate.NodeSockets;
 import dev.gamut.cli.local.ServeCommand.NodeJvm;
+import dev.gamut.cli.local.Startup.Health;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.SiteLinksFile;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /// A cluster with the defaults of `gamut up`, on ports that happen to be free, that ends with the
@@ -207,6 +210,18 @@ public final class ScratchCluster implements AutoCloseable {
   /// Waits until a restarted node serves, for as long as it makes progress.
   public void awaitServing(LocalNode node) throws IOException, InterruptedException {
     cluster.awaitServing(List.of(node), _ -> {});
+  }
+
+  /// Waits until a restarted node accepts requests. An isolated one cannot finish catching up.
+  public void awaitAccepting(LocalNode node) throws IOException, InterruptedException {
+    NodeSockets port = LocalTls.sockets(node);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LocalCluster.PATIENCE_SECONDS);
+    while (!List.of(Health.SERVING, Health.CATCHING_UP).contains(Health.of(node.member(), port))) {
+      if (System.nanoTime() - deadline > 0) {
+        throw new IOException(node.name() + " does not accept requests; see " + node.log());
+      }
+      Thread.sleep(200);
+    }
   }
 
   public TcpClient connect() {

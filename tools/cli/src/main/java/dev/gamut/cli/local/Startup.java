@@ -6,6 +6,7 @@ import dev.gamut.cli.certificate.NodeSockets;
 import dev.gamut.cli.local.LogsCommand.LogTailReader;
 import dev.gamut.server.config.MemberAddress;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -184,6 +185,8 @@ final class Startup {
   /// Asks a node whether it serves: `GET /health` on its HTTP port, 200 for yes.
   enum Health {
     SERVING,
+    /// It accepts requests, but is still copying some of its replicas.
+    CATCHING_UP,
     /// It answers, and says that it does not serve.
     NOT_SERVING,
     /// Its HTTP port is not open yet, or does not answer.
@@ -197,7 +200,12 @@ final class Startup {
       try {
         HttpURLConnection connection = port.http(member.httpAddress(), "/health");
         try {
-          return connection.getResponseCode() == HttpURLConnection.HTTP_OK ? SERVING : NOT_SERVING;
+          if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
+            return SERVING;
+          }
+          InputStream body = connection.getErrorStream();
+          String text = body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
+          return text.contains("\"catching up\"") ? CATCHING_UP : NOT_SERVING;
         } finally {
           connection.disconnect();
         }
