@@ -88,7 +88,7 @@ public final class FormerWrites {
       if (each.name().equals(write.name())
           && !each.table().equals(write.current())
           && each.millis() > grantedMillis) {
-        if (each.mayLack(grantedMillis) || each.pending().stream().anyMatch(isDown)) {
+        if (each.mayLack(id) || each.pending().stream().anyMatch(isDown)) {
           return Verdict.UNKNOWN;
         }
         isPending |= !each.pending().isEmpty();

@@ -5,6 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.EarlierWrites;
@@ -36,8 +37,8 @@ public record NameDeparture(
   }
 
   /// Returns whether the numbers of a client ID may be incomplete.
-  boolean mayLack(long grantedMillis) {
-    return isLost || usedBy(EarlierWrites.EVICTED_IDS).contains(grantedMillis);
+  boolean mayLack(OperationId id) {
+    return isLost || usedBy(EarlierWrites.EVICTED_IDS).contains(id.expires().millis());
   }
 
   int sizeBytes() {

@@ -25,7 +25,7 @@ public final class EarlierWrites {
   /// Longer than a client id is good: leaderless replicas do not know when one expires.
   private static final long KEPT_MILLIS = 2 * 86_400_000L;
 
-  /// The client whose write numbers are the grant times of the IDs that a leaderless table has
+  /// The client whose write numbers are the expiry times of the IDs that a leaderless table has
   /// evicted. They are thus stored, exchanged and migrated like any other numbers.
   public static final long EVICTED_IDS = WriteName.OWN_CLIENT_MIN - 1;
 
@@ -34,7 +34,7 @@ public final class EarlierWrites {
   /// Returns the write that counts as forgotten if the client of an operation may have been
   /// evicted.
   public static WriteName evictionOf(OperationId id) {
-    return new WriteName(EVICTED_IDS, OperationId.grantedMillis(id.expires()));
+    return new WriteName(EVICTED_IDS, id.expires().millis());
   }
 
   /// How a copy combines a page with what it already knows.

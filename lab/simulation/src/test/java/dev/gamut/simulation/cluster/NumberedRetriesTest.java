@@ -365,7 +365,7 @@ final class NumberedRetriesTest {
 
   @Test
   @Tag("slow")
-  void theRetryOfAnEvictedClientIsNotAppliedAfterMigrations() {
+  void aValidClientIdOutlastsManyOthersAndMigrations() {
     TableSpec table =
         TableOptions.create(
                 "c",
@@ -381,13 +381,16 @@ final class NumberedRetriesTest {
           NodeClient.isApplied(cluster.call(new Call.Named(later, id, AttemptAge.first(0)))));
     }
     restartNodes();
+    Call other = ConvertingCluster.put("c", "other", "v", new Condition.Always());
+    int number = 2;
     for (TableSpec next : List.of(spec("c"), table)) {
+      assertInstanceOf(Outcome.Applied.class, outcome(send(other, number++, AttemptAge.UNKNOWN)));
       cluster.convert(next);
       assertEquals(
-          new Outcome.Unknown(Outcome.Cause.EXPIRED), outcome(send(put, 1, AttemptAge.UNKNOWN)));
+          new Outcome.Unknown(Outcome.Cause.FORGOTTEN), outcome(send(put, 1, AttemptAge.UNKNOWN)));
       assertEquals("later", cluster.read("c", "k"));
     }
-    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 2)));
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, number, AttemptAge.UNKNOWN)));
   }
 
   private void move(PartitionDescriptor partition) {

@@ -45,7 +45,7 @@ final class CounterPromises {
         sequences.recordOf(
             Map.of(
                 name.client(),
-                new UsedNumbers(SequenceWindow.of(name.sequence()), host.wallMillis())));
+                UsedNumbers.grantedBy(SequenceWindow.of(name.sequence()), host.wallMillis())));
     if (record != null && host.hasDiskSpace()) {
       replica.log().append(record, HybridTime.ZERO, _ -> {});
     }

@@ -56,7 +56,7 @@ final class SequenceExchange {
         .inherited()
         .listSequences(
             (client, used) ->
-                sequences.addRemote(client, new UsedNumbers(used, host.wallMillis())));
+                sequences.addRemote(client, UsedNumbers.grantedBy(used, host.wallMillis())));
     lastOwnChange = -1;
     peers.clear();
     next.participants().forEach(node -> peers.put(node, new Peer()));
@@ -64,6 +64,7 @@ final class SequenceExchange {
   }
 
   void runMaintenance() {
+    sequences.evictExpired(host.wallMillis());
     peers.keySet().forEach(this::sendIfDue);
   }
 

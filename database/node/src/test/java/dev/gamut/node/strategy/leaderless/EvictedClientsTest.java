@@ -24,8 +24,9 @@ final class EvictedClientsTest {
     ClientSequences first = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
     ClientSequences second = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
     for (long client = 1; client <= 20_000; client++) {
-      first.addRemote(client, new UsedNumbers(SequenceWindow.of(1), client * 1_000));
+      first.addRemote(client, new UsedNumbers(SequenceWindow.of(1), client * 1_000 + 3_600_000));
     }
+    first.evictExpired(9_000_000);
     Map<Long, UsedNumbers> page = new TreeMap<>();
     assertEquals(first.lastChange(), first.changedAfter(0, 1 << 20, page));
     page.forEach(second::addRemote);

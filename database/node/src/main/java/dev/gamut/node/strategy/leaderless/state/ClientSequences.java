@@ -14,6 +14,7 @@ import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,14 +32,16 @@ import org.jspecify.annotations.Nullable;
 /// Each client has a state record `client/ID`. The numbers that another node sends are logged as `4
 /// u8 · numbers`; see [UsedNumbers#write].
 ///
-/// A full table evicts the clients that have been idle longest. All IDs that were granted before
-/// their last writes then count as expired.
+/// As in ordered tables, a client is retained until its ID has expired. Only coordinators see the
+/// expiry, so each node stores the lowest upper bound that it has learned.
 public final class ClientSequences {
   private static final String PREFIX = "client/";
   private static final int RECORD_FORMAT = 4;
+
+  /// The number of clients above which expired ones are evicted.
   private static final int CLIENTS_MAX = 16_384;
-  private static final int EVICTED_COUNT = 1_024;
-  private static final long CLOCK_MARGIN_MILLIS = 2_000;
+
+  private static final long EVICTION_INTERVAL_MILLIS = 60_000;
 
   private static final long EXPIRED = EarlierWrites.EVICTED_IDS;
 
@@ -54,6 +57,10 @@ public final class ClientSequences {
   private final Set<Long> changed = new TreeSet<>();
   private LongSupplier rememberedSinceMillis = () -> Long.MAX_VALUE;
   private long lastChange;
+  private long evictedMillis;
+
+  /// The expiry of the IDs in recent requests, by client.
+  private final Map<Long, Long> expiries = new HashMap<>();
 
   /// For each client, a write number that no other node knew when it was checked.
   private final Map<Long, Long> checked = new TreeMap<>();
@@ -71,7 +78,9 @@ public final class ClientSequences {
     SequenceWindow remote = SequenceWindow.EMPTY;
 
     long change;
-    long millis;
+
+    /// See [UsedNumbers#millis].
+    long millis = Long.MAX_VALUE;
   }
 
   ClientSequences(Store store, PartitionDescriptor descriptor) {
@@ -96,6 +105,16 @@ public final class ClientSequences {
   public boolean mayBeUsed(WriteName name) {
     Numbers numbers = clients.get(name.client());
     return numbers != null && numbers.all.contains(name.sequence());
+  }
+
+  /// Records the expiry of a client ID whose write is about to run.
+  public void recordExpiry(OperationId id) {
+    if (WriteName.of(id).isOfCaller()) {
+      if (expiries.size() >= CLIENTS_MAX) {
+        expiries.clear();
+      }
+      expiries.put(id.client(), id.expires().millis());
+    }
   }
 
   /// Returns whether the numbers of a client may have been evicted.
@@ -159,7 +178,11 @@ public final class ClientSequences {
 
   private void applied(WriteName name, long millis) {
     SequenceWindow used = SequenceWindow.of(name.sequence());
-    Numbers numbers = add(name.client(), used, millis);
+    long expiry =
+        Math.min(
+            UsedNumbers.grantedBy(used, millis).millis(),
+            expiries.getOrDefault(name.client(), Long.MAX_VALUE));
+    Numbers numbers = add(name.client(), used, expiry);
     if (millis <= rememberedSinceMillis.getAsLong()) {
       numbers.forgotten = numbers.forgotten.union(used);
     }
@@ -170,28 +193,34 @@ public final class ClientSequences {
     numbers.all = numbers.all.union(used);
     if (client == EXPIRED) {
       numbers.forgotten = numbers.all;
+    } else {
+      numbers.millis = Math.min(numbers.millis, millis);
     }
-    numbers.millis = Math.max(numbers.millis, millis);
     numbers.change = ++lastChange;
     clients.putLast(client, numbers);
     changed.add(client);
-    if (clients.size() > CLIENTS_MAX) {
-      evict();
-    }
     return numbers;
   }
 
-  private void evict() {
-    long latestMillis =
-        clients.values().stream().mapToLong(each -> each.millis).sorted().toArray()[EVICTED_COUNT];
-    List<Long> idle =
-        clients.entrySet().stream()
-            .filter(each -> each.getValue().millis <= latestMillis)
-            .map(Map.Entry::getKey)
-            .toList();
-    idle.forEach(clients::remove);
-    changed.addAll(idle);
-    add(EXPIRED, SequenceWindow.below(latestMillis + CLOCK_MARGIN_MILLIS + 1), Long.MAX_VALUE);
+  /// Evicts the clients whose IDs expired at least an interval ago, if there are many clients.
+  public void evictExpired(long nowMillis) {
+    if (clients.size() <= CLIENTS_MAX
+        || Math.abs(nowMillis - evictedMillis) < EVICTION_INTERVAL_MILLIS) {
+      return;
+    }
+    evictedMillis = nowMillis;
+    long latestMillis = 0;
+    for (var all = clients.entrySet().iterator(); all.hasNext(); ) {
+      Map.Entry<Long, Numbers> each = all.next();
+      if (each.getValue().millis < nowMillis - EVICTION_INTERVAL_MILLIS) {
+        latestMillis = Math.max(latestMillis, each.getValue().millis);
+        changed.add(each.getKey());
+        all.remove();
+      }
+    }
+    if (latestMillis > 0) {
+      add(EXPIRED, SequenceWindow.below(latestMillis + 1), Long.MAX_VALUE);
+    }
   }
 
   void list(BiConsumer<Long, SequenceWindow> each) {
@@ -236,8 +265,9 @@ public final class ClientSequences {
     Numbers known = clients.get(client);
     Numbers expired = clients.get(EXPIRED);
     return known == null
-        ? expired == null || used.millis() > expired.all.highest() - CLOCK_MARGIN_MILLIS
-        : !known.all.containsAll(used.window());
+        ? expired == null || used.millis() > expired.all.highest()
+        : !known.all.containsAll(used.window())
+            || (client != EXPIRED && used.millis() < known.millis - EVICTION_INTERVAL_MILLIS);
   }
 
   public static boolean isRecord(Bytes record) {
@@ -258,7 +288,13 @@ public final class ClientSequences {
 
   /// Adds numbers that were applied elsewhere.
   public void addRemote(long client, UsedNumbers used) {
-    if (isNew(client, used)) {
+    if (!isNew(client, used)) {
+      return;
+    }
+    Numbers known = clients.get(client);
+    if (known != null && known.all.containsAll(used.window())) {
+      add(client, used.window(), used.millis());
+    } else {
       put(client, used);
     }
   }

@@ -4,14 +4,20 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.TableHistory;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /// The write numbers of one client in one partition. Immutable.
 ///
-/// @param millis the time of the client's latest write
+/// @param millis the expiry of the client's ID, or a later time
 public record UsedNumbers(SequenceWindow window, long millis) {
+  /// Returns numbers whose client ID is only known to have been granted by the given time.
+  public static UsedNumbers grantedBy(SequenceWindow window, long millis) {
+    return new UsedNumbers(window, millis + TableHistory.RETENTION_MILLIS);
+  }
+
   /// Writes numbers by client ID: `windows · millis varint…`; see [SequenceWindow#write].
   public static void write(Map<Long, UsedNumbers> clients, ByteWriter out) {
     SortedMap<Long, SequenceWindow> windows = new TreeMap<>();
