@@ -31,6 +31,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
   private static final int ORDERED = 1;
   private static final int CONCURRENT = 2;
   private static final int MARKED = 3;
+  private static final int REPEATED = 4;
   private static final Comparator<Sibling> BY_DOT = Comparator.comparing(Sibling::dot);
 
   /// The maximum number of siblings of a key. Beyond it, a write that replaces none is rejected.
@@ -311,17 +312,25 @@ public record Item(List<Sibling> siblings, Frontier context) {
   ///
   /// Format 2 is `format u8 = 2 · count varint · (version 24 bytes · name · value)* · context`,
   /// where a value can be a tombstone and the context is a [Frontier]. Format 3 has the same
-  /// layout, and its last siblings are [Marker]s.
+  /// layout, and its last siblings are [Marker]s. Format 4 adds [RepeatedValues].
   public void write(ByteWriter out) {
     boolean ordered = isOrdered();
-    out.u8(ordered ? ORDERED : Markers.areIn(this) ? MARKED : CONCURRENT).varint(siblings.size());
+    int format = ordered ? ORDERED : CONCURRENT;
+    if (Markers.areIn(this)) {
+      format = RepeatedValues.markers(this).isEmpty() ? MARKED : REPEATED;
+    }
+    out.u8(format).varint(siblings.size());
     for (int i = 0; i < siblings.size(); i++) {
       Sibling sibling = siblings.get(i);
       sibling.version().write(out);
       if (!ordered) {
         sibling.name().write(out);
       }
-      sibling.value().write(out);
+      if (format == REPEATED) {
+        RepeatedValues.write(sibling, siblings, out);
+      } else {
+        sibling.value().write(out);
+      }
     }
     if (!ordered) {
       context.write(out);
@@ -342,7 +351,7 @@ public record Item(List<Sibling> siblings, Frontier context) {
 
   public static Item read(ByteReader in) throws MalformedException {
     int format = in.u8();
-    if (format < ORDERED || format > MARKED) {
+    if (format < ORDERED || format > REPEATED) {
       throw new MalformedException("unsupported item format " + format);
     }
     int count = in.count(Version.SIZE);
@@ -353,7 +362,8 @@ public record Item(List<Sibling> siblings, Frontier context) {
     for (int i = 0; i < count; i++) {
       Version version = Version.read(in);
       WriteName name = format == ORDERED ? WriteName.NONE : WriteName.read(in);
-      siblings.add(new Sibling(version, Value.read(in), name));
+      Value value = format == REPEATED ? RepeatedValues.read(siblings, in) : Value.read(in);
+      siblings.add(new Sibling(version, value, name));
     }
     checkMarkers(siblings, format);
     return new Item(siblings, format == ORDERED ? Frontier.EMPTY : Frontier.read(in));
@@ -369,8 +379,8 @@ public record Item(List<Sibling> siblings, Frontier context) {
         throw new MalformedException("a value follows the markers of an item");
       }
     }
-    if (hasMarkers != (format == MARKED)) {
-      throw new MalformedException("an item must have markers exactly if its format is 3");
+    if (hasMarkers != (format >= MARKED)) {
+      throw new MalformedException("an item must have markers exactly if its format is 3 or 4");
     }
   }
 

@@ -139,7 +139,7 @@ public final class Markers {
     return folded;
   }
 
-  /// Returns an item without the collected markers, except those that its sum depends on.
+  /// Returns an item without the collected markers, except those that it depends on.
   public static Item collect(Item item, Predicate<Item.Sibling> isCollected) {
     return areIn(item)
         ? item.with(
@@ -147,11 +147,12 @@ public final class Markers {
         : item;
   }
 
-  /// Returns whether a sibling is the marker of a reset whose total the item continues.
+  /// Returns whether a sibling is a marker that an item's sum or its [RepeatedValues] need.
   static boolean isInUse(Item.Sibling sibling, Item item) {
-    return Marker.isMarker(sibling)
-        && decoded(sibling) instanceof Marker.Reset reset
-        && item.live().stream().anyMatch(total -> CounterTotal.continues(total, reset));
+    Marker marker = Marker.isMarker(sibling) ? decoded(sibling) : null;
+    return marker instanceof Marker.Reset reset
+        ? item.live().stream().anyMatch(total -> CounterTotal.continues(total, reset))
+        : marker instanceof Marker.Attempt attempt && RepeatedValues.needs(item, attempt);
   }
 
   static Marker decoded(Item.Sibling sibling) {

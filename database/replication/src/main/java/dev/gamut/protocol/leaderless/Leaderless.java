@@ -105,6 +105,7 @@ public final class Leaderless {
     state.begin(now, effects);
     clock.dots().begin(seen);
     deduplication.start(seen, left);
+    antiEntropy.leases().honor();
     antiEntropy.start(seen);
     consistencyCheck.start();
     state.end();
@@ -234,7 +235,12 @@ public final class Leaderless {
       markers = new ArrayList<>(markers);
       markers.add(Marker.Attempt.of(sibling));
     }
-    return new Marking(put.isRetry(), put.past(), antiEntropy.common(), markers);
+    return new Marking(
+        put.isRetry(),
+        !put.name().isNone() && antiEntropy.leases().isGranted(),
+        put.past(),
+        antiEntropy.common(),
+        markers);
   }
 
   private boolean marksWrites(Item view) {

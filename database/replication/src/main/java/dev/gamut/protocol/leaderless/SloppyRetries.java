@@ -12,8 +12,6 @@ import java.util.List;
 /// not intersect, so other nodes may have acknowledged an earlier attempt. The retry then proceeds
 /// only if a second execution is harmless: for a put, if those nodes still have its marker.
 record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy) {
-  /// In a longer network partition, a busy key on the other side may have stopped marking its puts.
-  private static final long SILENCE_NANOS_MAX = 60_000_000_000L;
 
   private static final long REPLICA_WAIT_NANOS = 1_000_000_000L;
 
@@ -35,8 +33,7 @@ record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy) {
             || (neverCame.contains(nodes.self())
                 && !antiEntropy.hasStatedFloorSince(begunNanos - retry.ageNanos()));
     return isUncollected
-        && (!state.start().rules().keepsSiblings()
-            || others.stream().noneMatch(node -> antiEntropy.isSilentFor(node, SILENCE_NANOS_MAX)));
+        && (!state.writesMarkers() || others.stream().allMatch(antiEntropy.leases()::isHeldFrom));
   }
 
   /// Returns whether the remaining nodes get more time to find an old write.

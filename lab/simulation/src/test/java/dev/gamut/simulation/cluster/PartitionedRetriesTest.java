@@ -155,4 +155,30 @@ final class PartitionedRetriesTest {
 
     assertNull(cluster.read("t", "k"));
   }
+
+  @ParameterizedTest
+  @CsvSource({"0, true", "110, false"})
+  void aRetryDoesNotReturnAfterItsDeleteOnAKeyWithManyMarkers(int cutSeconds, boolean isExecuted) {
+    create("sloppy", "add-wins");
+    NetworkPartition cut = isolateFirstNode();
+    if (cutSeconds > 0) {
+      cluster.world.runFor(cutSeconds * SECOND);
+      cluster.restart(nodes.get(1));
+      cluster.world.runFor(12 * SECOND);
+    }
+    for (int i = 1; i <= 600; i++) {
+      OperationId id = new OperationId((1L << 40) * i, 1L << 50, 1, HybridTime.ofMillis(1L << 44));
+      write(clients.get(0), new Call.Named(put("k", "v" + i, TERMS), id, FIRST));
+    }
+    long sentNanos = cluster.world.nowNanos();
+    write(clients.get(0), numbered(put("k", "v", TERMS), 1, FIRST));
+    write(clients.get(0), delete("k"));
+
+    Reply retry = clients.get(1).await(numbered(put("k", "v", TERMS), 1, since(sentNanos)));
+    cluster.world.runFor(40 * SECOND);
+    cluster.heal(cut);
+
+    assertNull(cluster.read("t", "k"));
+    assertEquals(isExecuted, NodeClient.isApplied(retry), retry::toString);
+  }
 }

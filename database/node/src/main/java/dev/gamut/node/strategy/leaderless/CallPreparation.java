@@ -42,6 +42,7 @@ final class CallPreparation {
     this.polls = new PartitionPolls(host);
     this.undated = new UndatedWrites(polls, core, machine.sequences(), machine.copyRecords());
     this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
+    core.antiEntropy().leases().watch(machine::crowdedWrites);
     core.setRoundTrip(() -> host.withRoundTrips(0, 1));
     core.setUsedNumbers(
         name ->
@@ -51,6 +52,7 @@ final class CallPreparation {
 
   /// Returns whether a call must wait, and if so, starts its preparation.
   boolean defers(NodeCall call) {
+    machine.sequences().recordExpiry(call.request().envelope().operation());
     if (WriteAttempts.isUndated(call)
         && machine.sequences().hasExpired(call.request().envelope().operation())) {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED)), null);

@@ -30,6 +30,11 @@ final class WriteAttempts {
               + " applied it: send the header Gamut-Attempt-Age-Millis, with 0 for a first"
               + " attempt");
 
+  private static final Result.Refused TOO_MANY_MARKERS =
+      Result.Refused.forNow(
+          Result.Reason.OVERLOADED,
+          "thousands of overwrites of this key await an unreachable node: retry later");
+
   private WriteAttempts() {}
 
   /// Returns whether a write is a retry, or does not state that it is not.
@@ -98,13 +103,15 @@ final class WriteAttempts {
         || !(WriteName.of(envelope.operation()).isOfCaller() || envelope.attempts().isDelayed());
   }
 
-  /// Rejects a write. If its item cannot mark another retry, the rejection is temporary.
+  /// Rejects a write. If its item cannot mark another put, the rejection is temporary.
   static void reject(NodeCall call, LeaderlessEffect.Reason reason, ItemTransferReader items) {
     Result usual = ConditionEvaluator.refused(call, reason);
     if (reason == LeaderlessEffect.Reason.TOO_MANY_SIBLINGS
-        && mayBeRetry(call)
         && call.request().operation() instanceof Operation.Put put) {
-      Result temporary = isUndated(call) ? NEEDS_AGE : Result.Refused.LOOKUP_BLOCKED;
+      Result temporary =
+          isUndated(call)
+              ? NEEDS_AGE
+              : mayBeRetry(call) ? Result.Refused.LOOKUP_BLOCKED : TOO_MANY_MARKERS;
       items.stored(
           put.encodedKey(), item -> call.answer(Marking.isFull(item) ? temporary : usual, null));
     } else {

@@ -60,7 +60,7 @@ public final class AntiEntropy {
 
   private UnaryOperator<HybridTime> floorLimit = UnaryOperator.identity();
   private long floorStatedNanos = Long.MIN_VALUE;
-  private long epochStartedNanos;
+  private final MarkerLeases leases;
 
   private final CatchUp catching;
 
@@ -86,6 +86,7 @@ public final class AntiEntropy {
     this.config = state.start().config();
     this.clock = state.clock();
     this.floor = state.start().time();
+    this.leases = new MarkerLeases(state, peers);
     meetPeers();
     this.horizon = newBarrier();
     this.catching = new CatchUp(state, peers);
@@ -178,12 +179,8 @@ public final class AntiEntropy {
     return floorStatedNanos >= nanos;
   }
 
-  /// Returns whether a peer has reported no frontier for the given duration of this epoch.
-  public boolean isSilentFor(NodeId node, long nanos) {
-    PeerState peer = peers.get(node);
-    return peer != null
-        && state.nowNanos() - epochStartedNanos >= nanos
-        && peer.isSilentFor(nanos, state.now());
+  public MarkerLeases leases() {
+    return leases;
   }
 
   /// Sets a function that can lower the floor that a handoff node reports, to retain tombstones.
@@ -198,7 +195,6 @@ public final class AntiEntropy {
   }
 
   public void start(Frontier applied) {
-    epochStartedNanos = state.nowNanos();
     seen = applied;
     state.frontierLimit().update(seen);
     if (peers.isEmpty()) {
@@ -237,6 +233,9 @@ public final class AntiEntropy {
     boolean isFirst = moved && !peer.isResponsive();
     boolean isBack = isSilent(from, peer);
     peer.contacted(told.frontier(), state.now());
+    if (told.grantsLease()) {
+      leases.received(from);
+    }
     if (isFirst || isBack) {
       // What it was told before it entered this epoch is dropped, or lost with the link.
       peer.resendFrontier();
@@ -416,7 +415,7 @@ public final class AntiEntropy {
     // With the highest unlisted dots, so that tombstones wait until all replicas have the others.
     Frontier reported = seen.join(unlisted);
     if (peer.sendFrontier(reported, stated, idle, state.now())) {
-      state.send(to, new LeaderlessMessage.FrontierUpdate(reported, stated));
+      state.send(to, new LeaderlessMessage.FrontierUpdate(reported, stated, leases.grant()));
     }
   }
 

@@ -92,7 +92,13 @@ public sealed interface LeaderlessMessage {
   ///
   /// @param floor of a replica, the latest stamp that it has taken; of a handoff node, what is
   ///   earlier than everything it will stamp
-  record FrontierUpdate(Frontier frontier, HybridTime floor) implements LeaderlessMessage {}
+  /// @param grantsLease see `MarkerLeases`; false requires cluster version 1
+  record FrontierUpdate(Frontier frontier, HybridTime floor, boolean grantsLease)
+      implements LeaderlessMessage {
+    public FrontierUpdate(Frontier frontier, HybridTime floor) {
+      this(frontier, floor, true);
+    }
+  }
 
   /// Hand me the keys of these dots, of about so many bytes.
   record Fetch(long id, Frontier wanted, int bytesMax) implements Question {}

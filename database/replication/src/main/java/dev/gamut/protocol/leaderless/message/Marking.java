@@ -17,24 +17,43 @@ import java.util.Set;
 /// The facts from which a coordinator derives the [Marker]s of a write when it applies the write.
 ///
 /// @param isRetry whether another attempt of the write may have been executed
+/// @param isLeased whether another node may execute a retry without asking this one
 /// @param past the dots that the write replaces because its session has seen them
 /// @param common the dots that every replica has
 /// @param inherited markers for what the write's read found on other replicas, and for the write
 ///   itself if the lookup of a retry can miss it
-public record Marking(boolean isRetry, Frontier past, Frontier common, List<Marker> inherited) {
+public record Marking(
+    boolean isRetry, boolean isLeased, Frontier past, Frontier common, List<Marker> inherited) {
   public static final Marking PLAIN = new Marking(false, Frontier.EMPTY, Frontier.EMPTY, List.of());
 
   /// Markers accumulate while a node is unreachable. At this size, an item gains markers only for
-  /// puts that may be retries.
+  /// puts that may be retries, or are under a lease.
   private static final int PRECAUTION_BYTES_MAX = 8 << 10;
 
   private static final int MARKER_BYTES_MAX = 32 << 10;
+
+  /// Without a fault, only a key with hundreds of overwrites per second reaches this size.
+  private static final int CROWDED_BYTES = 1_536;
 
   public Marking {
     inherited = List.copyOf(inherited);
   }
 
-  /// Returns whether an item rejects puts that may be retries, because it cannot mark them.
+  public Marking(boolean isRetry, Frontier past, Frontier common, List<Marker> inherited) {
+    this(isRetry, false, past, common, inherited);
+  }
+
+  /// Returns whether an item could become full during a lease.
+  public static boolean isCrowded(Item item) {
+    return Markers.sizeBytes(item) >= CROWDED_BYTES;
+  }
+
+  /// Returns whether a put must not be applied without its marker.
+  boolean isRequired() {
+    return isRetry || isLeased;
+  }
+
+  /// Returns whether an item rejects the puts that require a marker.
   public static boolean isFull(Item item) {
     return Markers.sizeBytes(item) >= MARKER_BYTES_MAX;
   }
@@ -94,7 +113,7 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
     if (!names.isEmpty() && !seen.coversAll(write.context()) && takesPrecautions(held)) {
       markers.add(new Marker.Replaced(names.minus(NameDots.of(sibling.name()))));
     }
-    if (isPut && isRetry) {
+    if (isPut && isRequired()) {
       markers.add(Marker.Attempt.of(sibling));
     } else if (isPut && !takesPrecautions(held)) {
       markers.remove(Marker.Attempt.of(sibling));
@@ -124,14 +143,23 @@ public record Marking(boolean isRetry, Frontier past, Frontier common, List<Mark
     return dots;
   }
 
-  /// Serializes these facts: `retry bool · past · common · count varint · marker*`.
+  /// Serializes these facts: `flags u8 · past · common · count varint · marker*`.
   void write(ByteWriter out) {
-    past.write(out.bool(isRetry));
+    past.write(out.u8((isRetry ? 1 : 0) | (isLeased ? 2 : 0)));
     common.write(out);
     out.list(inherited, marker -> marker.write(out));
   }
 
   static Marking read(ByteReader in) throws MalformedException {
-    return new Marking(in.bool(), Frontier.read(in), Frontier.read(in), in.list(3, Marker::read));
+    int flags = in.u8();
+    if (flags > 3) {
+      throw new MalformedException("unknown flags of a marking: " + flags);
+    }
+    return new Marking(
+        (flags & 1) != 0,
+        (flags & 2) != 0,
+        Frontier.read(in),
+        Frontier.read(in),
+        in.list(3, Marker::read));
   }
 }

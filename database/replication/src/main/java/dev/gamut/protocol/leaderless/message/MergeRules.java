@@ -14,9 +14,11 @@ import dev.gamut.model.LostValue;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
 import dev.gamut.model.NameDots;
+import dev.gamut.model.RepeatedValues;
 import dev.gamut.model.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The rules by which versions of an item are merged: functions of what is held and what comes, the
@@ -134,7 +136,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     }
     if (marking != null && !mint.sibling().value().isTombstone()) {
       Write replaced = alreadyReplaced(mint, held);
-      if (replaced != null || (marking.isRetry() && Marking.isFull(held))) {
+      if (replaced != null || (marking.isRequired() && Marking.isFull(held))) {
         return replaced;
       }
     }
@@ -159,13 +161,27 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     write = marking == null ? write : marking.mark(write, names, held, counts());
     Item after = settle(held.merge(write.item()));
     // Records of release 0.5.0 have no marking, and count each attempt of a put.
-    boolean tooMany =
-        after.live().size() > Math.max(siblingsMax, held.live().size())
-            && (marking == null || after.shown().siblings().size() > siblingsMax);
-    boolean tooLarge =
-        after.live().size() > 1
-            && after.sizeBytes() > Math.max(Item.SIBLING_BYTES_MAX, held.sizeBytes());
-    return tooMany || tooLarge ? null : write;
+    if (exceedsLimits(held, after)
+        && (marking == null || exceedsLimits(held.shown(), after.shown()))) {
+      return null;
+    }
+    return marking == null ? write : withMarkers(write, RepeatedValues.markers(after));
+  }
+
+  private boolean exceedsLimits(Item before, Item after) {
+    int count = after.live().size();
+    return count > Math.max(siblingsMax, before.live().size())
+        || (count > 1 && after.sizeBytes() > Math.max(Item.SIBLING_BYTES_MAX, before.sizeBytes()));
+  }
+
+  private static Write withMarkers(Write write, List<Marker> added) {
+    return added.isEmpty()
+        ? write
+        : new Write(
+            write.encodedKey(),
+            write.sibling(),
+            write.context(),
+            Stream.concat(write.markers().stream(), added.stream()).distinct().toList());
   }
 
   /// Returns a write without effect if another attempt of a put has been replaced, and otherwise

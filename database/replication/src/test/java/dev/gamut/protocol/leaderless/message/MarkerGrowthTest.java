@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
@@ -34,7 +37,10 @@ final class MarkerGrowthTest {
   }
 
   private boolean overwrite(WriteName name, boolean isRetry) {
-    Marking marking = new Marking(isRetry, Frontier.EMPTY, Frontier.EMPTY, List.of());
+    return overwrite(name, new Marking(isRetry, Frontier.EMPTY, Frontier.EMPTY, List.of()));
+  }
+
+  private boolean overwrite(WriteName name, Marking marking) {
     Item.Sibling put = attempt(new Dot(1, ++lastDot), name);
     Write write =
         RULES.coordinate(
@@ -85,6 +91,44 @@ final class MarkerGrowthTest {
   }
 
   @Test
+  void theAttemptsOfAPutCountOnceTowardTheSizeLimitAndAreStoredOnce() throws MalformedException {
+    Value large = Value.bytes(Bytes.wrap(new byte[Item.SIBLING_BYTES_MAX / 2]));
+    for (int origin = 2; origin <= 5; origin++) {
+      Version version = new Version(HybridTime.ofMillis(1), new Dot(origin, 1));
+      item =
+          item.merge(
+              new Item(
+                  List.of(
+                      new Item.Sibling(
+                          version, large.withTtl(origin * 1_000L), new WriteName(7, 1))),
+                  Frontier.EMPTY));
+    }
+    for (int number = 2; number <= 3; number++) {
+      Item.Sibling put =
+          new Item.Sibling(
+              new Version(HybridTime.ofMillis(2), new Dot(1, number)),
+              large,
+              new WriteName(7, number));
+      Write write =
+          RULES.coordinate(
+              new LogRecord.CoordinatedWrite(Bytes.utf8("k"), put, null, Marking.PLAIN), item);
+      item = write == null ? item : item.merge(write.item());
+      assertEquals(2, item.shown().siblings().size());
+    }
+
+    item = item.withoutTombstones(item.seen());
+    Bytes stored = item.encode();
+    assertTrue(stored.length() < Item.SIBLING_BYTES_MAX + 1_000);
+    assertEquals(4, stored.get(0));
+    // The last attempt: its sequence number and ID, the position of the first attempt, and its TTL.
+    assertTrue(stored.toHex().contains("0100000000000000" + "0701" + "02" + "8827"));
+    assertEquals(item, Item.decode(stored));
+    assertEquals(5_001, Item.decode(stored).live().getLast().deadlineMillis());
+    assertTrue(overwrite(new WriteName(7, 4), false));
+    assertFalse(Markers.areIn(item.withoutTombstones(item.seen())));
+  }
+
+  @Test
   void aFullItemRejectsRetriesAndAcceptsFirstAttemptsWithoutGrowing() {
     long number = 1L << 50;
     long client = WriteName.OWN_CLIENT_MIN;
@@ -99,5 +143,32 @@ final class MarkerGrowthTest {
 
     assertFalse(survives(new WriteName(client - 1, number)));
     assertTrue(item.encode().length() < 36_000, () -> item.encode().length() + " bytes");
+  }
+
+  @Test
+  void aFullItemRejectsALeasedPutInsteadOfOmittingItsMarker() throws MalformedException {
+    Marking leased = new Marking(false, true, Frontier.EMPTY, Frontier.EMPTY, List.of());
+    ByteWriter out = new ByteWriter();
+    leased.write(out);
+    Bytes encoded = out.take();
+    assertEquals("02000000", encoded.toHex());
+    assertEquals(leased, Marking.read(new ByteReader(encoded)));
+
+    long client = WriteName.OWN_CLIENT_MIN;
+    while (overwrite(new WriteName(client, 1L << 50), leased)) {
+      assertTrue(++client < WriteName.OWN_CLIENT_MIN + 2_000, "the item grows without a limit");
+    }
+    assertTrue(overwrite(new WriteName(client, 1), false));
+    assertFalse(survives(new WriteName(client - 1, 1L << 50)));
+  }
+
+  @Test
+  void aFrontierWithoutALeaseHasItsGoldenBytes() throws MalformedException {
+    var update = new LeaderlessMessage.FrontierUpdate(Frontier.EMPTY, new HybridTime(1), false);
+    ByteWriter out = new ByteWriter();
+    LeaderlessCodec.write(out, update);
+    Bytes encoded = out.take();
+    assertEquals("1e010000000000000000", encoded.toHex());
+    assertEquals(update, LeaderlessCodec.read(new ByteReader(encoded)));
   }
 }

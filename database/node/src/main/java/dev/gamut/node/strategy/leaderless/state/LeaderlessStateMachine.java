@@ -25,6 +25,7 @@ import dev.gamut.protocol.leaderless.merkle.MerkleBuckets;
 import dev.gamut.protocol.leaderless.merkle.MerkleTree;
 import dev.gamut.protocol.leaderless.message.ApplyResult;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.Marking;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.protocol.leaderless.message.SyncState;
 import dev.gamut.protocol.leaderless.message.Write;
@@ -78,6 +79,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private SyncState writtenSync = SyncState.NONE;
   private boolean changed;
   private boolean hasStoredMarkers;
+  private long crowdedWrites;
   private Consumer<Write> watcher = _ -> {};
 
   /// @param self the node that it is for
@@ -360,6 +362,11 @@ public final class LeaderlessStateMachine implements StateMachine {
     return hasStoredMarkers;
   }
 
+  /// Returns how often this process has stored an item with many markers.
+  public long crowdedWrites() {
+    return crowdedWrites;
+  }
+
   public ProposedDots given() {
     return given;
   }
@@ -373,6 +380,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     migration.changed(encodedKey, old, item, batch);
     sequences.applied(old, item);
     hasStoredMarkers |= Markers.areIn(old) || Markers.areIn(item);
+    crowdedWrites += Marking.isCrowded(item) ? 1 : 0;
   }
 
   /// Notes again, at a start, what an applied entry wrote.
