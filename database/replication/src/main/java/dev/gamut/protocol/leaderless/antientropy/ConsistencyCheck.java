@@ -39,6 +39,9 @@ public final class ConsistencyCheck {
   private static final int LOOKS = 3;
   private static final int THROTTLED_LOOKS = 30;
 
+  /// The pages of keys after which hashes are compared again. They may have become equal.
+  private static final int PAGES_PER_LOOK = 16;
+
   /// The number of keys to list above which concurrent writes throttle a comparison.
   private static final int UNTHROTTLED_KEYS_MAX = 1_000;
 
@@ -165,7 +168,8 @@ public final class ConsistencyCheck {
     one.seen = antiEntropy.seen();
     if (one.isListed) {
       confirm(one);
-    } else if (one.looks < (one.isThrottled ? THROTTLED_LOOKS : LOOKS)) {
+    } else if (one.looks < (one.isThrottled ? THROTTLED_LOOKS : LOOKS)
+        || one.pagesSinceLook == PAGES_PER_LOOK) {
       look(one);
     } else if (antiEntropy.isOutOfSync(one.peer)) {
       // What it lacks it fetches; until then all of that would be read and explained.
@@ -186,6 +190,7 @@ public final class ConsistencyCheck {
   }
 
   private void list(ConsistencyCheckRound one) {
+    one.pagesSinceLook++;
     one.asked = state.nextId();
     KeyQuery query = one.query(config.comparing().pageBytesMax());
     ask(one, new LeaderlessMessage.KeyHashesRequest(one.asked, query));
@@ -238,7 +243,9 @@ public final class ConsistencyCheck {
     if (one.buckets.isEmpty()) {
       whole(one);
     } else {
-      due(config.comparing().lookNanos());
+      ConsistencyCheckConfig paces = config.comparing();
+      due(one.pagesSinceLook == PAGES_PER_LOOK ? paces.pageNanos() : paces.lookNanos());
+      one.pagesSinceLook = 0;
     }
   }
 

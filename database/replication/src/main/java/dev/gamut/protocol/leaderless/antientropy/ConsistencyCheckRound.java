@@ -27,6 +27,7 @@ final class ConsistencyCheckRound {
   final BitSet buckets = new BitSet(MerkleBuckets.COUNT);
 
   int looks;
+  int pagesSinceLook;
 
   /// This replica's frontier at the previous step.
   Frontier seen = Frontier.EMPTY;

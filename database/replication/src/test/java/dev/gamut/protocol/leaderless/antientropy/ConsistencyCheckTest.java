@@ -307,6 +307,20 @@ final class ConsistencyCheckTest {
   }
 
   @Test
+  void aListingEndsOnceTheHashesAreEqual() {
+    startWithManyKeys();
+    looks(3);
+    pass(1);
+    for (int page = 0; page < 16; page++) {
+      listPage();
+      pass(1);
+    }
+    long id = only(LeaderlessMessage.MerkleTreeRequest.class).id();
+    receive(new LeaderlessMessage.MerkleTreeResponse(id, true, Map.of()));
+    assertEquals(1, compared().count());
+  }
+
+  @Test
   void aLargePartitionUnderWritesIsListedLateAndSlowly() {
     startWithManyKeys();
     for (int i = 0; i < 30; i++) {
