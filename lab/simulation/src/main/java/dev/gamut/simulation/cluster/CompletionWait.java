@@ -44,12 +44,34 @@ record CompletionWait(
       world.runFor(SECOND / 4);
       pending.retainAll(cluster.preconditions.pendingOperations());
     }
+    if (!pending.isEmpty() && pending.stream().allMatch(PendingOperations::movesReplicas)) {
+      awaitMoves(pending);
+    }
     restore.forEach(Runnable::run);
     return pending.isEmpty()
         ? null
         : Text.format(
             "liveness: %s did not complete within %d s of healing",
             String.join(", ", pending), BOUND_SECONDS);
+  }
+
+  /// The number and size of moves are unbounded, so each of their remaining steps has a deadline.
+  /// Clients can write faster than a tight window replicates to a distant site. Guarantee 30 does
+  /// not apply to such overload, so they stop if a replica has a backlog.
+  private void awaitMoves(List<String> pending) {
+    MoveProgress progress = new MoveProgress(cluster, cluster.shape.tight());
+    String _ =
+        new ProgressWait(world, cluster.machines())
+            .await(
+                () -> {
+                  if (progress.hasBacklog()) {
+                    load.stop();
+                  }
+                  cluster.runAll();
+                  pending.retainAll(cluster.preconditions.pendingOperations());
+                  return pending.isEmpty() ? null : pending.getFirst();
+                },
+                progress::sample);
   }
 
   /// A conversion copies one page of changes per round trip. With pages of a few changes and

@@ -69,7 +69,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   /// Those that the cluster began with.
   private final List<Member> members = new ArrayList<>();
 
-  private final RunParameters shape;
+  final RunParameters shape;
   private final List<SimulatedMachine> machines = new ArrayList<>();
 
   /// Which nodes' disks may lose what they had synced.

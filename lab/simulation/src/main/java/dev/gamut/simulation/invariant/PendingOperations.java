@@ -19,6 +19,11 @@ public final class PendingOperations {
 
   private PendingOperations() {}
 
+  /// Returns whether an operation consists of replica moves.
+  public static boolean movesReplicas(String operation) {
+    return operation.matches("(a replica move|the join|the resize|the removal) of .*");
+  }
+
   static List<String> in(Catalog catalog) {
     List<String> pending = new ArrayList<>();
     catalog.dropped().forEach(table -> pending.add("the drop of table " + name(table)));

@@ -13,6 +13,7 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// What the replicas of a simulated cluster have in their stores.
@@ -50,10 +51,20 @@ public record StoredReplicas(List<SimulatedMachine> machines) {
 
   /// Returns the applied position that the store of a replica would retain in a crash, or 0.
   long flushedIndex(NodeId node, PartitionId partition) {
+    return index(node, partition, MemoryStore::lookFlushed);
+  }
+
+  /// Returns the applied position in the store of a replica, or 0.
+  public long appliedIndex(NodeId node, PartitionId partition) {
+    return index(node, partition, MemoryStore::look);
+  }
+
+  private long index(
+      NodeId node, PartitionId partition, BiFunction<MemoryStore, Store.Range, Store.Page> read) {
     MemoryStore store = last(node, partition);
     Bytes key = StoreKeys.position(partition);
     Store.Range range = new Store.Range(key, key.successor(), 1, Integer.MAX_VALUE);
-    List<Store.Entry> found = store == null ? List.of() : store.lookFlushed(range).entries();
+    List<Store.Entry> found = store == null ? List.of() : read.apply(store, range).entries();
     try {
       return found.isEmpty() ? 0 : AppliedPosition.decode(found.getFirst().value()).index();
     } catch (MalformedException e) {
