@@ -63,7 +63,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
   /// index of the entry.
   private final LatestRecords repeated;
 
-  /// The time and key of each delete that a release up to 0.5.0 has recorded.
+  /// The time and key of the latest deletes. Release 0.5.0 reads only these records.
   private final LatestRecords deletes;
 
   /// Index and term of what was noted as lost, by the index of the entry that said so.
@@ -244,6 +244,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
       repeated.put(entry.index(), name(command.id()), batch);
     }
     if (command.operation() instanceof Operation.Delete delete) {
+      ByteWriter out = new ByteWriter().i64(entry.time().value()).raw(delete.encodedKey());
+      deletes.put(entry.index(), out.take(), batch);
       ledger.deleted(delete.encodedKey(), entry.time(), isInDoubt, batch);
     } else if (command.operation()
         instanceof Operation.OfTransaction(TransactionRequest.Decide(var steps, _, _, _))) {

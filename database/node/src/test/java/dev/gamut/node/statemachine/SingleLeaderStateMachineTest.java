@@ -379,4 +379,16 @@ final class SingleLeaderStateMachineTest {
         losses().stream().map(each -> each.winner().dot().equals(Dot.NONE)).toList());
     assertEquals(LostValue.Absence.UNCHANGED, LostValue.Absence.of(losses().getFirst().lost()));
   }
+
+  @Test
+  void aDeleteIsAlsoRecordedWhereThePreviousReleaseReadsIt() {
+    failOver(1);
+    failOver(2);
+    write(2, new Command(1, id(4), new Operation.Delete(place("a"), new Condition.Always())));
+    Bytes watches = StoreKeys.conflict(DESCRIPTOR, Long.MAX_VALUE);
+    store.write(new Store.Batch().deleteRange(watches, StoreKeys.behind(watches)));
+    restart();
+    apply(2, had(4, put(id(1), "a")).asLost());
+    assertEquals(Dot.NONE, losses().getFirst().winner().dot());
+  }
 }
