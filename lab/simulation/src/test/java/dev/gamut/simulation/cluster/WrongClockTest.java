@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
@@ -18,6 +19,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -45,6 +47,25 @@ final class WrongClockTest {
     for (long seed = 0; seed < SEEDS; seed++) {
       new Scenario(seed, StrategyKind.LEADERLESS, TWO).run();
     }
+  }
+
+  @Test
+  void quorumWritesLeaveNoFutureTimestampOnANodeThatRestartsInIsolation() {
+    ThreeSites sites = new ThreeSites();
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO));
+    NodeId node = new NodeId(1);
+    ProgramClient client = sites.clientOf(node);
+    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    ThreeSites.write(client, put);
+    NetworkPartition cut = sites.isolate(node, client);
+    sites.machine(node).setClock(HOUR_MILLIS);
+    sites.restart(node);
+    for (int i = 0; i < 50; i++) {
+      client.submit(put, _ -> {});
+      sites.world.runFor(SECOND / 5);
+    }
+    sites.heal(cut);
+    ThreeSites.write(client, put);
   }
 
   private static final class Scenario {

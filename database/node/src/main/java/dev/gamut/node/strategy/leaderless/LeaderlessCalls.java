@@ -227,8 +227,8 @@ final class LeaderlessCalls {
       }
       case Operation.Write _
           when WriteAttempts.blocksRetries(call, terms)
-              && !rounds.reaches(terms.writeQuorum(call)) -> {
-        quorumMissing(call, TOO_FEW_WRITERS, rounds.reachable());
+              && !rounds.canWrite(terms.writeQuorum(call)) -> {
+        quorumMissing(call, TOO_FEW_WRITERS, rounds.writable());
         yield null;
       }
       case Operation.Put(var encodedKey, Condition.Always(), Value value, _)

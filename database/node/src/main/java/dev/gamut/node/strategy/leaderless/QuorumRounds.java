@@ -77,6 +77,17 @@ final class QuorumRounds {
     return reachable;
   }
 
+  /// Omits the peers that a starting node has yet to hear from, and to compare its clock with.
+  List<NodeId> writable() {
+    List<NodeId> nodes = reachable();
+    nodes.removeIf(node -> !node.equals(host.self()) && !host.hasConfirmedDisk(node));
+    return nodes;
+  }
+
+  boolean canWrite(int quorum) {
+    return isQuorum(writable(), quorum);
+  }
+
   boolean reaches(int quorum) {
     return isQuorum(reachable(), quorum);
   }
