@@ -1,10 +1,18 @@
 package dev.gamut.server;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.NodeId;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.PartitionDescriptor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +41,33 @@ final class CutLinksTest {
       nodes.await(() -> nodes.probe(0, "/readyz").matches("200.*isolated.*"));
       String granted = nodes.request(0, "/v1/clients", "{}");
       assertTrue(granted.startsWith("200"), granted);
+    }
+  }
+
+  @Test
+  void anIsolatedNodeIsReadyAlthoughItCannotFinishARebuild(@TempDir Path folder)
+      throws IOException {
+    try (SeededNodes nodes = new SeededNodes(folder)) {
+      nodes.simulateLinks();
+      nodes.startAll(3, Map.of());
+      nodes.request(0, "/v1/tables", "{\"name\":\"t\",\"strategy\":\"local\"}");
+      nodes.request(0, "/v1/tables", "{\"name\":\"r\",\"strategy\":\"leaderless\"}");
+      nodes.stop(2);
+      NodeId node = nodes.identity(0).nodeId();
+      try (Gamut client = Gamut.connect(nodes.address(0))) {
+        long timeoutNanos = TimeUnit.SECONDS.toNanos(30);
+        Reply.TableIs found = (Reply.TableIs) client.call(new Call.GetTable("r", timeoutNanos));
+        PartitionDescriptor partition = found.table().partitions().getFirst();
+        Call rebuild =
+            new Call.RebuildReplica(
+                partition.id(), node, partition.originOf(node), true, timeoutNanos);
+        assertInstanceOf(Reply.Changed.class, client.call(rebuild));
+      }
+      nodes.awaitMode(0, "catching up");
+
+      nodes.isolate(0);
+      nodes.await(() -> nodes.probe(0, "/readyz").matches("200.*isolated.*"));
+      assertEquals("503 {\"mode\":\"catching up\"}", nodes.probe(0, "/health"));
     }
   }
 }

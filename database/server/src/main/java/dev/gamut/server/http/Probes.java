@@ -69,18 +69,24 @@ final class Probes {
   }
 
   private CompletableFuture<String> readinessMode(String mode) {
+    if (mode.equals(Mode.CATCHING_UP.label())) {
+      // A rebuild cannot finish in isolation, and must not make the other tables unavailable.
+      return isReadyInIsolation().thenApply(isReady -> isReady ? ISOLATED : mode);
+    }
     if (serves(mode) && DrainWatcher.isDrained(node)) {
       return CompletableFuture.completedFuture("drained");
     }
     if (caughtUp.isOpen() || !serves(mode)) {
       return CompletableFuture.completedFuture(mode);
     }
-    return node.metrics()
+    return isReadyInIsolation()
         .thenCompose(
-            metrics ->
-                IsolatedReadiness.isReady(metrics.node()) && !rollout.isPending()
-                    ? CompletableFuture.completedFuture(ISOLATED)
-                    : checkCatchUp(mode));
+            isReady -> isReady ? CompletableFuture.completedFuture(ISOLATED) : checkCatchUp(mode));
+  }
+
+  private CompletableFuture<Boolean> isReadyInIsolation() {
+    return node.metrics()
+        .thenApply(metrics -> IsolatedReadiness.isReady(metrics.node()) && !rollout.isPending());
   }
 
   private CompletableFuture<String> checkCatchUp(String mode) {
