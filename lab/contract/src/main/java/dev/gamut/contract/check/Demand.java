@@ -108,7 +108,12 @@ record Demand(
           false,
           false);
     }
-    isDegraded &= write.isBelowQuorum || mayNeedMore(timeline, write, Settings::writeQuorum);
+    // Trade-off 2: a client that fails over has the view of the site that applied its write.
+    boolean mayHaveLeftSite = scope == Scope.SAME_SITE && write.receiptLevel().equals("eventual");
+    isDegraded &=
+        write.isBelowQuorum
+            || mayHaveLeftSite
+            || mayNeedMore(timeline, write, Settings::writeQuorum);
     boolean isStrong =
         write.kind == Access.Kind.DELETE
             && !isDegraded

@@ -380,6 +380,27 @@ final class TradeOffsTest {
   }
 
   @Test
+  void aDeleteMayHaveAnotherSitesViewOnlyDuringAFaultAndWithAnEventualReceipt() {
+    assertEquals(List.of(), readAfterDelete(true, "eventual").violations());
+    assertEquals(1, readAfterDelete(true, "regular").violations().size());
+    assertEquals(1, readAfterDelete(false, "eventual").violations().size());
+  }
+
+  private static Report readAfterDelete(boolean hasFault, String level) {
+    Script script = new Script("strategy=multi-leader", "replicas=1");
+    if (hasFault) {
+      script.restart();
+    }
+    script.version = "1";
+    script.receipt = new Result.Receipt(level, "n1", 1);
+    script.put("a");
+    script.delete();
+    script.receipt = null;
+    script.readAll(Path.EXPORT, "", script.item("a"));
+    return script.check();
+  }
+
+  @Test
   void aRebuildDoesNotEndASession() {
     siblings.command(Verb.REBUILD, Map.of("node", "n1"));
     siblings.session = 1;
