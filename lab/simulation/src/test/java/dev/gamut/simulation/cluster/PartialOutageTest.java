@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -169,6 +170,20 @@ final class PartialOutageTest {
         new CatalogChange.AlterTable("t", TableAlteration.parse(Map.of("readQuorum", 3))));
 
     assertEquals(0, scan(client));
+  }
+
+  @Test
+  void aGlobalQueryWithoutMatchesRejectsALevelThatItsTableLacks() {
+    cluster.create(
+        TableSpec.consensus("t")
+            .withPartitions(1)
+            .withReplicas(3)
+            .withChanges(Duration.ofHours(1)));
+    cluster.change(new CatalogChange.CreateIndex("t", IndexSpec.global("names", "name")));
+    cluster.world.runFor(5 * SECOND);
+
+    Reply.Failed reply = expect(Reply.Failed.class, cluster.client, query(Level.regular()));
+    assertEquals(Failure.Reason.LEVEL_NOT_OFFERED, reply.failure().reason());
   }
 
   /// Creates a sloppy table with the converged item `k`, whose replicas are far from the client.

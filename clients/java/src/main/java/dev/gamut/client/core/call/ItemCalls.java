@@ -35,7 +35,9 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
+import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -364,7 +366,12 @@ final class ItemCalls {
           query.terms(),
           (given, once) -> {
             Call.Query part = new Call.Query(query.table(), range, query.page(), given);
-            GlobalQuery.start(globalQueries, once, table, index, part);
+            Reply.Failed rejection = rejectionOfGets(given, table);
+            if (rejection == null) {
+              GlobalQuery.start(globalQueries, once, table, index, part);
+            } else {
+              once.answer(rejection);
+            }
           });
       return;
     }
@@ -382,6 +389,21 @@ final class ItemCalls {
     } catch (MalformedException e) {
       asked.answer(ErrorMessages.resumeRefused(e));
     }
+  }
+
+  /// Returns why a table would reject a global query's gets. A query without matches sends none.
+  private static Reply.@Nullable Failed rejectionOfGets(ReadTerms terms, TableView table) {
+    RequestShape get =
+        RequestShape.of(
+            RequestShape.Kind.GET, RequestShape.Guard.NONE, terms.level(), terms.quorum());
+    RequestRules.Rejection rejection = RequestRules.admit(get, table.table().spec());
+    if (rejection == null) {
+      return null;
+    }
+    boolean isLevel = rejection.response().reason() == Result.Reason.LEVEL_NOT_OFFERED;
+    return Reply.Failed.of(
+        isLevel ? Failure.Reason.LEVEL_NOT_OFFERED : Failure.Reason.BAD_REQUEST,
+        rejection.response().message());
   }
 
   private void scan(Asked asked, SliceScan sliced, TableView table) {
