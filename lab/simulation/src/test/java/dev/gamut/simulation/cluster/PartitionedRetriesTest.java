@@ -2,7 +2,9 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -16,6 +18,7 @@ import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableOptions;
@@ -180,5 +183,25 @@ final class PartitionedRetriesTest {
 
     assertNull(cluster.read("t", "k"));
     assertEquals(isExecuted, NodeClient.isApplied(retry), retry::toString);
+  }
+
+  @Test
+  void aDeleteThatAnotherSiteExecutedDoesNotClaimTheViewOfThisSite() {
+    create("multi-leader", "siblings");
+    NetworkPartition cut = isolateFirstNode();
+    write(clients.get(1), put("k", "unseen", TERMS));
+    Call delete = new Call.Delete("t", Key.of("k"), ALWAYS, new WriteTerms(true, 0, TIMEOUT_NANOS));
+    long sentNanos = cluster.world.nowNanos();
+    write(clients.get(0), numbered(delete, 1, FIRST));
+    cluster.heal(cut);
+
+    List<Level.Kind> levels = new ArrayList<>();
+    for (ProgramClient client : clients.subList(0, 2)) {
+      Reply.Written retry =
+          expect(Reply.Written.class, client, numbered(delete, 1, since(sentNanos)));
+      levels.add(requireNonNull(retry.receipt()).level());
+    }
+    assertEquals(List.of(Level.Kind.REGULAR, Level.Kind.EVENTUAL), levels);
+    assertEquals("unseen", cluster.read("t", "k"));
   }
 }

@@ -8,6 +8,7 @@ import dev.gamut.model.CausalPast;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Markers;
+import dev.gamut.model.Origins;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
@@ -121,7 +122,17 @@ record LeaderlessReceipts(
 
   /// Every replica is asked to keep a write; who else has it was asked too.
   @Nullable Receipt ofWrite(NodeCall call, Level.Kind level, List<NodeId> stored, Version version) {
-    return of(call, level, replicasAnd(stored), stored, version);
+    // The retry of a delete can find an attempt that had the view of another site.
+    boolean lacksView = level == Level.Kind.REGULAR && isOfOtherSite(version);
+    return of(call, lacksView ? Level.Kind.EVENTUAL : level, replicasAnd(stored), stored, version);
+  }
+
+  private boolean isOfOtherSite(Version version) {
+    long origin = Origins.owner(version.dot().origin());
+    return machine.table().strategy().isOfSites()
+        && descriptor.originOf(host.self()) != origin
+        && descriptor.siteOf(host.self(), machine.table()).stream()
+            .noneMatch(node -> descriptor.originOf(node) == origin);
   }
 
   private List<NodeId> replicasAnd(List<NodeId> others) {
