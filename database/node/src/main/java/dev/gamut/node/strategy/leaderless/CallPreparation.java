@@ -40,7 +40,7 @@ final class CallPreparation {
     this.promises = new CounterPromises(host, shared);
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host);
-    this.undated = new UndatedWrites(polls, core, machine.sequences(), machine.copyRecords());
+    this.undated = new UndatedWrites(host, polls, core, machine.sequences(), machine.copyRecords());
     this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
     core.antiEntropy().leases().watch(machine::crowdedWrites);
     core.setRoundTrip(() -> host.withRoundTrips(0, 1));
@@ -62,7 +62,7 @@ final class CallPreparation {
     boolean isRedirected = !machine.rules().replica() && replica.terms().isDecided(call);
     return !call.equals(prepared)
         && !isRedirected
-        && (undated.check(call, replica.terms().descriptor(), finding -> checked(call, finding))
+        && (undated.check(call, replica.terms(), finding -> checked(call, finding))
             || pastReads.start(call));
   }
 

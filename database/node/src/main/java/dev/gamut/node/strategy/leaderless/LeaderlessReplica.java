@@ -169,6 +169,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     gate.alter(changed);
     if (wasSilent && !gate.isBeingFilled() && calls.isOpen()) {
       converge();
+      moveTask.completeMigration();
     }
   }
 
@@ -317,7 +318,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   public void receive(NodeId from, ByteReader message) throws MalformedException {
     int channel = message.u8();
     if (!calls.isOpen()
-        || gate.isBeingFilled()
+        || (gate.isBeingFilled() && (channel != MOVING || machine.rules().replica()))
         || (channel == PAXOS && calls.sync.isOutdated(from))) {
       return;
     }

@@ -128,6 +128,14 @@ final class ReplicaMoveTask {
     }
   }
 
+  /// Sends the inherited write numbers to the handoff nodes, which a migration does not fill.
+  void completeMigration() {
+    if (!descriptor.peers().fallbacks().isEmpty()) {
+      sequences.reconfigure(descriptor);
+      sequences.runMaintenance();
+    }
+  }
+
   /// Now and then.
   void runMaintenance() {
     if (host.hasDiskSpace()) {

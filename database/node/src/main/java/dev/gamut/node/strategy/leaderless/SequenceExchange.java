@@ -7,6 +7,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -39,6 +40,15 @@ final class SequenceExchange {
     long id;
     long dueNanos = Long.MIN_VALUE;
     boolean hasMore;
+
+    /// Whether it must learn when it has all numbers, even if there are none.
+    final boolean awaitsCompletion;
+
+    Peer(boolean awaitsCompletion) {
+      this.awaitsCompletion = awaitsCompletion;
+      acknowledged = awaitsCompletion ? -1 : 0;
+      sent = acknowledged;
+    }
   }
 
   SequenceExchange(ReplicaHost host, ReplicaMoveTask.Shared replica) {
@@ -59,7 +69,10 @@ final class SequenceExchange {
                 sequences.addRemote(client, UsedNumbers.grantedBy(used, host.wallMillis())));
     lastOwnChange = -1;
     peers.clear();
-    next.participants().forEach(node -> peers.put(node, new Peer()));
+    boolean hasAll = next.replicas().contains(host.self()) && !next.isRebuilding(host.self());
+    for (NodeId node : next.participants()) {
+      peers.put(node, new Peer(hasAll && next.peers().fallbacks().contains(node)));
+    }
     peers.remove(host.self());
   }
 
@@ -89,11 +102,17 @@ final class SequenceExchange {
 
   void send(NodeId node) {
     Peer peer = peers.get(node);
-    if (peer == null || peer.acknowledged == sequences.lastChange() || !isSupported()) {
+    if (peer == null
+        || peer.acknowledged == sequences.lastChange()
+        || !isSupported()
+        || TableCopy.isCopy(replica.paxos().terms().table())) {
       return;
     }
     SortedMap<Long, UsedNumbers> page = new TreeMap<>();
     long last = sequences.changedAfter(peer.acknowledged, replica.pageBytesMax() / 2, page);
+    if (peer.awaitsCompletion && last == sequences.lastChange()) {
+      ClientSequences.markComplete(page);
+    }
     if (peer.sent == peer.acknowledged) {
       // A resent page retains its id, so that a slow acknowledgment still counts.
       peer.id = host.seed() >>> 8;

@@ -1,14 +1,17 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRequest;
@@ -26,7 +29,11 @@ import java.util.function.Consumer;
 ///
 /// @param copy has the outcomes from before a migration, which handoff nodes and new replicas lack
 record UndatedWrites(
-    PartitionPolls polls, Leaderless core, ClientSequences sequences, CopyRecords copy) {
+    ReplicaHost host,
+    PartitionPolls polls,
+    Leaderless core,
+    ClientSequences sequences,
+    CopyRecords copy) {
   /// The result of a check.
   ///
   /// @param isRetry whether a node has applied the write, or may have forgotten it
@@ -34,7 +41,7 @@ record UndatedWrites(
   record Finding(boolean isRetry, List<NodeId> missing) {}
 
   /// Starts a check, or returns false if the call needs none.
-  boolean check(NodeCall call, PartitionDescriptor partition, Consumer<Finding> done) {
+  boolean check(NodeCall call, LeaderlessCapabilities terms, Consumer<Finding> done) {
     if (!(call.request().operation() instanceof Operation.Write write)
         || !WriteAttempts.isUndated(call)) {
       return false;
@@ -46,7 +53,8 @@ record UndatedWrites(
                 || write.condition() instanceof Condition.Seen);
     return !(isPlainPut && sequences.followsCheckedWrite(name) && !sequences.mayBeRemote(name))
         && !mayBeApplied(write.encodedKey(), name)
-        && polls.start(call, partition, false, new Check(write.encodedKey(), name, done));
+        && polls.start(
+            call, terms.descriptor(), false, new Check(write.encodedKey(), name, terms, done));
   }
 
   /// Responds to the check of another node.
@@ -68,11 +76,13 @@ record UndatedWrites(
   private final class Check implements PartitionPolls.Poll {
     private final Bytes key;
     private final WriteName name;
+    private final LeaderlessCapabilities terms;
     private final Consumer<Finding> done;
     private boolean isRetry;
     private List<NodeId> unanswered = List.of();
 
-    Check(Bytes key, WriteName name, Consumer<Finding> done) {
+    Check(Bytes key, WriteName name, LeaderlessCapabilities terms, Consumer<Finding> done) {
+      this.terms = terms;
       this.key = key;
       this.name = name;
       this.done = done;
@@ -100,9 +110,20 @@ record UndatedWrites(
 
     @Override
     public void finish(boolean isComplete) {
-      isRetry |= !isComplete && sequences.mayBeRemote(name);
+      isRetry |= !isComplete && (sequences.mayBeRemote(name) || missesEarlierWrites());
       sequences.checked(name, isRetry);
       done.accept(new Finding(isRetry, isComplete ? List.of() : unanswered));
+    }
+
+    /// A handoff node that began with a migration or a later epoch has held back no markers, so
+    /// only the replicas know the writes before it.
+    private boolean missesEarlierWrites() {
+      PartitionDescriptor partition = terms.descriptor();
+      return partition.peers().fallbacks().contains(terms.self())
+          && unanswered.containsAll(partition.replicas())
+          && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+          && !sequences.hasNumbersOfReplica()
+          && (partition.epoch() > 1 || TableCopy.switchedMillis(terms.table()) != 0);
     }
   }
 }

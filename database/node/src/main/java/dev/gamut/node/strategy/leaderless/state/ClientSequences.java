@@ -45,6 +45,9 @@ public final class ClientSequences {
 
   private static final long EXPIRED = EarlierWrites.EVICTED_IDS;
 
+  /// The entry that follows all numbers of a replica. Its receiver stores it, but never sends it.
+  private static final long COMPLETE = EXPIRED - 1;
+
   private static final int PAGE_COUNT = 1_024;
   private static final int PAGE_BYTES = 1 << 16;
 
@@ -128,6 +131,16 @@ public final class ClientSequences {
     return numbers != null && numbers.remote.contains(name.sequence());
   }
 
+  /// Returns whether this node has ever received all numbers of a replica.
+  public boolean hasNumbersOfReplica() {
+    return clients.containsKey(COMPLETE);
+  }
+
+  /// Marks a page as the last one of a replica; see [#hasNumbersOfReplica].
+  public static void markComplete(Map<Long, UsedNumbers> page) {
+    page.put(COMPLETE, new UsedNumbers(SequenceWindow.of(1), Long.MAX_VALUE));
+  }
+
   /// Stops relying on other nodes to remember their writes, because one of them may have left.
   public void forgetRemote() {
     clients.values().forEach(each -> each.forgotten = each.forgotten.union(each.remote));
@@ -136,7 +149,7 @@ public final class ClientSequences {
   /// Returns the forgotten writes, for the table that replaces this one in a migration.
   public List<CallerWrites> forgotten() {
     return clients.entrySet().stream()
-        .filter(each -> each.getValue().forgotten.highest() > 0)
+        .filter(each -> each.getKey() != COMPLETE && each.getValue().forgotten.highest() > 0)
         .map(
             each ->
                 new CallerWrites(
@@ -224,7 +237,9 @@ public final class ClientSequences {
   }
 
   void list(BiConsumer<Long, SequenceWindow> each) {
-    clients.forEach((client, numbers) -> each.accept(client, numbers.all));
+    clients.entrySet().stream()
+        .filter(entry -> entry.getKey() != COMPLETE)
+        .forEach(entry -> each.accept(entry.getKey(), entry.getValue().all));
   }
 
   /// Returns the number of changes in this process.
@@ -237,6 +252,7 @@ public final class ClientSequences {
     List<Map.Entry<Long, Numbers>> later =
         clients.reversed().entrySet().stream()
             .takeWhile(each -> each.getValue().change > change)
+            .filter(each -> each.getKey() != COMPLETE)
             .toList()
             .reversed();
     int size = 0;
