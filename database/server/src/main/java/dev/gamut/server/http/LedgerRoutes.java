@@ -279,14 +279,22 @@ final class LedgerRoutes {
           Reply read = found.now().get(conflict.key());
           State state = LostWrite.of(Ledger.CONFLICTS, conflict, table).state(read, nowMillis);
           json.writeBooleanProperty("restored", state == State.SAME);
-          Item now = read instanceof Reply.Read(Item item, _) ? item : null;
-          if (now != null && now.single().version().equals(conflict.winner())) {
-            json.writeName("winner");
-            json.writeStartObject();
-            JsonResponses.write(json, now.single());
-            json.writeEndObject();
+          if (read instanceof Reply.Read(Item item, _) && item != null) {
+            writeWinner(json, item, conflict.winner());
           }
         });
+  }
+
+  /// After a migration to another conflict policy, the winner can be one of several siblings.
+  private static void writeWinner(JsonGenerator json, Item current, Version winner) {
+    for (Item.Sibling sibling : current.siblings()) {
+      if (sibling.version().equals(winner)) {
+        json.writeName("winner");
+        json.writeStartObject();
+        JsonResponses.write(json, sibling);
+        json.writeEndObject();
+      }
+    }
   }
 
   private static void writeLosses(JsonGenerator json, Found found, Table table) {

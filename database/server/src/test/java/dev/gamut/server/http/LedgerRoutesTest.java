@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
+import dev.gamut.model.ConflictPolicy;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -15,6 +16,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +37,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class LedgerRoutesTest {
   private static final String SESSIONS = "/v1/tables/sessions";
   private static final String DELETED = "/v1/tables/deleted";
+  private static final String MIGRATED = "/v1/tables/migrated";
   private static final String MARKUP = "<img src=x onerror=alert(1)> & \"é\"/";
 
   /// As they stand in a path, the first lost first. More than the routes ask for at once.
@@ -75,6 +78,8 @@ final class LedgerRoutesTest {
           "{'name': 'bags', 'strategy': 'leaderless', 'conflict': 'siblings'}",
           "{'name': 'orders'}",
           "{'name': 'deleted', 'strategy': 'multi-leader', 'conflict': 'last-writer-wins'}",
+          "{'name': 'migrated', 'strategy': 'multi-leader', 'conflict': 'last-writer-wins',"
+              + " 'partitions': 1}",
           "{'name': 'logins', 'strategy': 'single-leader', 'acknowledge': 'async'}",
           "{'name': 'bookings', 'strategy': 'single-leader'}",
         }) {
@@ -85,6 +90,7 @@ final class LedgerRoutesTest {
     }
     cluster.cut("eu", "us");
     for (int node = 0; node < 2; node++) {
+      json(200, send(node, "put", MIGRATED + "/items/k", node == 0 ? "eu" : "us"));
       for (String key : KEYS) {
         json(200, send(node, "put", SESSIONS + "/items/" + key, node == 0 ? "<b>eu</b>" : "us"));
       }
@@ -272,5 +278,26 @@ final class LedgerRoutesTest {
           lost.get("key").stringValue().equals("once") ? 200 : 412,
           send(0, "post", DELETED + "/conflicts/restore", body(lost, false)).statusCode());
     }
+  }
+
+  @Test
+  void aWinnerThatHasSiblingsAfterAMigrationIsListed() throws Exception {
+    while (get(200, MIGRATED + "/conflicts").findValues("winner").isEmpty()) {
+      LockSupport.parkNanos(20_000_000);
+    }
+    try (Gamut gamut = Gamut.connect(cluster.addresses().getFirst())) {
+      gamut
+          .table("migrated")
+          .convert(
+              spec -> spec.with(spec.quorums().with(ConflictPolicy.SIBLINGS)),
+              Duration.ofMinutes(1));
+    }
+    json(200, send(0, "put", MIGRATED + "/items/k", "later"));
+    get(300, MIGRATED + "/items/k");
+    JsonNode lost = get(200, MIGRATED + "/conflicts").at("/values/0");
+    assertEquals("us", lost.at("/winner/text").stringValue());
+    json(412, send(0, "post", MIGRATED + "/conflicts/restore", body(lost, false)));
+    json(200, send(0, "post", MIGRATED + "/conflicts/restore", body(lost, true)));
+    assertEquals("eu", send(0, "get", MIGRATED + "/items/k", "").body());
   }
 }
