@@ -105,6 +105,7 @@ final class Views {
       if (seesSession && inSameSession(earlier, access)) {
         inherit(earlier, view, Guarantee.SESSIONS);
       } else if (demand.isCausal()
+          && !mayBeUntracked(earlier)
           && table.causalPast(access.call).contains(earlier.call.start())) {
         inherit(earlier, view, Guarantee.CAUSALITY);
       } else if (earlier.showsValues()
@@ -114,6 +115,13 @@ final class Views {
         inherit(earlier, view, Guarantee.NO_GOING_BACK);
       }
     }
+  }
+
+  /// The formats of 0.5.0 do not pass on a causal past that has fewer than W copies. Guarantee 4
+  /// covers the other writes.
+  private boolean mayBeUntracked(Access earlier) {
+    return environment.isUpgrading(earlier.call)
+        && !timeline.mustBe(earlier.call, Settings::isOrdered);
   }
 
   /// Trade-off 3: these writes to a convergent table succeed without a past that no longer exists.

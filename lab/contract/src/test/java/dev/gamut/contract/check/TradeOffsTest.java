@@ -255,7 +255,10 @@ final class TradeOffsTest {
   }
 
   private static Report readAfterIsolatingAnAuthorsPast(int copies, Status outcome) {
-    Script script = new Script("strategy=leaderless");
+    return readAfterIsolatingAnAuthorsPast(new Script("strategy=leaderless"), copies, outcome);
+  }
+
+  private static Report readAfterIsolatingAnAuthorsPast(Script script, int copies, Status outcome) {
     script.describe("n1", "n2", "n3");
     script.session = 1;
     script.quorum = copies;
@@ -272,6 +275,17 @@ final class TradeOffsTest {
     script.status = outcome;
     script.get("causal");
     return script.check();
+  }
+
+  @Test
+  void duringAnUpgradeACausalReadMayMissOnlyAWriteBelowTheQuorum() {
+    for (int copies : List.of(1, 2)) {
+      Script script = new Script("strategy=leaderless");
+      script.upgrade();
+      assertEquals(
+          copies == 1,
+          readAfterIsolatingAnAuthorsPast(script, copies, Status.OK).violations().isEmpty());
+    }
   }
 
   @Test
