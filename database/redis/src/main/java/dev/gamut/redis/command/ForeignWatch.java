@@ -13,21 +13,30 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Table;
 import dev.gamut.model.TransactionTables;
+import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.redis.data.ItemWrite;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A watched key of another database. It becomes a condition of the transaction's commit.
+/// A watched key of another database. If possible, it becomes a condition of the commit.
 ///
 /// @param version [Version#NONE] if the key is missing
-public record ForeignWatch(String table, Bytes key, Version version) {
-  /// Returns whether the key is unchanged, given its current item or null.
-  public boolean matches(Item.@Nullable Sibling item) {
-    return version.equals(item == null ? Version.NONE : item.version());
+/// @param streamDigest see [ItemFormat#streamDigest]
+public record ForeignWatch(String table, Bytes key, Version version, Bytes streamDigest) {
+  /// Returns whether the key is a stream, whose version also changes when a consumer group reads.
+  public boolean isStream() {
+    return !streamDigest.isEmpty();
   }
 
-  /// Adds the checks of the keys to a commit, unless that exceeds the limits of a transaction.
+  /// Returns whether the key is unchanged, given its current item or null.
+  public boolean matches(Item.@Nullable Sibling item) {
+    return isStream()
+        ? streamDigest.equals(ItemFormat.streamDigest(item))
+        : version.equals(item == null ? Version.NONE : item.version());
+  }
+
+  /// Adds the checks of the keys to a commit, unless a transaction cannot include them.
   ///
   /// @param valueBytes of the commit's writes
   /// @return whether they were added
@@ -42,7 +51,8 @@ public record ForeignWatch(String table, Bytes key, Version version) {
       }
       size += ItemWrite.sizeOf(part.key());
     }
-    return size <= Limits.TRANSACTION_SIZE_MAX
+    return watches.stream().noneMatch(ForeignWatch::isStream)
+        && size <= Limits.TRANSACTION_SIZE_MAX
         && parts.size() + checks.size() <= Limits.TRANSACTION_KEY_COUNT_MAX
         && parts.addAll(checks);
   }
@@ -55,9 +65,10 @@ public record ForeignWatch(String table, Bytes key, Version version) {
 
   void write(ByteWriter out) {
     version.write(out.text(table).bytes(key));
+    out.bytes(streamDigest);
   }
 
   static ForeignWatch read(ByteReader in) throws MalformedException {
-    return new ForeignWatch(in.text(), in.bytes(), Version.read(in));
+    return new ForeignWatch(in.text(), in.bytes(), Version.read(in), in.bytes());
   }
 }

@@ -63,7 +63,12 @@ public sealed interface Job {
   /// The state of a key when it was watched.
   ///
   /// @param mark see [Execution.Environment#mark]
-  record Watched(Bytes key, Version version, long mark) {
+  /// @param streamDigest see [KeySlot#streamDigest]; only [Watch#result] sets it
+  record Watched(Bytes key, Version version, long mark, Bytes streamDigest) {
+    public Watched(Bytes key, Version version, long mark) {
+      this(key, version, mark, Bytes.EMPTY);
+    }
+
     private void write(ByteWriter out) {
       version.write(out.bytes(key).i64(mark));
     }
@@ -106,13 +111,21 @@ public sealed interface Job {
             long mark = slot.exists() && !slot.isStream() ? 0 : execution.environment().mark(key);
             new Watched(key, slot.version(), mark).write(out);
           });
+      // Release 0.5.0 neither sends nor reads the digests.
+      keys.forEach(key -> out.bytes(execution.keys().slot(key).streamDigest()));
       return Resp.of(out.take());
     }
 
     /// Decodes the reply of [#run].
     public static List<Watched> result(Bytes reply) {
       try {
-        return new ByteReader(reply).list(Version.SIZE, Watched::read);
+        ByteReader in = new ByteReader(reply);
+        List<Watched> states = new ArrayList<>();
+        for (Watched each : in.list(Version.SIZE, Watched::read)) {
+          Bytes digest = in.remaining() == 0 ? Bytes.EMPTY : in.bytes();
+          states.add(new Watched(each.key(), each.version(), each.mark(), digest));
+        }
+        return states;
       } catch (MalformedException e) {
         throw new IllegalStateException("the reply to WATCH is malformed", e);
       }

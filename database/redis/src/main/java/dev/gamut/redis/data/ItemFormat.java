@@ -1,14 +1,17 @@
 package dev.gamut.redis.data;
 
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.Change;
 import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Item;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
 import dev.gamut.redis.protocol.Numbers;
 import dev.gamut.redis.protocol.RedisError;
+import dev.gamut.wire.RedisItems;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -58,6 +61,19 @@ public final class ItemFormat {
   public static @Nullable Long collectionOf(Value stored) {
     CollectionHeader header = CollectionHeader.read(stored);
     return header == null ? null : header.id();
+  }
+
+  /// Returns a digest of a stream's state without its consumer groups; empty for any other item.
+  public static Bytes streamDigest(Item.@Nullable Sibling item) {
+    CollectionHeader header = item == null ? null : CollectionHeader.read(item.value());
+    if (item == null || header == null || header.counters() == null) {
+      return Bytes.EMPTY;
+    }
+    Value entries =
+        new CollectionHeader(header.type(), header.id(), header.count(), 0, header.counters())
+            .write();
+    return RedisItems.digest(
+        new ByteWriter().raw(entries.bytes()).i64(item.deadlineMillis()).take(), 16);
   }
 
   /// Returns the bytes of the item that stores a value, without the elements of a large collection.

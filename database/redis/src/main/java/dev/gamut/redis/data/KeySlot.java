@@ -116,6 +116,11 @@ public final class KeySlot {
     return exists() && foundCollection() != null && value() instanceof StreamValue;
   }
 
+  /// Returns the [ItemFormat#streamDigest] of the item that was read.
+  public Bytes streamDigest() {
+    return ItemFormat.streamDigest(found);
+  }
+
   /// Returns whether a command has changed the key in a way that `WATCH` detects.
   public boolean isTouched() {
     return isTouched;

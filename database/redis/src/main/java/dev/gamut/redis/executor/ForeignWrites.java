@@ -17,12 +17,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Keeps a staged commit from overwriting what other interfaces write after it was staged. Such a
 /// write is ordered after the commit, so the commit skips its key.
 final class ForeignWrites {
   private static final int READ_COUNT = 32;
+  private static final int AWAIT_COUNT = 128;
 
   private final TableAccess access;
 
@@ -47,6 +49,13 @@ final class ForeignWrites {
       outcome = access.commit(locks, Map.of());
     }
     return outcome;
+  }
+
+  /// Waits for the transactions that were prepared before [#lock]. Returns false if one remains.
+  boolean awaitTransactions(List<ItemWrite> writes) {
+    return clientKeys(writes)
+        .gather(Gatherers.windowFixed(AWAIT_COUNT))
+        .allMatch(access::awaitTransactions);
   }
 
   /// Commits a marker, and the writes whose keys are still locked. Usually all are.

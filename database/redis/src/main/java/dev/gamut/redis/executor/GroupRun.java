@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.Defect;
 import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.WatchState;
 import dev.gamut.redis.data.Database;
 import dev.gamut.redis.data.Elements;
 import dev.gamut.redis.data.ItemWrite;
@@ -32,6 +33,11 @@ final class GroupRun {
   private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000L;
   private static final Resp CONTENDED =
       new Resp.Fault("TRYAGAIN not executed: another interface keeps changing the same keys");
+  private static final Resp UNCHECKED =
+      new Resp.Fault("TRYAGAIN not executed: a watched key of another database is unavailable");
+  private static final TableAccess.Commit.Rejected NO_SPACE_FOR_LOCKS =
+      new TableAccess.Commit.Rejected(
+          "the disk is full: free disk space, or do not watch keys of another database", false);
 
   private final EngineState state;
   private final Database database;
@@ -190,10 +196,12 @@ final class GroupRun {
         state.sweeper.add(set.dropped());
         yield true;
       }
-      case TableAccess.Commit.Conflict _
-          when attempt.foreign.stream().anyMatch(state.access::hasChanged) ->
-          reject(attempt, Resp.NIL_ARRAY);
-      case TableAccess.Commit.Conflict _ -> conflict(attempt);
+      case TableAccess.Commit.Conflict _ ->
+          switch (state.foreignCheck.stateOf(attempt.foreign, false)) {
+            case UNCHANGED -> conflict(attempt);
+            case CHANGED -> reject(attempt, Resp.NIL_ARRAY);
+            case UNKNOWN -> reject(attempt, UNCHECKED);
+          };
       case TableAccess.Commit.Rejected rejected -> reject(attempt, notExecuted(rejected));
     };
   }
@@ -235,13 +243,26 @@ final class GroupRun {
         all.size() + ItemWrite.OVERHEAD * 2 > state.tuning.entryBytes()
             ? new TableAccess.Commit.Rejected("the commit is too large", true)
             : state.access.commit(all.writes(), all.conditions(), attempt.foreign);
+    boolean needsCheck = outcome.equals(TableAccess.NEEDS_CHECK);
+    if (needsCheck && set.writes().isEmpty()) {
+      outcome =
+          state.foreignCheck.stateOf(attempt.foreign, false) == WatchState.UNCHANGED
+              ? state.access.commit(all.writes(), all.conditions())
+              : new TableAccess.Commit.Conflict();
+    } else if (needsCheck && state.access.isDiskFull()) {
+      outcome = NO_SPACE_FOR_LOCKS;
+    }
     if (attempt.count <= 1
         && outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize)
         && isForSize) {
-      state.access.intent = Intent.ONE_PARTITION;
+      state.access.intent = needsCheck ? state.access.intent : Intent.ONE_PARTITION;
       outcome =
           state.staged.commit(
-              set, replies, attempt.keys.clock().stampMillis(), database.valueSizeMax());
+              set,
+              attempt.foreign,
+              replies,
+              attempt.keys.clock().stampMillis(),
+              database.valueSizeMax());
     }
     committing = null;
     return outcome;

@@ -11,6 +11,8 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.ForeignWatch;
+import dev.gamut.redis.command.WatchState;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
@@ -24,11 +26,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Commits writes that exceed one log entry, by a redo log in the table itself:
+/// Commits writes that exceed one log entry, or need a [ForeignCheck], by a redo log in the table:
 ///
 ///     stage     store the encoded writes in chunks
 ///     lock      create the pending marker, and lock the keys against other interfaces
-///     decide    check the conditions, and record the chunks in the marker
+///     decide    check the watched keys and the conditions, and record the chunks in the marker
 ///     apply     write a slice at a time, and advance the marker with each
 ///     finish    delete the marker and the chunks
 ///
@@ -46,35 +48,44 @@ final class StagedCommit {
   private final int entryBytes;
   private final RedisHost host;
   private final ForeignWrites foreign;
+  private final ForeignCheck check;
 
   /// Whether the current commit locks its keys. Release 0.5.0 does not enforce locks.
   private boolean hasLocks;
 
-  StagedCommit(RedisHost host, TableAccess access, int entryBytes) {
+  StagedCommit(RedisHost host, TableAccess access, ForeignCheck check, int entryBytes) {
+    this.check = check;
     this.host = host;
     this.foreign = new ForeignWrites(access);
     this.access = access;
     this.entryBytes = entryBytes;
   }
 
+  /// @param watches the watched keys of other databases
   /// @param replies the writes that store the replies
   /// @param stampMillis from when relative TTLs count
   /// @param valueSizeMax the table's limit
   TableAccess.Commit commit(
-      WriteSet set, List<ItemWrite> replies, long stampMillis, int valueSizeMax) {
+      WriteSet set,
+      List<ForeignWatch> watches,
+      List<ItemWrite> replies,
+      long stampMillis,
+      int valueSizeMax) {
     if (spareBytes(set.writes()) >= 0) {
-      TableAccess.Commit outcome = commit(set, set.writes(), replies, stampMillis, valueSizeMax);
+      TableAccess.Commit outcome =
+          commit(set, watches, set.writes(), replies, stampMillis, valueSizeMax);
       if (!(outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize) && isForSize)) {
         return outcome;
       }
     }
-    return commit(set, List.of(), set.with(replies).writes(), stampMillis, valueSizeMax);
+    return commit(set, watches, List.of(), set.with(replies).writes(), stampMillis, valueSizeMax);
   }
 
   /// @param deciding the writes of the deciding entry
   /// @param staged the writes that follow it
   private TableAccess.Commit commit(
       WriteSet set,
+      List<ForeignWatch> watches,
       List<ItemWrite> deciding,
       List<ItemWrite> staged,
       long stampMillis,
@@ -84,7 +95,7 @@ final class StagedCommit {
     int chunks = 0;
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
     List<ItemWrite> writes = given.stream().map(write -> absolute(write, stampMillis)).toList();
-    hasLocks = host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+    hasLocks = !watches.isEmpty() || host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
     int chunkBytes = Math.min(valueSizeMax, entryBytes / 2);
     ByteWriter out = new ByteWriter().u8(StagedWrites.FORMAT);
     for (Iterator<ItemWrite> left = writes.iterator(); out.size() > 0 && isApplied(outcome); ) {
@@ -101,6 +112,12 @@ final class StagedCommit {
     if (hasLocks && isApplied(outcome)) {
       outcome =
           foreign.lock(set.writes(), ItemWrite.put(InternalKeys.PENDING, UNDECIDED), entryBytes);
+    }
+    if (isApplied(outcome)
+        && !watches.isEmpty()
+        && !(foreign.awaitTransactions(set.writes())
+            && check.stateOf(watches, true) == WatchState.UNCHANGED)) {
+      outcome = new TableAccess.Commit.Conflict();
     }
     outcome = isApplied(outcome) ? decide(deciding, set.conditions(), chunks) : outcome;
     try {

@@ -50,6 +50,10 @@ final class TableAccess {
       new Commit.Rejected(
           "the disk is full: only reads and deletes are accepted until space is freed", false);
 
+  /// The watched keys of other tables need a [ForeignCheck].
+  static final Commit.Rejected NEEDS_CHECK =
+      new Commit.Rejected("a transaction cannot include the watched keys", true);
+
   /// An undelivered pop stays among its node's replies until there is space to push it back.
   private static final Commit.Rejected REPLIES_TOO_LARGE =
       new Commit.Rejected(
@@ -311,7 +315,7 @@ final class TableAccess {
     return commit(writes, conditions, List.of());
   }
 
-  /// Also checks keys of other tables, if a transaction across tables can include them.
+  /// Also checks keys of other tables, or returns [#NEEDS_CHECK].
   Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions, List<ForeignWatch> foreign) {
     // A write carries the fencing token, so there must be one.
     List<ItemWrite> writes = given.isEmpty() ? List.of(NO_CHANGE) : given;
@@ -337,22 +341,32 @@ final class TableAccess {
               write.call(table.name(), parts.isEmpty() ? fenced(always) : always, terms)));
     }
     unwritten.forEach((key, read) -> parts.add(new Call.Part(table.name(), key, read, null)));
-    if (!foreign.isEmpty()
-        && !isDiskFull()
-        && ForeignWatch.addTo(parts, foreign, valueBytes(writes), host.catalog())) {
+    if (!foreign.isEmpty()) {
+      if (isDiskFull() || !ForeignWatch.addTo(parts, foreign, valueBytes(writes), host.catalog())) {
+        return NEEDS_CHECK;
+      }
       terms = terms(Intent.INTERNAL);
     }
     return outcome(await(new Call.Transact(parts, terms)), writes);
   }
 
-  /// Returns whether a watched key of another table is known to have changed.
-  boolean hasChanged(ForeignWatch watch) {
-    ReadTerms terms =
-        new ReadTerms(Level.linearizable(), false, timeoutNanos()).withIntent(Intent.INTERNAL);
-    Call get = new Call.Get(watch.table(), Key.of(watch.key()), terms);
-    Reply reply = host.steps().await(done -> host.call(RedisHost.NODE, get, done));
-    return reply instanceof Reply.Read(Item item, _)
-        && !watch.matches(item == null ? null : item.latest().single());
+  /// Waits for the prepared transactions that use some keys, and returns false if one remains. Only
+  /// a write waits for readers, so this submits deletes in a batch whose first condition fails.
+  boolean awaitTransactions(List<Key> keys) {
+    WriteTerms terms = terms(intent);
+    Condition always = new Condition.Always();
+    Call.ItemWrite failing = NO_CHANGE.call(table.name(), fenced(new Condition.Present()), terms);
+    List<Call.Part> parts = new ArrayList<>();
+    parts.add(new Call.Part(table.name(), NO_CHANGE.key(), new Condition.Absent(), failing));
+    for (Key key : keys) {
+      parts.add(
+          new Call.Part(
+              table.name(), key, always, new Call.Delete(table.name(), key, always, terms)));
+    }
+    return await(new Call.Transact(parts, terms))
+            instanceof Reply.Written(Outcome.Aborted aborted, _)
+        && !aborted.isCollision()
+        && !aborted.isUnavailable();
   }
 
   private boolean storesData(ItemWrite write) {

@@ -197,10 +197,12 @@ final class KeyTransaction {
     }
     WriteTerms terms = WriteTerms.within(leftNanos());
     Function<KeySlot, Call.ItemWrite> plain = slot -> slot.toCall(new Condition.Always(), terms);
-    if (!foreign.isEmpty()) {
+    List<ForeignWatch> versioned =
+        foreign.isEmpty() ? foreign : foreign.stream().filter(each -> !each.isStream()).toList();
+    if (!versioned.isEmpty()) {
       List<Call.Part> parts =
           new ArrayList<>(slots.stream().map(slot -> part(slot, plain)).toList());
-      if (ForeignWatch.addTo(parts, foreign, sizeOf(written), tables.catalog())) {
+      if (ForeignWatch.addTo(parts, versioned, sizeOf(written), tables.catalog())) {
         Call checked =
             new Call.Transact(
                 parts, terms.withIntent(slots.size() == 1 ? Intent.INTERNAL : Intent.EXPLICIT));

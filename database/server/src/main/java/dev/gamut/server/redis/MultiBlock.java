@@ -188,10 +188,12 @@ final class MultiBlock {
     if (next.equals(table)) {
       router.submit(table, new Job.Transaction(keys, queued, foreign), size, done);
     } else {
-      // The version of a stream also changes when a consumer group reads it.
-      keys.stream()
-          .filter(each -> router.supportsForeignWatches() && (each.mark() == 0 || isMissing(each)))
-          .forEach(each -> foreign.add(new ForeignWatch(next, each.key(), each.version())));
+      if (router.supportsForeignWatches()) {
+        keys.forEach(
+            each ->
+                foreign.add(
+                    new ForeignWatch(next, each.key(), each.version(), each.streamDigest())));
+      }
       router.submit(
           next,
           new Job.Transaction(keys, List.of()),

@@ -82,12 +82,15 @@ final class RedisFormatTest {
             List.of(),
             List.of(
                 new ForeignWatch(
-                    "t", Bytes.utf8("k"), new Version(new HybridTime(5), new Dot(2, 3)))));
+                    "t",
+                    Bytes.utf8("k"),
+                    new Version(new HybridTime(5), new Dot(2, 3)),
+                    Bytes.utf8("d"))));
     ByteWriter out = new ByteWriter();
     job.write(out);
     Bytes encoded = out.take();
     assertEquals(
-        "040000010174016b050000000000000002000000000000000300000000000000", encoded.toHex());
+        "040000010174016b0500000000000000020000000000000003000000000000000164", encoded.toHex());
     assertEquals(job, Job.read(new ByteReader(encoded), new CommandTable()));
   }
 

@@ -119,6 +119,38 @@ final class RedisTransactionsTest {
   }
 
   @Test
+  void onlyOneOfTwoTransactionsThatWatchEachOthersStreamCommits() throws IOException {
+    try (RespClient first = node.connect();
+        RespClient second = node.connect()) {
+      for (int round = 0; round < 20; round++) {
+        String add = "xadd s * f v";
+        first.pipeline(List.of("select 0", add, "watch s", "select 1", "multi", add));
+        second.pipeline(List.of("select 1", add, "watch s", "select 0", "multi", add));
+        first.sendRaw("exec\r\n");
+        List<String> replies = List.of(second.ask("exec"), first.next());
+        assertEquals(1, replies.stream().filter(CONFLICT::equals).count(), replies::toString);
+        assertTrue(replies.stream().anyMatch(reply -> reply.startsWith("[")), replies::toString);
+      }
+    }
+  }
+
+  @Test
+  void aConsumerGroupDoesNotChangeAWatchedStreamOfAnotherDatabase() throws IOException {
+    assertEquals(
+        "[+OK]",
+        lastReply(
+            "xadd jobs * f v",
+            "expire jobs 999",
+            "watch jobs",
+            "xgroup create jobs g 0",
+            "xreadgroup group g c streams jobs >",
+            "select 1",
+            "multi",
+            "set done 1",
+            "exec"));
+  }
+
+  @Test
   void aTransactionCanRequestServerInformation() throws IOException {
     String reply = lastReply("multi", "incr n", "info cluster", "incr n", "exec");
     assertTrue(reply.matches("\\[:1 \"# Cluster.*\" :2]"), reply);

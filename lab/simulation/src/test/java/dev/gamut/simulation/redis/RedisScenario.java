@@ -54,6 +54,7 @@ import org.jspecify.annotations.Nullable;
 /// Three simulated nodes with the Redis service and no faults, for a test that scripts its own.
 final class RedisScenario implements ServerCluster.Setup {
   static final String TABLE = RedisRun.TABLE;
+  static final String OTHER_TABLE = "other";
   static final long SECOND = 1_000_000_000L;
   private static final Tuning TUNING =
       new Tuning(Database.Layout.DEFAULT, 1 << 20, 128 << 10, Database.COMMAND_BYTES_MAX);
@@ -111,7 +112,7 @@ final class RedisScenario implements ServerCluster.Setup {
   private void startRedis(SimulatedProcess process, Node node) {
     SimulatedRedisHost host = new SimulatedRedisHost(process, node, cluster.addresses());
     CommandTable commands = new CommandTable();
-    RedisService service = new RedisService(host, commands, TUNING, 1, List.of(TABLE));
+    RedisService service = new RedisService(host, commands, TUNING, 1, List.of(TABLE, OTHER_TABLE));
     host.start(service);
     gateways.put(node.self(), new Gateway(host, commands, service));
   }
@@ -139,7 +140,11 @@ final class RedisScenario implements ServerCluster.Setup {
 
     /// Submits a job over a connection of its own.
     Sent send(String principal, Job job) {
-      Sent sent = new Sent(this, principal, job);
+      return send(TABLE, principal, job);
+    }
+
+    Sent send(String table, String principal, Job job) {
+      Sent sent = new Sent(this, table, principal, job);
       host.loop().post(() -> service.submit(sent.ticket));
       return sent;
     }
@@ -161,9 +166,9 @@ final class RedisScenario implements ServerCluster.Setup {
     private final Ticket ticket;
     private @Nullable Resp reply;
 
-    private Sent(Gateway gateway, String principal, Job job) {
+    private Sent(Gateway gateway, String table, String principal, Job job) {
       this.gateway = gateway;
-      this.ticket = new Ticket(TABLE, ++lastConnection, principal, job, 100, this);
+      this.ticket = new Ticket(table, ++lastConnection, principal, job, 100, this);
     }
 
     @Override

@@ -1,0 +1,129 @@
+package dev.gamut.simulation.redis;
+
+import static dev.gamut.simulation.redis.RedisScenario.OTHER_TABLE;
+import static dev.gamut.simulation.redis.RedisScenario.SECOND;
+import static dev.gamut.simulation.redis.RedisScenario.TABLE;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Version;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.ForeignWatch;
+import dev.gamut.redis.command.Job;
+import dev.gamut.simulation.redis.RedisScenario.Gateway;
+import dev.gamut.simulation.redis.RedisScenario.Sent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Transactions whose watched keys of another database cannot be conditions of their commit.
+final class RedisForeignWatchTest {
+  private static void create(RedisScenario it, TableSpec table) {
+    assertInstanceOf(Reply.Changed.class, it.admin.await(new Call.CreateTable(table, 10 * SECOND)));
+    it.world.runFor(2 * SECOND);
+  }
+
+  /// Runs a command if its key, and `count - 1` others, are missing in the other database.
+  private static Sent exec(Gateway node, String table, int count, String... words) {
+    String other = table.equals(TABLE) ? OTHER_TABLE : TABLE;
+    List<ForeignWatch> watches =
+        IntStream.range(0, count)
+            .mapToObj(i -> Bytes.utf8(i == 0 ? words[1] : "unused" + i))
+            .map(key -> new ForeignWatch(other, key, Version.NONE, Bytes.EMPTY))
+            .toList();
+    return node.send(
+        table,
+        RedisHost.NODE,
+        new Job.Transaction(List.of(), List.of(node.command(words)), watches));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1, 1, 1", "false, 501, 501, 1", "false, 501, 1, 1", "false, 1, 1, 140000"})
+  void onlyOneOfTwoTransactionsThatWatchEachOtherCommits(
+      boolean isAsync, int firstCount, int secondCount, int firstBytes) {
+    RedisScenario.run(
+        it -> {
+          TableSpec other =
+              isAsync
+                  ? TableSpec.singleLeader(OTHER_TABLE).with(Acknowledgement.ASYNC)
+                  : TableSpec.consensus(OTHER_TABLE);
+          create(it, other.withPartitions(1).withReplicas(3));
+          Gateway node = it.leader();
+          for (int round = 0; round < 8; round++) {
+            String key = "k" + round;
+            Sent first = exec(node, TABLE, firstCount, "set", key, "x".repeat(firstBytes));
+            it.world.runFor(round / 2 * SECOND / 1_000);
+            Sent second = exec(node, OTHER_TABLE, secondCount, "set", key, "x");
+            assertEquals(
+                List.of("[OK]", "nil"),
+                Stream.of(first.received(), second.received()).sorted().toList());
+          }
+        });
+  }
+
+  @Test
+  void theCheckWaitsForAPreparedTransactionThatHasReadAWrittenKey() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.leader();
+          create(it, TableSpec.consensus(OTHER_TABLE).withPartitions(1).withReplicas(3));
+          create(it, TableSpec.consensus("slow").withPartitions(6).withReplicas(1));
+          assertEquals("[OK]", exec(node, OTHER_TABLE, 1, "set", "started", "1").received());
+          Gateway other =
+              it.gateway(requireNonNull(node.service.master(OTHER_TABLE)).node().value());
+          List<ForeignWatch> watches = new ArrayList<>();
+          for (int i = 0; i < 30; i++) {
+            watches.add(
+                new ForeignWatch(
+                    i == 0 ? TABLE : "slow", Bytes.utf8("k" + i), Version.NONE, Bytes.EMPTY));
+          }
+          // Both executors must know the leaders, so that only the prepares of "slow" are delayed.
+          Job empty = new Job.Transaction(List.of(), List.of(), watches);
+          assertEquals("[]", node.send(OTHER_TABLE, RedisHost.NODE, empty).received());
+          assertEquals("[nil]", exec(node, TABLE, 501, "get", "k0").received());
+          it.world.runFor(SECOND);
+          it.after(it.after(node).equals(other) ? other : node).machine().pause(SECOND / 3);
+          Job job =
+              new Job.Transaction(List.of(), List.of(node.command("set", "k0", "1")), watches);
+          Sent prepared = node.send(OTHER_TABLE, RedisHost.NODE, job);
+          it.world.runFor(SECOND / 20);
+          Sent checked = exec(node, TABLE, 501, "set", "k0", "1");
+          assertEquals(List.of("[OK]", "nil"), List.of(prepared.received(), checked.received()));
+        });
+  }
+
+  @Test
+  void aKeyOfALocalTableIsCheckedByTheExecutor() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.leader();
+          create(it, TableSpec.local(OTHER_TABLE).withPartitions(3));
+          assertEquals("[OK]", exec(node, TABLE, 1, "set", "k", "1").received());
+          assertEquals("[1]", exec(node, TABLE, 1, "get", "k").received());
+          it.write(
+              new Call.Put(
+                  OTHER_TABLE,
+                  Key.of("k"),
+                  Value.document("1"),
+                  new Condition.Always(),
+                  WriteTerms.within(SECOND)));
+          assertEquals("nil", exec(node, TABLE, 1, "set", "k", "2").received());
+          assertEquals("nil", exec(node, TABLE, 1, "get", "k").received());
+          assertEquals("1", node.ask("get", "k"));
+        });
+  }
+}
