@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
@@ -24,6 +26,7 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
 /// One clock of three is wrong by hours, from the start or from some moment on. Everybody can write
@@ -66,6 +69,40 @@ final class WrongClockTest {
     }
     sites.heal(cut);
     ThreeSites.write(client, put);
+  }
+
+  @Test
+  void aReplicaWithAFutureTimestampRedirectsWrites() {
+    ThreeSites sites = new ThreeSites();
+    Quorums one = TWO.with(3, 1);
+    List<TableSpec> tables =
+        List.of(
+            TableSpec.leaderless("latest").with(one),
+            TableSpec.leaderless("siblings").with(one.with(ConflictPolicy.SIBLINGS)),
+            TableSpec.leaderless("sloppy").with(one.orSloppy()).addWins());
+    tables.forEach(table -> sites.create(table.withReplicas(3).withPartitions(1)));
+    NodeId node = new NodeId(1);
+    ProgramClient client = sites.clientOf(node);
+    BiConsumer<String, Condition> putInAll =
+        (key, condition) -> {
+          for (TableSpec table : tables) {
+            ThreeSites.write(client, ConvertingCluster.put(table.name(), key, "v", condition));
+          }
+        };
+    putInAll.accept("before", new Condition.Always());
+    NetworkPartition cut = sites.isolate(node, client);
+    sites.machine(node).setClock(HOUR_MILLIS);
+    sites.restart(node);
+    sites.world.runFor(10 * SECOND);
+    ReadTerms local = new ReadTerms(Level.eventual(), false, 5 * SECOND);
+    ThreeSites.expect(Reply.Read.class, client, new Call.Get("latest", Key.of("before"), local));
+    putInAll.accept("future", new Condition.Always());
+    sites.heal(cut);
+
+    putInAll.accept("plain", new Condition.Always());
+    putInAll.accept("conditional", new Condition.Absent());
+    assertEquals("v", sites.read("latest", "plain"));
+    assertEquals("v", sites.read("latest", "future"));
   }
 
   private static final class Scenario {

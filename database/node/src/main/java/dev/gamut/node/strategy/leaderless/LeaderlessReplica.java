@@ -294,7 +294,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     if (LeaderlessRoles.turnAway(next, host.self(), call)
         || (calls.isOpen() && gate.stops(call))
         || handover.turnAway(call, calls.terms())
-        || sessions.turnAway(call)) {
+        || sessions.turnAway(call)
+        || ClockRedirect.turnAway(call, core.clock(), host, calls.rounds())) {
       return;
     }
     if (preparation.promises.mayBeForgotten(call)) {
@@ -348,9 +349,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   private void accept(NodeId from, long epoch, LeaderlessMessage message) {
     boolean isCurrent = epoch == epoch() && calls.isOpen() && !gate.isBeingFilled();
-    boolean hasSpace = !message.isLogged() || host.hasDiskSpace();
     if (isCurrent
-        && hasSpace
+        && (!message.isLogged() || host.hasDiskSpace())
         && !calls.sync.isOutdatedRead(from, message)
         && !preparation.receive(from, message)
         && !calls.rounds().receive(from, message)) {
