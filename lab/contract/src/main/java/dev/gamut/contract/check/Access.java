@@ -74,7 +74,7 @@ final class Access {
     this.attempts = attempts;
     kind =
         switch (mutation.action()) {
-          case PUT, RESTORE -> Kind.PUT;
+          case PUT, CHANGE, RESTORE -> Kind.PUT;
           case DELETE -> Kind.DELETE;
           case CHECK -> Kind.CHECK;
           case INCREMENT -> Kind.INCREMENT;
@@ -119,6 +119,12 @@ final class Access {
     return restored;
   }
 
+  boolean retainsExpiry() {
+    return mutation != null
+        && mutation.action() == Request.Action.CHANGE
+        && mutation.ttlMillis() == 0;
+  }
+
   boolean isRestored() {
     return call.requests(Request.Verb.RESTORE);
   }
@@ -157,7 +163,7 @@ final class Access {
   boolean isConditional() {
     return guard() == Request.Guard.ABSENT
         || guard() == Request.Guard.PRESENT
-        || guard() == Request.Guard.VERSION;
+        || guard().isComparison();
   }
 
   /// Returns whether the result shows that this key's condition failed.

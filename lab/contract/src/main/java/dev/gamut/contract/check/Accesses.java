@@ -64,6 +64,7 @@ final class Accesses {
     for (List<Access> accesses : byKey.values()) {
       accesses.sort(Comparator.comparingLong(access -> access.start));
       accesses.forEach(this::link);
+      accesses.stream().filter(Access::retainsExpiry).forEach(this::inheritExpiry);
     }
   }
 
@@ -230,6 +231,21 @@ final class Accesses {
     put.latestExpiry = latest + Collections.max(ttls) + timeline.environment.skewNanos();
   }
 
+  /// A field change retains the expiration time of one of the values that it can have changed.
+  private void inheritExpiry(Access change) {
+    change.earliestExpiry = Environment.NEVER;
+    change.latestExpiry = change.end + timeline.environment.skewNanos();
+    for (Access put : of(change.item.key())) {
+      if (put.hasValue()
+          && put.mayHaveWritten()
+          && !put.retainsExpiry()
+          && put.start < change.end) {
+        change.earliestExpiry = Math.min(change.earliestExpiry, put.earliestExpiry);
+        change.latestExpiry = Math.max(change.latestExpiry, put.latestExpiry);
+      }
+    }
+  }
+
   private void addOther(Exchange call) {
     if (call.mayHaveRun(Request.Verb.DROP) && era.mayContain(call)) {
       byKey.keySet().forEach(key -> add(new Access(Access.Kind.DROP, call, call.item(key))));
@@ -239,7 +255,8 @@ final class Accesses {
       for (String key : read.keys().isEmpty() ? byKey.keySet() : read.keys()) {
         Result.Item item =
             read.path() == Request.Path.FEED ? lastChange(call, key) : call.item(key);
-        boolean isCovered = read.path() != Request.Path.QUERY || isCoveredByQuery(call, key);
+        boolean isCovered =
+            read.path() == Request.Path.QUERY ? isCoveredByQuery(call, key) : read.covers(key);
         if (item != null && item.status() == Status.OK && isCovered) {
           add(new Access(Access.Kind.READ, call, item));
         }
@@ -259,15 +276,20 @@ final class Accesses {
                             && query.start() < write.end));
   }
 
-  /// Returns the state that a feed has delivered, or null for a restored item, which precedes the
-  /// first position of its table (22).
+  /// Returns the state that a feed has delivered, or null for an item that can precede its first
+  /// position, as a restored one does (22).
   private Result.@Nullable Item lastChange(Exchange poll, String key) {
     Exchange current = poll;
     while (current.result().isOk()
         && current.result().items().stream().noneMatch(item -> item.key().equals(key))) {
       Exchange previous = current.basis();
       if (previous == null) {
-        return of(key).stream().anyMatch(Access::isRestored) ? null : current.item(key);
+        long from = current.feedStart();
+        return of(key).stream()
+                .anyMatch(
+                    write -> write.isRestored() || (write.mayHaveWritten() && write.start < from))
+            ? null
+            : current.item(key);
       }
       current = previous;
     }

@@ -5,6 +5,7 @@ import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
+import java.util.List;
 import java.util.Objects;
 
 /// Checks receipts, retries, fencing tokens and table names, none of which depend on views.
@@ -35,6 +36,15 @@ final class CallRules {
             access.item.key(),
             call);
       }
+    }
+    if (call.request() instanceof Request.Read read
+        && !call.result().items().stream().allMatch(row -> read.covers(row.key()))) {
+      findings.violated(
+          List.of(Guarantee.EVERY_READ_PATH),
+          "a scan returned a key outside its range",
+          "",
+          call,
+          List.of());
     }
     if (call.request() instanceof Request.Read
         || (call.request() instanceof Request.Write && !timeline.isRetry(call))) {

@@ -69,10 +69,7 @@ final class Findings {
     TreeMap<Long, String> lines = new TreeMap<>();
     for (Exchange command : timeline.commands) {
       if (!command.requests(
-              Request.Verb.DESCRIBE,
-              Request.Verb.CREATE_INDEX,
-              Request.Verb.LIST_WAITERS,
-              Request.Verb.ABANDON_LOCK)
+              Request.Verb.DESCRIBE, Request.Verb.LIST_WAITERS, Request.Verb.ABANDON_LOCK)
           && (command.session() == 0
               || related.stream().anyMatch(each -> each.session() == command.session()))) {
         lines.put(command.start(), "  " + HistoryText.of(command, key));

@@ -91,7 +91,7 @@ final class KeyRules {
   }
 
   private void checkCondition(Access write, Bounds bounds) {
-    if (write.guard() == Request.Guard.VERSION) {
+    if (write.guard().isComparison()) {
       if (write.basis == null) {
         return;
       }
@@ -143,11 +143,15 @@ final class KeyRules {
                 read ->
                     read.showsValues()
                         && read.start > converged
+                        && !views.mayReachNoReplica(read)
                         && !(mayExpire && read.call.reads(Request.Path.FEED)))
             .toList();
     for (Access count : table.of(key)) {
       Bounds bounds = counted.get(count);
-      if (bounds != null && count.start > converged && !reads.isEmpty()) {
+      if (bounds != null
+          && count.start > converged
+          && !views.mayReachNoReplica(count)
+          && !reads.isEmpty()) {
         bounds.agreeWith(reads.getFirst());
       }
     }

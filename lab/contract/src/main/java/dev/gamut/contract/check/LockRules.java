@@ -4,7 +4,10 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -14,6 +17,9 @@ final class LockRules {
   private final Findings findings;
   private final List<Exchange> requests;
   private final List<Exchange> grants;
+
+  /// For each grant, the other grants whose leases were still valid when it returned.
+  private final Map<Exchange, List<Exchange>> holders = new HashMap<>();
 
   LockRules(Timeline timeline, Findings findings) {
     this.timeline = timeline;
@@ -55,16 +61,38 @@ final class LockRules {
   }
 
   private void checkExclusion(Exchange grant, long heldUntil, Exchange evidence) {
-    grants.stream()
-        .filter(other -> token(other) >= token(grant) && other.start() != grant.start())
-        .forEach(
-            next ->
-                require(
-                    heldUntil < next.end(),
-                    "the lock had two holders",
-                    next.end() > evidence.end() ? next : evidence,
-                    grant,
-                    next));
+    long validUntil =
+        timeline.commands.stream()
+            .filter(
+                each ->
+                    each.requests(Request.Verb.REVOKE_LOCK)
+                        && each.option("token").equals(grant.result().token()))
+            .mapToLong(Exchange::start)
+            .reduce(heldUntil, Math::min);
+    for (Exchange next : grants) {
+      if (token(next) < token(grant) || next.start() == grant.start()) {
+        continue;
+      }
+      List<Exchange> others = holders.computeIfAbsent(next, _ -> new ArrayList<>());
+      if (next.end() <= validUntil) {
+        others.add(grant);
+      }
+      require(
+          others.size() < permits(next),
+          "the lock had more holders than permits",
+          Stream.concat(
+                  Stream.of(next.end() > evidence.end() ? next : evidence, next), others.stream())
+              .toArray(Exchange[]::new));
+    }
+  }
+
+  private static int permits(Exchange grant) {
+    return switch (grant.request()) {
+      case Request.Acquire acquire -> acquire.permits();
+      case Request.Command command ->
+          Integer.parseInt(command.options().getOrDefault("permits", "1"));
+      default -> 1;
+    };
   }
 
   /// A lock that no client has requested for 30 seconds without faults is free.

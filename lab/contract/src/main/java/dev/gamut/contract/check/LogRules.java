@@ -75,6 +75,7 @@ final class LogRules {
   /// Returns whether a write was applied after the position at which a feed started.
   private boolean isInFeed(Access write, Exchange poll) {
     return write.mutation != null
+        && first(poll).feedStart() < write.start
         && write.isOk()
         && write.mayHaveWritten()
         && !timeline.ranDuring(
@@ -105,7 +106,25 @@ final class LogRules {
               List.of(previous.call, delete.call, put.call));
         }
       }
+      checkReplaced(poll, change, previous);
       previous = put;
+    }
+  }
+
+  /// Checks that a change reports the previous one's value as replaced, unless that can expire.
+  private void checkReplaced(Exchange poll, Result.Item change, @Nullable Access previous) {
+    List<Result.Value> before = change.before();
+    if (before != null && previous != null && poll.end() < previous.earliestExpiry) {
+      findings.require(
+          before.size() == 1
+              && accesses
+                  .writeOf(change.key(), before.getFirst().text())
+                  .equals(Optional.of(previous)),
+          Guarantee.CHANGE_FEEDS,
+          "a change does not replace the previous value",
+          change.key(),
+          poll,
+          previous.call);
     }
   }
 

@@ -82,7 +82,7 @@ final class OrderRules {
     }
     String value = operation.hasValue() ? operation.value() : null;
     if (operation.guard() == Request.Guard.ABSENT
-        || (operation.guard() == Request.Guard.VERSION && operation.basis != null)) {
+        || (operation.guard().isComparison() && operation.basis != null)) {
       return history.invoke(
           process, operation.start, null, "cas", Arrays.asList(valueOf(operation.basis), value));
     }

@@ -50,6 +50,9 @@ final class RejectionRules {
       findings.require(
           !isServed, Guarantee.SETTINGS, "a user without the privilege was served", key, call);
     }
+    if (usesDroppedIndex(call)) {
+      findings.require(!isServed, Guarantee.SETTINGS, "a dropped index was served", key, call);
+    }
     if (!hasCause(call, item.status())) {
       findings.violated(
           List.of(Guarantee.AVAILABILITY),
@@ -132,7 +135,23 @@ final class RejectionRules {
                 call,
                 false,
                 command -> command.option("name").equals(read.argument()),
-                command -> command.mayHaveRun(Request.Verb.DROP)));
+                command ->
+                    command.mayHaveRun(Request.Verb.DROP)
+                        || changesIndex(command, Request.Verb.DROP_INDEX, read)));
+  }
+
+  private boolean usesDroppedIndex(Exchange call) {
+    return call.request() instanceof Request.Read read
+        && read.path() == Request.Path.QUERY
+        && timeline.holds(
+            call,
+            false,
+            command -> changesIndex(command, Request.Verb.DROP_INDEX, read),
+            command -> changesIndex(command, Request.Verb.CREATE_INDEX, read));
+  }
+
+  private static boolean changesIndex(Exchange command, Request.Verb verb, Request.Read query) {
+    return command.mayHaveRun(verb) && command.option("name").equals(query.argument());
   }
 
   private static boolean isOfUser(Exchange call) {

@@ -35,7 +35,7 @@ final class RestoreRules {
           case COUNT, FEED, LOST_VALUES -> List.of();
         };
     keys.stream()
-        .filter(key -> call.item(key).status() == Status.OK)
+        .filter(key -> read.covers(key) && call.item(key).status() == Status.OK)
         .forEach(key -> check(call, key));
   }
 

@@ -47,6 +47,11 @@ enum Support {
   }
 
   private static Support ofRead(Request.Read read, Settings table) {
+    if (read.path() == Request.Path.SCAN
+        && read.argument().matches("[^/]*-.*")
+        && !table.isRangePartitioned()) {
+      return UNSUPPORTED;
+    }
     return switch (read.path()) {
       case EXPORT, SNAPSHOT -> SUPPORTED;
       case FEED -> when(table.options().containsKey("changes"));
@@ -84,6 +89,9 @@ enum Support {
     if (mutation.action() == Request.Action.RESTORE) {
       return UNSPECIFIED;
     }
+    if (mutation.action() == Request.Action.CHANGE) {
+      return when(table.isOrdered());
+    }
     if (table.policy().equals("counter")) {
       return when(
           mutation.action() != Request.Action.PUT && mutation.guard() == Request.Guard.NONE);
@@ -91,7 +99,7 @@ enum Support {
     return switch (mutation.guard()) {
       case NONE -> when(!table.isConditionalOnly());
       case CONTEXT -> table.policy().equals("ordered") ? UNSPECIFIED : SUPPORTED;
-      case ABSENT, PRESENT, VERSION -> when(!table.isMultiLeader());
+      case ABSENT, PRESENT, VERSION, VALUE -> when(!table.isMultiLeader());
       case FENCE -> when(table.isOrdered());
     };
   }

@@ -86,7 +86,7 @@ final class TransactionRules {
   private static List<List<String>> steps(List<Access> parts, Set<Access> writes) {
     List<List<String>> steps = new ArrayList<>();
     for (Access part : parts) {
-      Access read = part.guard() == Request.Guard.VERSION && part.basis != null ? part.basis : part;
+      Access read = part.guard().isComparison() && part.basis != null ? part.basis : part;
       read.returned.stream()
           .filter(write -> write.kind == Access.Kind.PUT && writes.contains(write))
           .forEach(write -> steps.add(List.of("r", part.item.key(), write.value())));

@@ -194,7 +194,7 @@ final class Views {
 
   /// The handoff nodes of a sloppy table form a quorum (30, trade-off 10), but store no converged
   /// writes. Returns whether a fault may have separated the serving node from all replicas.
-  private boolean mayReachNoReplica(Access access) {
+  boolean mayReachNoReplica(Access access) {
     return timeline.mayBe(access.call, Settings::isSloppy)
         && access.attempts.stream().anyMatch(this::mayReachNoReplica);
   }

@@ -22,10 +22,19 @@ public sealed interface Request {
   /// The argument of [Path#LOST_VALUES] for the conflict log.
   String CONFLICTS = "conflicts";
 
+  /// The argument of [Path#FEED] for the current position.
+  String NOW = "now";
+
+  /// The option of [Verb#MIGRATE] that cancels it after some milliseconds. The result is a
+  /// rejection unless the cutover comes first.
+  String CANCEL_AFTER = "cancelAfterMillis";
+
   /// A way to read. Paths other than `GET` and `BATCH` cover the table and follow all pages.
   enum Path {
     GET,
     BATCH,
+    /// Reads the keys with the prefix `argument`, or those of a half-open range such as `k2-k5`. A
+    /// slash precedes a sort key.
     SCAN,
     /// Returns the number of items as [Result#token].
     COUNT,
@@ -53,7 +62,18 @@ public sealed interface Request {
       String level,
       int quorum,
       @Nullable String session)
-      implements Request {}
+      implements Request {
+    /// Returns false for a key outside the range of a scan.
+    public boolean covers(String key) {
+      if (path != Path.SCAN) {
+        return true;
+      }
+      String[] bounds = argument.split("-", 2);
+      return bounds.length == 1
+          ? key.startsWith(argument)
+          : bounds[0].compareTo(key) <= 0 && key.compareTo(bounds[1]) < 0;
+    }
+  }
 
   /// How the mutations of a write are sent. A batch contains only puts.
   enum Form {
@@ -76,6 +96,8 @@ public sealed interface Request {
   enum Action {
     /// Writes a JSON document.
     PUT,
+    /// Sets the field `v` to that of the document. Without a TTL, it retains the expiration time.
+    CHANGE,
     /// Deletes an item or resets a counter.
     DELETE,
     /// Adds an integer, and returns the sum as the item's value.
@@ -86,14 +108,20 @@ public sealed interface Request {
     RESTORE
   }
 
-  /// What a mutation depends on. `CONTEXT`, `VERSION` and `FENCE` (`lock:17`) use its `token`.
+  /// What a mutation depends on. Its `token` is the context, version, value or fence (`lock:17`).
   enum Guard {
     NONE,
     CONTEXT,
     ABSENT,
     PRESENT,
     VERSION,
-    FENCE
+    VALUE,
+    FENCE;
+
+    /// Returns whether the item must be the one that an earlier read returned.
+    public boolean isComparison() {
+      return this == VERSION || this == VALUE;
+    }
   }
 
   /// A write of one key. A `ttlMillis` of 0 selects the table's TTL.
@@ -130,6 +158,10 @@ public sealed interface Request {
     REVOKE,
     /// Returns what remains of the token `session` after the session has used many other tables.
     OVERFLOW_SESSION,
+    /// Has the option `name`.
+    DROP_INDEX,
+    /// Releases by force the holder of the `lock` that has the fencing `token`.
+    REVOKE_LOCK,
     /// Returns one item per waiter of the `lock`, in order. Its key is the name of the driver.
     LIST_WAITERS,
     /// Acquires the `lock` for `leaseMillis`, and never renews or releases it. `number` is random.
@@ -143,7 +175,12 @@ public sealed interface Request {
   record Command(String table, Verb verb, Map<String, String> options) implements Request {}
 
   /// Acquires a lock within `waitMillis`, and returns the fencing token as [Result#token].
-  record Acquire(String lock, long leaseMillis, long waitMillis) implements Request {}
+  record Acquire(String lock, long leaseMillis, long waitMillis, int permits) implements Request {
+    /// Acquires an exclusive lock.
+    public Acquire(String lock, long leaseMillis, long waitMillis) {
+      this(lock, leaseMillis, waitMillis, 1);
+    }
+  }
 
   /// Releases a lock that the same driver acquired. Succeeds only if it was still held.
   record Release(String lock, String token) implements Request {}

@@ -25,9 +25,21 @@ public record Result(
   public record Receipt(String level, String node, int replicas) {}
 
   /// The outcome for one key. `context` is empty if the response has none. A successful put or
-  /// delete has one value, with an empty text and the new version.
+  /// delete has one value, with an empty text and the new version. `before` has the values that a
+  /// change of a feed replaced, if the driver reports them.
   public record Item(
-      String key, Status status, List<Value> values, String context, @Nullable Receipt receipt) {}
+      String key,
+      Status status,
+      List<Value> values,
+      String context,
+      @Nullable Receipt receipt,
+      @Nullable List<Value> before) {
+    /// Creates an item without replaced values.
+    public Item(
+        String key, Status status, List<Value> values, String context, @Nullable Receipt receipt) {
+      this(key, status, values, context, receipt, null);
+    }
+  }
 
   /// Returns a result without items.
   public static Result of(Status status, String message) {

@@ -14,6 +14,12 @@ public interface Target {
     return List.of();
   }
 
+  /// Returns whether all drivers support sort keys, ranges, field changes, value conditions, feeds
+  /// from now, semaphores, revocations, index drops and canceled migrations.
+  default boolean hasAllVariants() {
+    return false;
+  }
+
   /// Returns the site of every node. It is empty in a cluster without sites.
   SortedMap<String, String> sites();
 

@@ -80,6 +80,15 @@ final class Administrator {
     }
   }
 
+  /// Callers continue to query a dropped index, which must be rejected.
+  private void changeIndex() {
+    if (!table.indexes.isEmpty() && new Variants(table, draws).chance(0.5)) {
+      run(Verb.DROP_INDEX, Map.of("name", draws.pick(table.indexes)));
+    } else {
+      createIndex("local");
+    }
+  }
+
   void drop() {
     if (!mayOwnTable) {
       return;
@@ -101,7 +110,7 @@ final class Administrator {
       case RENAME -> rename();
       case DROP -> recreate();
       case MOVE, REBUILD -> changeReplica(verb);
-      case CREATE_INDEX -> createIndex("local");
+      case CREATE_INDEX -> changeIndex();
       case RESTORE -> backUpOrRestore();
       case GRANT -> isGranted ^= run(isGranted ? Verb.REVOKE : Verb.GRANT, Map.of()).isOk();
       default -> throw new IllegalStateException("not a command of the load: " + verb);
@@ -164,6 +173,9 @@ final class Administrator {
     } else {
       options.put("partitionBy", "hash");
       options.put("partitions", "2".equals(table.current.options().get("partitions")) ? "1" : "2");
+    }
+    if (new Variants(table, draws).chance(0.2)) {
+      options.put(Request.CANCEL_AFTER, "" + draws.below(4_000));
     }
     return options;
   }

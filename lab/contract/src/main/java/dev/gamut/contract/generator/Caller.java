@@ -57,6 +57,7 @@ final class Caller {
   private final ScratchTable table;
   private final List<Driver> drivers;
   private final Draws draws;
+  private final Variants variants;
   private final List<Sent> resendable = new ArrayList<>();
   private final Map<String, Exchange> clientIds = new HashMap<>();
   private final Map<String, Exchange> lastGets = new HashMap<>();
@@ -72,6 +73,7 @@ final class Caller {
     this.table = table;
     this.drivers = drivers;
     this.draws = draws;
+    variants = new Variants(table, draws);
     driver = draws.pick(drivers);
     own = table.newKey(draws);
     previous = table.newKey(draws);
@@ -254,8 +256,9 @@ final class Caller {
     } else if (path == Path.SCAN
         || path == Path.COUNT
         || (path == Path.QUERY && !table.indexes.isEmpty())) {
-      String index = path == Path.QUERY ? draws.pick(table.indexes) : "";
-      callInSession(new Request.Read(name(), path, List.of(), index, level(), 0, token), null);
+      String range = path == Path.SCAN ? variants.range(slot.key()) : "";
+      String argument = path == Path.QUERY ? draws.pick(table.indexes) : range;
+      callInSession(new Request.Read(name(), path, List.of(), argument, level(), 0, token), null);
     } else if (path == Path.BATCH) {
       callInSession(
           new Request.Read(
@@ -288,7 +291,7 @@ final class Caller {
   }
 
   private void poll() {
-    String position = lastPoll == null ? "" : lastPoll.result().token();
+    String position = lastPoll == null ? variants.feedStart() : lastPoll.result().token();
     Exchange call =
         table.call(
             driver,
@@ -307,14 +310,14 @@ final class Caller {
     Exchange basis = null;
     String argument =
         guard == Guard.FENCE ? "fence:" + (table.nextNumber() + draws.below(200)) : "";
-    if (guard == Guard.CONTEXT || guard == Guard.VERSION) {
+    if (guard == Guard.CONTEXT || guard.isComparison()) {
       if (draws.chance(0.7)) {
         get(slot, level());
       }
       basis = lastGets.get(slot.key());
       argument = basis == null ? "" : tokenOf(basis.item(slot.key()), guard);
       if (argument.isEmpty()) {
-        guard = guard == Guard.VERSION ? Guard.ABSENT : Guard.NONE;
+        guard = guard.isComparison() ? Guard.ABSENT : Guard.NONE;
         basis = null;
       }
     }
@@ -350,7 +353,11 @@ final class Caller {
     if (guard == Guard.CONTEXT) {
       return item.context();
     }
-    return item.values().size() == 1 ? item.values().getFirst().version() : "";
+    if (item.values().size() != 1) {
+      return "";
+    }
+    Result.Value only = item.values().getFirst();
+    return guard == Guard.VALUE ? only.text() : only.version();
   }
 
   private Guard guard(Slot slot) {
@@ -362,7 +369,7 @@ final class Caller {
     }
     double conditional = table.current.isMultiLeader() ? 0.02 : 0.25;
     if (draws.chance(table.current.isConditionalOnly() ? 0.95 : conditional)) {
-      return draws.pick(List.of(Guard.ABSENT, Guard.PRESENT, Guard.VERSION));
+      return draws.pick(List.of(Guard.ABSENT, Guard.PRESENT, variants.comparison()));
     }
     if (draws.chance(0.25)) {
       return table.current.isOrdered() ? Guard.FENCE : Guard.CONTEXT;
@@ -391,7 +398,7 @@ final class Caller {
     String document = Text.format("{\"%s\":1,\"v\":%d}", Request.INDEXED_FIELD, table.nextNumber());
     return new Request.Mutation(
         slot.key(),
-        Action.PUT,
+        variants.put(guard),
         document,
         guard,
         argument,

@@ -83,6 +83,11 @@ public final class Generator {
       Settings settings =
           TableDraw.complete(
               kinds.get((first + i) % kinds.size()), plan.options(), target.sites(), draws);
+      if (target.hasAllVariants()
+          && "sync".equals(settings.options().get("acknowledge"))
+          && draws.chance(0.5)) {
+        settings = settings.with(Map.of("whenTooFew", "go-on"));
+      }
       Set<Request.Verb> verbs = Administrator.drawVerbs(settings, plan.commands(), target, draws);
       ScratchTable table =
           new ScratchTable(plan.prefix() + i, settings, verbs, target, originNanos);
@@ -124,8 +129,9 @@ public final class Generator {
         });
     if (draws.chance(plan.tables() / 4.0)) {
       ScratchTable first = tables.keySet().iterator().next();
-      for (int i = 0; i < LOCK_USERS; i++) {
-        lockUsers.add(new LockUser(first, plan.prefix() + "lock", draws.split()));
+      int permits = new Variants(first, draws).chance(0.4) ? 2 : 1;
+      for (int i = 0; i < LOCK_USERS * permits; i++) {
+        lockUsers.add(new LockUser(first, plan.prefix() + "lock", permits, draws.split()));
         tasks.add(repeat(lockUsers.getLast()::run, Math.max(2 * SECOND, plan.pauseNanos())));
       }
     }

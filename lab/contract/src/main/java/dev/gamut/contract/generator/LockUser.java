@@ -5,7 +5,7 @@ import dev.gamut.contract.history.Exchange;
 import java.util.Map;
 
 /// Acquires, holds and releases or abandons a lock. The calls are recorded with those of a table.
-record LockUser(ScratchTable table, String lock, Draws draws) {
+record LockUser(ScratchTable table, String lock, int permits, Draws draws) {
   private static final long LEASE_MILLIS = 5_000;
   private static final long WAIT_MILLIS = 20_000;
   private static final long HOLD_NANOS_MAX = 2_000_000_000L;
@@ -22,12 +22,21 @@ record LockUser(ScratchTable table, String lock, Draws draws) {
     Exchange grant =
         table.call(
             draws.pick(table.target.drivers()),
-            new Request.Acquire(lock, LEASE_MILLIS, WAIT_MILLIS),
+            new Request.Acquire(lock, LEASE_MILLIS, WAIT_MILLIS, permits),
             0,
             null);
     if (grant.result().isOk()) {
       table.target.sleep(draws.between(1, HOLD_NANOS_MAX));
       command(Request.Verb.LIST_WAITERS);
+      if (new Variants(table, draws).chance(0.15)) {
+        table.callAny(
+            new Request.Command(
+                "",
+                Request.Verb.REVOKE_LOCK,
+                Map.of("lock", lock, "token", grant.result().token())),
+            draws);
+        table.target.sleep(draws.between(1, HOLD_NANOS_MAX));
+      }
       table.call(
           table.driverOf(grant), new Request.Release(lock, grant.result().token()), 0, grant);
     }
@@ -39,7 +48,14 @@ record LockUser(ScratchTable table, String lock, Draws draws) {
             "",
             verb,
             Map.of(
-                "lock", lock, "leaseMillis", "" + LEASE_MILLIS, "number", "" + draws.nextLong())),
+                "lock",
+                lock,
+                "permits",
+                "" + permits,
+                "leaseMillis",
+                "" + LEASE_MILLIS,
+                "number",
+                "" + draws.nextLong())),
         draws);
   }
 }

@@ -76,7 +76,8 @@ final class ScratchTable {
         settings.isOrdered() && settings.ttlMillis() == 0 && !verbs.contains(Request.Verb.MIGRATE);
     boolean isCounter = settings.policy().equals("counter") || (canCount && draws.chance(0.2));
     return new Slot(
-        (isCounter ? TableHistory.COUNTER_PREFIX : "k") + nextNumber(),
+        new Variants(this, draws).keyPrefix(isCounter ? TableHistory.COUNTER_PREFIX : "k")
+            + nextNumber(),
         new AtomicInteger(),
         new AtomicBoolean());
   }

@@ -85,6 +85,13 @@ public record Exchange(
         && read.argument().equals(list);
   }
 
+  /// Returns the time after which every write is in the feed that this poll starts.
+  public long feedStart() {
+    return request instanceof Request.Read read && read.argument().equals(Request.NOW)
+        ? end
+        : -Environment.NEVER;
+  }
+
   /// Returns the keys that the request names.
   public List<String> keys() {
     return switch (request) {

@@ -63,7 +63,9 @@ public final class HistoryText {
           words(
               read.table(),
               Text.label(read.path()),
-              read.path() == Request.Path.QUERY ? read.argument() : "",
+              read.path() != Request.Path.FEED || read.argument().equals(Request.NOW)
+                  ? read.argument()
+                  : "",
               read.level(),
               read.quorum() == 0 ? "" : "R=" + read.quorum());
       case Request.Write write ->
@@ -97,7 +99,7 @@ public final class HistoryText {
           case NONE -> "";
           case CONTEXT -> "with context";
           case FENCE -> "fenced by " + mutation.token();
-          case ABSENT, PRESENT, VERSION -> "if " + Text.label(mutation.guard());
+          case ABSENT, PRESENT, VERSION, VALUE -> "if " + Text.label(mutation.guard());
         },
         mutation.ttlMillis() == 0 ? "" : "ttl=" + mutation.ttlMillis() + "ms");
   }

@@ -1,5 +1,6 @@
 package dev.gamut.contract.history;
 
+import dev.gamut.contract.driver.Request;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ public record Settings(Map<String, String> options) {
           .removeAll(
               List.of(
                   "acknowledge",
+                  "whenTooFew",
                   "conflict",
                   "conditionalOnly",
                   "sloppy",
@@ -30,6 +32,7 @@ public record Settings(Map<String, String> options) {
       all.keySet().removeAll(List.of("partitions", "splitAt"));
     }
     all.putAll(changes);
+    all.remove(Request.CANCEL_AFTER);
     all.values().removeIf("false"::equals);
     return new Settings(all);
   }
@@ -95,7 +98,9 @@ public record Settings(Map<String, String> options) {
 
   /// Returns the number of replicas that a write must be able to reach.
   public int writeQuorum() {
-    return "sync".equals(options.get("acknowledge")) ? replicas() : quorum("writeQuorum");
+    return "sync".equals(options.get("acknowledge")) && !"go-on".equals(options.get("whenTooFew"))
+        ? replicas()
+        : quorum("writeQuorum");
   }
 
   private int quorum(String option) {

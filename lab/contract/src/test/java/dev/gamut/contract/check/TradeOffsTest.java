@@ -132,6 +132,7 @@ final class TradeOffsTest {
     script.describe("n2", "n3");
     script.put("a");
     script.time = 40_000;
+    script.get("", "a");
     script.cutFrom("n2");
     script.time = 60_000;
     script.cutFrom("n3");

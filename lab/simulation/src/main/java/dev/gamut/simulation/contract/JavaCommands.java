@@ -17,6 +17,7 @@ import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Right;
 import dev.gamut.model.SessionToken;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
@@ -49,7 +50,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
                       .forMembers(gamut.catalog().members())));
       case ALTER ->
           change(new CatalogChange.AlterTable(table, TableAlteration.parse(command.options())));
-      case MIGRATE -> migrate(table, TableAlteration.parse(command.options()));
+      case MIGRATE -> migrate(table, new TreeMap<>(command.options()));
       case DROP -> change(new CatalogChange.DropTable(table));
       case RENAME -> change(new CatalogChange.RenameTable(table, option(command, "to")));
       case CREATE_INDEX ->
@@ -58,6 +59,8 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
                   table,
                   IndexSpec.local(option(command, "name"), Request.INDEXED_FIELD)
                       .with(IndexSpec.Scope.parse(option(command, "scope")))));
+      case DROP_INDEX -> change(new CatalogChange.DropIndex(table, option(command, "name")));
+      case REVOKE_LOCK -> revoke(option(command, "lock"), Long.parseLong(option(command, "token")));
       case RESTORE -> Result.UNSUPPORTED;
       case GRANT ->
           change(
@@ -106,7 +109,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
             new ClaimId(1, Long.parseLong(option(command, "number"))),
             option(command, "lock"),
             "abandoned",
-            1,
+            Integer.parseInt(command.options().getOrDefault("permits", "1")),
             Long.parseLong(option(command, "leaseMillis")));
     Reply reply =
         gamut.call(new LockCall.Acquire(claim, deadline.toNanos(), 2 * deadline.toNanos()));
@@ -119,7 +122,9 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
   }
 
   /// Migrates as with `--siblings latest`. The client's own wait cannot be combined with that step.
-  private Result migrate(String name, TableAlteration alteration) {
+  private Result migrate(String name, Map<String, String> options) {
+    String cancelAfter = options.remove(Request.CANCEL_AFTER);
+    TableAlteration alteration = TableAlteration.parse(options);
     Catalog catalog = gamut.catalog();
     var before = catalog.table(name);
     if (before == null) {
@@ -130,6 +135,12 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
         change(new CatalogChange.CopyTable(CopyRules.plannedFor(before, wanted, catalog)));
     if (!started.isOk()) {
       return started;
+    }
+    if (cancelAfter != null) {
+      sleep.accept(Duration.ofMillis(Long.parseLong(cancelAfter)).toNanos());
+      if (cancel(before)) {
+        return Result.of(Status.REJECTED, "the migration was canceled");
+      }
     }
     for (long polls = MIGRATION_TIME.plus(deadline.multipliedBy(4)).dividedBy(POLL_TIME);
         polls > 0;
@@ -145,6 +156,27 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
       sleep.accept(POLL_TIME.toNanos());
     }
     return Result.of(Status.UNKNOWN, "the migration did not finish");
+  }
+
+  /// Returns whether the latest catalog has the table without a migration.
+  private boolean cancel(Table before) {
+    change(new CatalogChange.ProceedCopy(before.id(), CatalogChange.CopyStep.CANCEL, 0));
+    return gamut.call(new Call.GetUsers(deadline.toNanos()))
+            instanceof Reply.CatalogIs(Catalog latest)
+        && latest.userTables().stream()
+            .anyMatch(now -> now.id().equals(before.id()) && latest.copyOf(now) == null);
+  }
+
+  private Result revoke(String lock, long token) {
+    return gamut.lock(lock).view().stream()
+        .flatMap(view -> view.holders().stream())
+        .filter(holder -> holder.token() == token)
+        .findFirst()
+        .map(holder -> gamut.call(new LockCall.Release(holder.claim(), deadline.toNanos())))
+        .map(
+            reply ->
+                reply instanceof Reply.LockIs ? Result.of(Status.OK, "") : Replies.failure(reply))
+        .orElseGet(() -> Result.of(Status.REJECTED, "the lease has ended"));
   }
 
   private Result onPartitions(Request.Command command, List<PartitionDescriptor> partitions) {

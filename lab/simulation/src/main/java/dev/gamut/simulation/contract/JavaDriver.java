@@ -18,6 +18,7 @@ import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
+import dev.gamut.model.DocumentChange;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.SessionToken;
@@ -109,7 +110,9 @@ public final class JavaDriver implements Driver {
               new Call.PutMany(
                   table,
                   mutations.stream()
-                      .map(each -> new Call.Entry(Key.of(each.key()), value(each), condition(each)))
+                      .map(
+                          each ->
+                              new Call.Entry(Keys.parse(each.key()), value(each), condition(each)))
                       .toList(),
                   terms);
           case TRANSACTION ->
@@ -118,10 +121,11 @@ public final class JavaDriver implements Driver {
                       .map(
                           each ->
                               each.action() == Request.Action.CHECK
-                                  ? new Call.Part(table, Key.of(each.key()), condition(each), null)
+                                  ? new Call.Part(
+                                      table, Keys.parse(each.key()), condition(each), null)
                                   : new Call.Part(
                                       table,
-                                      Key.of(each.key()),
+                                      Keys.parse(each.key()),
                                       new Condition.Always(),
                                       single(table, each, plain)))
                       .toList(),
@@ -138,15 +142,24 @@ public final class JavaDriver implements Driver {
   }
 
   private static Call.ItemWrite single(String table, Request.Mutation mutation, WriteTerms terms) {
-    Key key = Key.of(mutation.key());
+    Key key = Keys.parse(mutation.key());
     return switch (mutation.action()) {
       case PUT, RESTORE -> new Call.Put(table, key, value(mutation), condition(mutation), terms);
+      case CHANGE -> new Call.Update(table, key, fieldChange(mutation), condition(mutation), terms);
       case CHECK -> throw new IllegalArgumentException("a check needs a transaction");
       case DELETE -> new Call.Delete(table, key, condition(mutation), terms);
       case INCREMENT ->
           new Call.Update(
               table, key, Change.add(Long.parseLong(mutation.value())), condition(mutation), terms);
     };
+  }
+
+  private static DocumentChange fieldChange(Request.Mutation mutation) {
+    DocumentChange change =
+        Change.set("v", Long.parseLong(mutation.value().replaceAll(".*:|}", "")));
+    return mutation.ttlMillis() == 0
+        ? change
+        : change.expiringAfter(Duration.ofMillis(mutation.ttlMillis()));
   }
 
   private static Value value(Request.Mutation mutation) {
@@ -161,6 +174,7 @@ public final class JavaDriver implements Driver {
         case ABSENT -> new Condition.Absent();
         case PRESENT -> new Condition.Present();
         case VERSION -> new Condition.VersionIs(Version.parse(mutation.token()));
+        case VALUE -> new Condition.ValueIs(Value.document(mutation.token()));
         case FENCE -> Condition.Fenced.parse(mutation.token(), new Condition.Always());
       };
     } catch (MalformedException e) {
@@ -193,7 +207,7 @@ public final class JavaDriver implements Driver {
   private Result acquire(Request.Acquire request) {
     HeldLock lock =
         gamut
-            .lock(request.lock())
+            .semaphore(request.lock(), request.permits())
             .withOwner(name)
             .withLease(Duration.ofMillis(request.leaseMillis()))
             .acquire(Duration.ofMillis(request.waitMillis()));

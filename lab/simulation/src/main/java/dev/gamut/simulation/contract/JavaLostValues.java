@@ -48,7 +48,7 @@ record JavaLostValues(Gamut gamut, Duration deadline) {
       return Result.of(Status.NO_TABLE, "");
     }
     Ledger ledger = table.spec().strategy().ordersWrites() ? Ledger.LOSSES : Ledger.CONFLICTS;
-    Key key = Key.of(mutation.key());
+    Key key = Keys.parse(mutation.key());
     Reply reply =
         gamut.call(new Call.Get(name, key, LostWrite.readTerms(table.spec(), deadline.toNanos())));
     if (!(reply instanceof Reply.Read read)) {
@@ -73,7 +73,7 @@ record JavaLostValues(Gamut gamut, Duration deadline) {
     return switch (restoration) {
       case Restoration.Write write ->
           Replies.ofKeys(
-              List.of(write.key().partitionKey().toUtf8()),
+              List.of(Keys.text(write.key())),
               gamut.call(write.call(table.spec(), new WriteTerms(true, 0, deadline.toNanos()))));
       case Restoration.Needless _ -> Result.of(Status.OK, "");
       default -> Result.of(Status.CONDITION_FAILED, "");

@@ -42,12 +42,12 @@ record JavaReads(Gamut gamut, Duration deadline) {
             deadline.toNanos());
     ReadTerms terms = session == null ? plain : plain.in(session);
     String table = read.table();
-    List<Key> keys = read.keys().stream().map(Key::of).toList();
+    List<Key> keys = read.keys().stream().map(Keys::parse).toList();
     return switch (read.path()) {
       case GET ->
           Replies.ofKeys(read.keys(), gamut.call(new Call.Get(table, keys.getFirst(), terms)));
       case BATCH -> Replies.ofKeys(read.keys(), gamut.call(new Call.GetMany(table, keys, terms)));
-      case SCAN -> scan(table, terms);
+      case SCAN -> pages(page -> new Call.Scan(table, Keys.range(read.argument()), page, terms));
       case COUNT -> {
         Result rows = scan(table, terms);
         yield rows.isOk() ? Result.ok(List.of(), "" + rows.items().size()) : rows;
@@ -140,7 +140,7 @@ record JavaReads(Gamut gamut, Duration deadline) {
       for (Duration waited = wait; waited.compareTo(deadline) < 0; ) {
         Optional<ChangeEvent> change = changes.poll(wait);
         if (change.isPresent()) {
-          items.add(Replies.row(change.get().key(), change.get().siblings()));
+          items.add(Replies.change(change.get()));
         } else if (changes.isCaughtUp()) {
           return Result.ok(items, changes.position().toString());
         } else {

@@ -74,7 +74,10 @@ final class Maintenance {
           case Request.Write write when table.isOrdered() ->
               write.form() == Request.Form.TRANSACTION
                   && (table.ttlMillis() > 0
-                      || write.mutations().stream().anyMatch(each -> each.ttlMillis() > 0));
+                      || write.mutations().stream()
+                          .anyMatch(
+                              each ->
+                                  each.ttlMillis() > 0 || each.action() == Request.Action.CHANGE));
           case Request.Write write ->
               write.attempt() != null
                   || write.mutations().stream()

@@ -2,6 +2,7 @@ package dev.gamut.simulation.contract;
 
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
+import dev.gamut.client.ChangeEvent;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
@@ -115,7 +116,7 @@ final class Replies {
         Version version = written.outcome().written();
         String sum =
             written.outcome() instanceof Outcome.Changed changed
-                ? changed.numbers().getFirst()
+                ? String.join("", changed.numbers())
                 : "";
         yield new Result.Item(
             key,
@@ -129,7 +130,17 @@ final class Replies {
   }
 
   static Result.Item row(Key key, List<Item.Sibling> siblings) {
-    return new Result.Item(key.partitionKey().toUtf8(), Status.OK, values(siblings), "", null);
+    return new Result.Item(Keys.text(key), Status.OK, values(siblings), "", null);
+  }
+
+  static Result.Item change(ChangeEvent change) {
+    return new Result.Item(
+        Keys.text(change.key()),
+        Status.OK,
+        values(change.siblings()),
+        "",
+        null,
+        values(change.siblingsBefore()));
   }
 
   private static List<Result.Value> values(List<Item.Sibling> siblings) {

@@ -196,6 +196,11 @@ final class SimulatedTarget implements Target {
     return userDrivers;
   }
 
+  @Override
+  public boolean hasAllVariants() {
+    return true;
+  }
+
   /// Starts a task that can call the methods of this target.
   <T> void start(Supplier<T> task, Consumer<T> done) {
     tasks.loops().getFirst().post(() -> tasks.steps().start(task, done));

@@ -165,6 +165,7 @@ final class CliDriver implements Driver {
       case CONTEXT -> options.add("--context=" + mutation.token());
       case ABSENT -> options.add("--if-absent");
       case PRESENT -> options.add("--if-present");
+      case VALUE -> throw CallFailure.unsupported();
       case VERSION -> options.add("--if-version=" + mutation.token());
       case FENCE -> options.add("--fenced-by=" + mutation.token());
     }
@@ -179,7 +180,7 @@ final class CliDriver implements Driver {
           case PUT -> List.of("put", table, key, mutation.value(), "--receipt");
           case DELETE -> List.of("delete", table, key, "--receipt");
           case INCREMENT -> List.of("update", table, key, "--add=" + mutation.value(), "--receipt");
-          case CHECK -> throw CallFailure.unsupported();
+          case CHANGE, CHECK -> throw CallFailure.unsupported();
           case RESTORE -> List.of("conflicts", table, key, "--restore=" + mutation.token());
         };
     return Stream.concat(command.stream(), options.stream()).toList();

@@ -230,7 +230,7 @@ final class GrpcDriver implements Driver {
         UpdateResponse sum = stub.update(update.build());
         yield Items.written(mutation.key(), sum.getNumbersOrThrow(""), sum.getVersion());
       }
-      case CHECK, RESTORE -> throw CallFailure.unsupported();
+      case CHANGE, CHECK, RESTORE -> throw CallFailure.unsupported();
     };
   }
 

@@ -118,7 +118,7 @@ final class GrpcMessages {
                 .setTable(write.table())
                 .setKey(key(mutation.key()))
                 .setCondition(condition(mutation));
-        case INCREMENT, RESTORE -> throw CallFailure.unsupported();
+        case CHANGE, INCREMENT, RESTORE -> throw CallFailure.unsupported();
       }
     }
     return transaction.build();
@@ -153,6 +153,7 @@ final class GrpcMessages {
       case CONTEXT -> condition.setContext(token);
       case ABSENT -> condition.setAbsent(true);
       case PRESENT -> condition.setPresent(true);
+      case VALUE -> throw CallFailure.unsupported();
       case VERSION -> condition.setVersion(token);
       case FENCE -> {
         int colon = token.lastIndexOf(':');

@@ -232,6 +232,7 @@ final class HttpDriver implements Driver {
       case CONTEXT -> http.header("Gamut-Context", mutation.token());
       case ABSENT -> http.header("If-None-Match", "*");
       case PRESENT -> http.header("If-Match", "*");
+      case VALUE -> throw CallFailure.unsupported();
       case VERSION -> http.header("If-Match", '"' + mutation.token() + '"');
     }
     String fence = mutation.guard() == Guard.FENCE ? mutation.token() : "";
@@ -249,7 +250,7 @@ final class HttpDriver implements Driver {
                 ttl.isEmpty() ? JsonFields.NONE : ttl);
         yield http.json("PATCH", item + query("fenced-by", fence), Json.write(change));
       }
-      case CHECK -> throw CallFailure.unsupported();
+      case CHANGE, CHECK -> throw CallFailure.unsupported();
       case RESTORE -> {
         Object lost = Map.of("key", mutation.key(), "version", mutation.token());
         yield http.json("POST", ledger(http, table) + "/restore", Json.write(lost));

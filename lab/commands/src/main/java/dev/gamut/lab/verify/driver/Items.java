@@ -117,7 +117,7 @@ final class Items {
       case PUT -> entry.put("document", new Json.Raw(mutation.value()));
       case DELETE -> entry.put("delete", true);
       case CHECK -> {}
-      case INCREMENT, RESTORE -> throw CallFailure.unsupported();
+      case CHANGE, INCREMENT, RESTORE -> throw CallFailure.unsupported();
     }
     switch (mutation.guard()) {
       case NONE -> {}
@@ -125,7 +125,7 @@ final class Items {
       case ABSENT -> entry.put("ifAbsent", true);
       case PRESENT -> entry.put("ifPresent", true);
       case VERSION -> entry.put("ifVersion", mutation.token());
-      case FENCE -> throw CallFailure.unsupported();
+      case VALUE, FENCE -> throw CallFailure.unsupported();
     }
     if (mutation.ttlMillis() != 0) {
       entry.put("ttl", mutation.ttlMillis() + "ms");
