@@ -75,6 +75,9 @@ final class QuorumPage {
   private boolean checksSession;
   private boolean isDone;
 
+  /// Whether half of the time has passed without a quorum, as during a cutover.
+  private boolean isLate;
+
   /// What the page is asked with.
   record Asked(Operation.Scan scan, ReadTerms terms, long deadlineNanos, RequestShape stated) {}
 
@@ -112,7 +115,9 @@ final class QuorumPage {
     List<NodeId> complete = nearest(completeSites(plan.table().table().spec(), partition));
     needed = Math.min(readers, complete.size());
     awaited.clear();
-    awaited.addAll(matching(complete, node -> isInReach(node) && node.isFit(dispatcher.now())));
+    if (!isLate) {
+      awaited.addAll(matching(complete, node -> isInReach(node) && node.isFit(dispatcher.now())));
+    }
     checksSession = needsSessionPast(partition) && !readsEveryCopy(partition);
     ReadTerms each = terms(checksSession ? Level.session() : Level.eventual(), 0);
     SessionView session = each.session();
@@ -124,7 +129,7 @@ final class QuorumPage {
     }
     // One that is silent must not use up the time that reading single keys takes.
     long now = dispatcher.now();
-    long deadline = now + (asked.deadlineNanos() - now) / 2;
+    long deadline = isLate ? asked.deadlineNanos() : now + (asked.deadlineNanos() - now) / 2;
     for (NodeId replica : complete) {
       PendingOperation.Spec spec =
           plan.table()
@@ -240,6 +245,11 @@ final class QuorumPage {
           () -> unlessDone(this::compare),
           () -> unlessDone(this::ask),
           failed -> unlessDone(() -> end(failed)));
+    } else if (!isLate
+        && failure instanceof Reply.Failed(Failure why)
+        && why.reason() == Failure.Reason.UNAVAILABLE) {
+      isLate = true;
+      ask();
     } else {
       end(unavailable(requireNonNull(failure)));
     }

@@ -122,6 +122,25 @@ final class QuorumScanTest {
     return wanted;
   }
 
+  @Test
+  void aScanWaitsForItsQuorumUntilItsDeadline() {
+    holdAllBut(-1, "k", 1);
+    for (int i = 1; i <= 3; i++) {
+      ToyNode node = cluster.node(i);
+      node.script = received -> cluster.aboutCatalog(node, received);
+    }
+    cluster.submit(new Call.Scan("baskets", new ScanRange.All(), PageRequest.first(9), REGULAR));
+    cluster.world.runMillis(1_800);
+    for (int i = 1; i <= 2; i++) {
+      for (ToyNode.Received held : List.copyOf(cluster.node(i).unanswered)) {
+        held.answer(stores.get(i).serve(held.request, cluster.catalog));
+      }
+    }
+    cluster.world.runMillis(10);
+
+    assertEquals(1, assertInstanceOf(Reply.Page.class, cluster.onlyReply()).rows().size());
+  }
+
   private void showAllThatWasAcknowledged() {
     for (int stale = 1; stale <= 3; stale++) {
       Map<String, String> wanted = holdBack(stale);
