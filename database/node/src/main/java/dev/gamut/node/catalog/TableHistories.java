@@ -22,7 +22,7 @@ final class TableHistories {
   /// Returns the catalog after a change, with that change in its history.
   static Catalog track(Catalog before, Catalog after, CatalogChange change, long millis) {
     if (!before.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
-      return after;
+      return after.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? upgraded(after) : after;
     }
     if (change instanceof CatalogChange.AlterTable(String name, _)) {
       return altered(after, requireNonNull(before.table(name)), millis);
@@ -38,6 +38,21 @@ final class TableHistories {
       history = history.with(table.id(), history.fence(table.id()).unlocked());
     }
     return after.with(after.version(), history);
+  }
+
+  /// Makes every client fetch the new cluster version, on which its sessions and retries depend.
+  private static Catalog upgraded(Catalog catalog) {
+    if (catalog.userTables().isEmpty()) {
+      return catalog;
+    }
+    int generation = catalog.counters().table();
+    TableHistory history = catalog.history();
+    for (Table table : catalog.userTables()) {
+      history = history.with(table.id(), new Fence(generation, 0, 0));
+    }
+    return catalog
+        .withCounters(catalog.counters().withTable(generation + 1))
+        .with(catalog.version(), history);
   }
 
   private static Catalog altered(Catalog catalog, Table before, long millis) {

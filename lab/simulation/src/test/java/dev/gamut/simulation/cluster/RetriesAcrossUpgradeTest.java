@@ -27,6 +27,7 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -108,5 +109,25 @@ final class RetriesAcrossUpgradeTest {
     }
     assertInstanceOf(Outcome.Unknown.class, put(id, 1));
     assertInstanceOf(Outcome.Applied.class, put(id, 3));
+  }
+
+  @Test
+  void aClientLearnsTheClusterVersionBeforeItsNextWriteIsServed() {
+    cluster
+        .machines()
+        .forEach(node -> cluster.startup.install(requireNonNull(node.id()), ClusterVersion.V0_5));
+    cluster.start();
+    world.runFor(5 * SECOND);
+    change(
+        new CatalogChange.CreateTable(TableSpec.leaderless("t").withPartitions(1).withReplicas(3)));
+    var idle = new ProgramClient(world, "idle", ClientConfig.of(cluster.addresses()), _ -> {});
+    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    ThreeSites.write(idle, put);
+    upgrade();
+
+    ThreeSites.write(idle, put);
+
+    var cached = (Reply.CatalogIs) idle.await(new Call.RecallCatalog(TIMEOUT_NANOS));
+    assertEquals(ClusterVersion.V0_6, cached.catalog().clusterVersion());
   }
 }
