@@ -103,13 +103,15 @@ final class ClockMonitor {
     List<NodeId> members = members();
     clocks.readOwn(ClockReading.own(clock.wall(), clock.monotonicNanos()), members);
     ClockReading agreed = clocks.agreed(members.size());
-    if (agreed != null) {
-      long roundTripNanos = clocks.roundTripNanos();
-      shards.forEach(
-          shard -> {
+    long roundTripNanos = clocks.roundTripNanos();
+    shards.forEach(
+        shard -> {
+          if (agreed != null) {
             shard.time().follow(agreed);
-            shard.time().setRoundTrip(roundTripNanos);
-          });
+          }
+          shard.time().setRoundTrip(roundTripNanos);
+        });
+    if (agreed != null) {
       say(clocks.wrong(agreed), clocks.isCertain(agreed, members.size()));
     }
   }

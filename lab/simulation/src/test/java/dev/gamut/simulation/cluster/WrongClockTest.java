@@ -105,6 +105,25 @@ final class WrongClockTest {
     assertEquals("v", sites.read("latest", "future"));
   }
 
+  @Test
+  void aNodeThatRestartsInIsolationWithASlowClockAcceptsWrites() {
+    ThreeSites sites = new ThreeSites();
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO.with(3, 1)));
+    NodeId node = new NodeId(1);
+    ProgramClient client = sites.clientOf(node);
+    ThreeSites.write(client, ConvertingCluster.put("t", "k", "old", new Condition.Always()));
+    NetworkPartition cut = sites.isolate(node, client);
+    sites.machine(node).setClock(-HOUR_MILLIS);
+    sites.restart(node);
+    sites.world.runFor(10 * SECOND);
+    ReadTerms local = new ReadTerms(Level.eventual(), false, 5 * SECOND);
+    ThreeSites.expect(Reply.Read.class, client, new Call.Get("t", Key.of("k"), local));
+
+    ThreeSites.write(client, ConvertingCluster.put("t", "k", "new", new Condition.Always()));
+    sites.heal(cut);
+    assertEquals("new", sites.read("t", "k"));
+  }
+
   private static final class Scenario {
     private final long seed;
     private final SimulatedWorld world;

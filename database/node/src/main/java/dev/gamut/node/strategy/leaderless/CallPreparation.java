@@ -43,6 +43,7 @@ final class CallPreparation {
     this.undated = new UndatedWrites(host, polls, core, machine.sequences(), machine.copyRecords());
     this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
     core.antiEntropy().leases().watch(machine::crowdedWrites);
+    core.clock().setVerification(host::isClockVerified);
     core.setRoundTrip(() -> host.withRoundTrips(0, 1));
     core.setUsedNumbers(
         name ->

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Gives the dots and stamps of a replica's own writes, and judges those of others. Every write is
@@ -28,6 +29,7 @@ public final class HybridClock {
   private final DotSequence dots;
 
   private HybridTime lastTime;
+  private BooleanSupplier isVerified = () -> true;
   private long distrustUntilNanos = Long.MIN_VALUE;
   private final ClockRejections rejections;
 
@@ -106,7 +108,15 @@ public final class HybridClock {
 
   /// How far a stamp is further ahead than is believed; nothing or less for one that is believed.
   public long aheadMillis(HybridTime stamp, Now now) {
-    return stamp.millis() - now.wallMillis() - aheadMillisMax;
+    long limit = now.wallMillis() + aheadMillisMax;
+    // An unverified clock that precedes the stored timestamps is no basis for a rejection.
+    boolean isSlow = lastTime.millis() > limit && !isVerified.getAsBoolean();
+    return isSlow ? 0 : stamp.millis() - limit;
+  }
+
+  /// Sets the test for whether the wall clock has been compared with those of most nodes.
+  public void setVerification(BooleanSupplier test) {
+    isVerified = test;
   }
 
   /// No earlier than any stamp given or taken.
