@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogWaiter;
@@ -8,6 +10,8 @@ import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// Gets calls a catalog that is newer than they are.
@@ -15,6 +19,8 @@ public final class CatalogRefresh {
   /// For this long after a futile search for the leader, searches are brief. An operation of
   /// several steps in an isolated site then waits only once.
   private static final long NO_LEADER_NANOS = 5_000_000_000L;
+
+  private static final long SLOW_LEADER_NANOS = 5_000_000_000L;
 
   private final OperationDispatcher dispatcher;
   private long briefUntilNanos = Long.MIN_VALUE;
@@ -50,9 +56,8 @@ public final class CatalogRefresh {
         Math.min(
             dispatcher.channels().withRoundTrips(isBrief ? attemptNanos / 4 : fullNanos, 3),
             (asked.deadlineNanos() - now) / 2);
-    askLeader(
-        dispatcher,
-        now + nanos,
+    List<PendingOperation> search = new ArrayList<>(1);
+    Consumer<Boolean> ended =
         isNewest -> {
           if (isNewest) {
             briefUntilNanos = Long.MIN_VALUE;
@@ -61,9 +66,25 @@ public final class CatalogRefresh {
             if (!isBrief && nanos >= fullNanos) {
               briefUntilNanos = dispatcher.now() + NO_LEADER_NANOS;
             }
-            await(asked, () -> found.accept(Knowledge.HEARD), asked.done());
+            boolean isSlow = search.stream().anyMatch(PendingOperation::hasUnansweredAttempt);
+            await(asked, () -> heard(asked, isSlow, found), asked.done());
           }
-        });
+        };
+    search.add(askLeader(dispatcher, now + nanos, ended));
+  }
+
+  /// Only the leader can confirm that a table is missing, so a slow one gets more time for that.
+  private void heard(ClientCore.Asked asked, boolean isLeaderSlow, Consumer<Knowledge> found) {
+    CatalogView view = requireNonNull(dispatcher.catalog().view());
+    if (!isLeaderSlow || ClientCore.tableOf(asked.call()) == null || asked.in(view) != null) {
+      found.accept(Knowledge.HEARD);
+      return;
+    }
+    long limit = dispatcher.now() + dispatcher.channels().withRoundTrips(SLOW_LEADER_NANOS, 20);
+    askLeader(
+        dispatcher,
+        Math.min(limit, asked.deadlineNanos()),
+        isNewest -> found.accept(isNewest ? Knowledge.NEWEST : Knowledge.HEARD));
   }
 
   /// Updates the client's catalog from the catalog leader, and reports whether that succeeded.

@@ -438,7 +438,7 @@ public final class ClientCore {
   }
 
   /// The table that must be there for a call; null for none.
-  private static @Nullable String tableOf(Call call) {
+  static @Nullable String tableOf(Call call) {
     return switch (call) {
       case Call.OfTable of -> of.table();
       case TableBoundCall(var unused, Call.OfTable of) -> of.table();

@@ -317,6 +317,11 @@ public final class PendingOperation extends CatalogWaiter {
     return where == null ? TableId.CATALOG : where.id();
   }
 
+  /// Returns whether a node has received an attempt, and has not responded to it.
+  public boolean hasUnansweredAttempt() {
+    return outcome.outstanding() > 0;
+  }
+
   public boolean isDone() {
     return state == State.DONE;
   }

@@ -61,6 +61,26 @@ final class CatalogRefreshTest {
   }
 
   @Test
+  void aSlowLeaderIsAwaitedToConfirmThatATableIsMissing() {
+    cluster.warm();
+    ToyNode leader = cluster.node(1);
+    leader.script =
+        received -> {
+          if (!(received.operation() instanceof Operation.NewestCatalog)) {
+            cluster.aboutCatalog(leader, received);
+          }
+        };
+    cluster.submit(new Call.GetTable("none", 5 * ToyCluster.SECOND));
+    cluster.world.runMillis(3_000);
+    List.copyOf(leader.unanswered).forEach(held -> cluster.aboutCatalog(leader, held));
+    leader.script = received -> cluster.aboutCatalog(leader, received);
+    cluster.world.runMillis(1_000);
+
+    Failure failure = assertInstanceOf(Reply.Failed.class, cluster.onlyReply()).failure();
+    assertEquals(Failure.Reason.NO_SUCH_TABLE, failure.reason());
+  }
+
+  @Test
   void aTableIsDescribedAsTheNewestCatalogHasIt() {
     makeTableInAdvance(true);
     cluster.submit(new Call.GetTable("new", ToyCluster.SECOND));
