@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Failure;
@@ -184,6 +186,26 @@ final class PartialOutageTest {
 
     Reply.Failed reply = expect(Reply.Failed.class, cluster.client, query(Level.regular()));
     assertEquals(Failure.Reason.LEVEL_NOT_OFFERED, reply.failure().reason());
+  }
+
+  @Test
+  void aDistantReaderAsksEveryReplicaWhereItsFeedStarts() {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withReplicas(3)
+            .withPartitions(1)
+            .withChanges(Duration.ofHours(1)));
+    ProgramClient client = cluster.clientNear(new NodeId(1));
+    PartitionId partition = cluster.table("t").partitions().getFirst().id();
+    write(client, put("before", ALWAYS));
+    cluster.rebuild("t", new NodeId(1));
+    cluster.world.runFor(15 * SECOND);
+    cluster.setRoundTrip(3 * ROUND_TRIP_NANOS);
+    cluster.world.runFor(10 * SECOND);
+    write(client, put("k", ALWAYS));
+
+    Call start = new Call.ReadChanges("t", partition, Bytes.EMPTY, 1_000, 0, LIMIT_NANOS);
+    assertEquals("", expect(Reply.PartitionChanges.class, client, start).doubt());
   }
 
   /// Creates a sloppy table with the converged item `k`, whose replicas are far from the client.

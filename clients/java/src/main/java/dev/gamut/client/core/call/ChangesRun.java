@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 final class ChangesRun {
   private final OperationDispatcher dispatcher;
   private final CatalogRefresh newerCatalog;
-  private final ClientCore.Asked asked;
+  private ClientCore.Asked asked;
   private final Call.ReadChanges call;
   private final CausalRelay relay = new CausalRelay(CausalPast.EMPTY);
   private final TableView table;
@@ -187,6 +187,11 @@ final class ChangesRun {
         }
         if (gone == null) {
           gone = changes;
+          // The reader chose the timeout without knowing how distant the replicas are.
+          int trips = partition.replicas().size() + 2;
+          asked =
+              asked.with(
+                  dispatcher.channels().withRoundTrips(asked.deadlineNanos(), trips), asked.done());
           // Those that have left would never answer.
           newerCatalog.find(asked, unused -> askAll(changes));
         } else {
