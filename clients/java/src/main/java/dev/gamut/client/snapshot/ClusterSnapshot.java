@@ -12,6 +12,7 @@ import dev.gamut.client.core.ViewAddress;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -268,6 +269,22 @@ public final class ClusterSnapshot implements AutoCloseable {
       case UNAVAILABLE -> RETRIES_MAX;
       default -> 0;
     };
+  }
+
+  /// Reports a forbidden read as a lost snapshot if a restore has moved the table to another name,
+  /// on which the user need not have a privilege.
+  static void checkReplaced(SnapshotCalls client, Reply reply, String name, TableId id)
+      throws ViewLostException, InterruptedException {
+    if (reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.FORBIDDEN) {
+      Catalog now = client.catalog();
+      Table read = now.table(id);
+      if (read != null
+          && now.isInPlace(read)
+          && !read.name().equals(name)
+          && now.table(name) != null) {
+        throw new ViewLostException("table " + name + " was replaced");
+      }
+    }
   }
 
   public static String describe(Reply reply) {

@@ -105,6 +105,7 @@ public final class ReplicaScans implements AutoCloseable {
             through.ask(
                 new BackupCall.ScanReplicas(
                     table.id(), from, skipped, settled, countMax, PAGE_BYTES, timeoutNanos));
+        ClusterSnapshot.checkReplaced(through, reply, table.name(), table.id());
         Reply.MergedPage merged = reply instanceof Reply.MergedPage page ? page : null;
         if (merged != null && table.hidesKeys()) {
           throw client.failure(GRANTED_TOO_LATE);

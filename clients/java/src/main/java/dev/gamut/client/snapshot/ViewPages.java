@@ -41,6 +41,7 @@ public final class ViewPages implements RowPages {
       Reply reply =
           client.ask(
               new BackupCall.ReadViewAt(view, from, countMax, PAGE_BYTES, client.timeoutNanos()));
+      ClusterSnapshot.checkReplaced(client, reply, table, tableId);
       if (reply instanceof Reply.Page page) {
         from = page.resume();
         return page;

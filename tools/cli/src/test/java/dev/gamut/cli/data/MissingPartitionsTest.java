@@ -15,6 +15,9 @@ import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.Omissions;
 import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.client.snapshot.RowPages;
@@ -22,18 +25,25 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.Right;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.User;
+import dev.gamut.real.network.SiteLinks;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.frame.Hello;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A local table of three nodes, of which the third has ended with what only it had.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
@@ -117,6 +127,31 @@ final class MissingPartitionsTest {
               .pages(hidden, middle, middle.from());
       RuntimeException error = assertThrows(RuntimeException.class, () -> pages.next(1));
       assertTrue(error.toString().contains("take a new snapshot"), error::toString);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aUsersSnapshotIsLostWhenAnotherTableTakesTheName(boolean isOrdered)
+      throws InterruptedException {
+    Gamut admin = cluster.client();
+    TableSpec spec =
+        (isOrdered ? TableSpec.consensus("t") : TableSpec.leaderless("t")).withPartitions(1);
+    admin.createTable(spec);
+    User app = new User("app", User.digest("token"), Map.of("t", Right.READ));
+    long nanos = TimeUnit.SECONDS.toNanos(10);
+    var _ =
+        admin.call(
+            new Call.Change(new CatalogChange.SetUser(app, CatalogChange.SetUser.Part.NEW), nanos));
+    ClientConfig config = ClientConfig.of(cluster.addresses()).withPrincipal("app");
+    try (TcpClient client = TcpClient.of(config, Hello.ANY_CLUSTER, SiteLinks.NONE, null);
+        var snapshot = new ClusterSnapshot(new CommandClient(client, new ConnectionOptions()))) {
+      snapshot.openNamed(List.of("t"));
+      ClusterSnapshot.Part part = snapshot.parts(requireNonNull(snapshot.table("t"))).getFirst();
+      assertEquals(0, run("table", "rename", "t", "old").exit());
+      admin.createTable(spec);
+
+      assertThrows(ClusterSnapshot.ViewLostException.class, () -> part.read(_ -> {}));
     }
   }
 
