@@ -46,6 +46,9 @@ public sealed interface Outcome {
     public static final Aborted REUSED =
         new Aborted(-1, "its operation id was used for another write");
 
+    /// The outcome of a transaction during which one of its tables was dropped.
+    public static final Aborted DROPPED = new Aborted(-1, "its table was dropped");
+
     private static final String UNAVAILABLE = "unavailable: ";
 
     /// Returns the outcome of a transaction in which a partition was unavailable, so that a later

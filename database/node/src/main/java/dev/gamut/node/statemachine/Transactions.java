@@ -53,8 +53,6 @@ public final class Transactions {
   private static final int OPEN = 1;
   private static final int CLOSED = 2;
 
-  private static final Outcome.Aborted DROPPED = new Outcome.Aborted(-1, "its table was dropped");
-
   private final PartitionDescriptor descriptor;
   private final TransactionSteps steps;
   private final DeduplicationTable outcomes;
@@ -200,8 +198,10 @@ public final class Transactions {
         batch.put(StoreKeys.state(descriptor, KNOWN), new ByteWriter(1).u8(CLOSED).take());
         done.result(new Result.Missing());
       }
-      case TransactionRequest.Prepare _ when isClosed -> done.result(new Result.Written(DROPPED));
-      case TransactionRequest.Decide _ when isClosed -> settle(DROPPED, command, entry, done);
+      case TransactionRequest.Prepare _ when isClosed ->
+          done.result(new Result.Written(Outcome.Aborted.DROPPED));
+      case TransactionRequest.Decide _ when isClosed ->
+          settle(Outcome.Aborted.DROPPED, command, entry, done);
       case TransactionRequest.Prepare prepare -> prepare(prepare, command, entry, batch, done);
       case TransactionRequest.Decide decide -> decide(decide, command, entry, batch, done);
       case TransactionRequest.Abort(_, Outcome.Aborted why, _) ->

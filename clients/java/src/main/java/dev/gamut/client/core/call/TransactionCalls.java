@@ -193,7 +193,12 @@ final class TransactionCalls {
         aborted != null && aborted.isUnavailable()
             ? unavailable(transact.why(aborted), isNamed)
             : reply;
-    if (OperationDispatcher.TABLE_GONE.equals(reply)) {
+    boolean isDropped = Outcome.Aborted.DROPPED.equals(aborted);
+    if (isDropped && isNamed) {
+      asked.answer(
+          Reply.Failed.of(
+              Failure.Reason.NO_SUCH_TABLE, "not applied: a table of the transaction was dropped"));
+    } else if (isDropped || OperationDispatcher.TABLE_GONE.equals(reply)) {
       dispatcher.steps().run(asked.done(), () -> beginAgain.accept(asked));
     } else if (isForNow && !isNamed && transact.readsNothing()) {
       new Pause(asked, last).begin(beganNanos);

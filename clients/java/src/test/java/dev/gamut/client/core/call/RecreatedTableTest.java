@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.AdminCall;
@@ -13,13 +14,18 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A table that is dropped, and perhaps created again, behind the back of a client that knows it.
 final class RecreatedTableTest {
@@ -55,6 +61,26 @@ final class RecreatedTableTest {
     cluster.get("k", 1_000);
     cluster.world.runMillis(100);
     assertEquals(new Reply.Read(null, null), cluster.onlyReply());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionThatADropAbortsReportsTheMissingTable(boolean isNamed) {
+    cluster.warm();
+    Condition always = new Condition.Always();
+    Call.ItemWrite delete = new Call.Delete("carts", Key.of("k"), always, ToyCluster.SECOND);
+    Call transact =
+        new Call.Transact(
+            List.of(new Call.Part("carts", Key.of("k"), always, delete)), delete.terms());
+    OperationId id = new OperationId(9, 1, 1, HybridTime.ofMillis(1L << 44));
+    cluster.submit(isNamed ? new Call.Named(transact, id) : transact);
+    cluster.world.runMillis(10);
+    cluster.catalog = cluster.catalog.without(cluster.catalog.version() + 1, "carts");
+    cluster.node(1).next().answer(new Result.Written(Outcome.Aborted.DROPPED));
+    cluster.world.runMillis(100);
+
+    Reply.Failed reply = assertInstanceOf(Reply.Failed.class, cluster.onlyReply());
+    assertEquals(Failure.Reason.NO_SUCH_TABLE, reply.failure().reason());
   }
 
   @Test

@@ -182,7 +182,7 @@ final class PendingTransaction {
       }
       awaitTurns(left.subList(1, left.size()));
     } else if (result instanceof Result.Refused refused && isFinal(refused)) {
-      abort(new Outcome.Aborted(-1, refused.message()));
+      abort(rejected(refused));
     } else if (result.equals(Refusals.REPLACED)) {
       // A replaced table stays locked, so waiting would only use up the caller's time.
       note(left.getFirst(), result);
@@ -248,11 +248,7 @@ final class PendingTransaction {
       case Result.Written(Outcome.Unknown(Outcome.Cause cause)) when cause.isFinal() ->
           answered(partition, unprepared(cause));
       case Result.Refused refused when isFinal(refused) ->
-          answered(
-              partition,
-              isReused(refused)
-                  ? Outcome.Aborted.REUSED
-                  : new Outcome.Aborted(-1, refused.message()));
+          answered(partition, isReused(refused) ? Outcome.Aborted.REUSED : rejected(refused));
       case Result.Refused refused when refused.equals(Refusals.REPLACED) -> {
         note(partition, refused);
         answered(partition, missing(partition));
@@ -275,6 +271,12 @@ final class PendingTransaction {
             cause == Outcome.Cause.EXPIRED
                 ? "its client id has expired"
                 : "a partition no longer accepts its operation id");
+  }
+
+  private static Outcome.Aborted rejected(Result.Refused why) {
+    return why.equals(OtherPartitions.DROPPED)
+        ? Outcome.Aborted.DROPPED
+        : new Outcome.Aborted(-1, why.message());
   }
 
   private static boolean isFinal(Result.Refused refused) {
