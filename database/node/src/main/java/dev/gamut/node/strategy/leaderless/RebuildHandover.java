@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 ///
 ///     pause     reject new writes for as long as the catalog leader repeats its request
 ///     wait      until the reachable replicas of the site have everything that this one had by then
-///     flush     the store, because the rebuilt replica inherits the conflict log but not the journal
+///     flush     the store: the rebuilt replica inherits the conflict log, but not the journal
 ///     release   record that durably, and propose the rebuild until the catalog accepts it
 ///
 /// A proposal can be applied at any later time. A released replica that is isolated or restarted
