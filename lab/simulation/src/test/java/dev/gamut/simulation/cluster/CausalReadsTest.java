@@ -2,6 +2,7 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -18,7 +19,9 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.CausalPast;
+import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
@@ -29,12 +32,15 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.User;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.MessageFormat;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
+import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -415,5 +421,25 @@ final class CausalReadsTest {
     reader.observe(MAJORITY, KEY);
     assertEquals(SessionMark.NONE, reader.session.causalPast().inherited());
     assertEquals("found", reader.readCause());
+  }
+
+  @Test
+  void anIncrementWithoutAQuorumPassesNothingOnWhileItIsRetried() {
+    cluster.create(leaderless("sums", 1).with(new Quorums(1, 3, false, ConflictPolicy.COUNTER)));
+    writeCause(ordered());
+    var one = Change.add(BigDecimal.ONE);
+    author.write(
+        ISOLATED, new Call.Update("sums", Key.of("other"), one, ALWAYS, author.writing(1)));
+    world.network().between(nodes.get(1), nodes.get(2), LinkProfile.remote(SECOND / 20));
+
+    clients
+        .get(MAJORITY)
+        .submit(new Call.Update("sums", KEY, one, ALWAYS, author.writing(0)), _ -> {});
+    for (int i = 0; i < 100; i++) {
+      world.runFor(SECOND / 20);
+      assertEquals("missing", reader.get(MAJORITY, "sums", KEY, Level.session()));
+    }
+
+    assertEquals("missing", reader.readCause());
   }
 }

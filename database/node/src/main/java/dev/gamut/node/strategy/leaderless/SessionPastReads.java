@@ -73,10 +73,25 @@ record SessionPastReads(
     if (key == null || need == Need.NONE || partition.isRebuilding(host.self())) {
       return false;
     }
+    if (lacksWriteQuorum(call)) {
+      // During the read, the key's readers would inherit the past of a write that then fails.
+      call.refuseForNow(
+          Result.Reason.QUORUM_NOT_REACHED, "too few replicas are reachable to write");
+      return true;
+    }
     SessionMark mark = session.mark();
     Read read = new Read(call, key, mark, need, partition);
     boolean isOptional = need == Need.IF_REACHABLE || (mark == null && quorumSuffices(call));
     return polls.start(call, partition, !isOptional, read);
+  }
+
+  private boolean lacksWriteQuorum(NodeCall call) {
+    LeaderlessCapabilities terms = replica.terms();
+    return call.request().operation() instanceof Operation.Write
+        && !terms.isDecided(call)
+        && !WriteAttempts.mayBeRetry(call)
+        && WriteAttempts.blocksRetries(call, terms)
+        && !replica.rounds().reaches(terms.writeQuorum(call));
   }
 
   /// Returns whether the call's own read has every write that reached the table's write quorum.
