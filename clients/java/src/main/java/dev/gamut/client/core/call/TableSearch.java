@@ -6,6 +6,7 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.FollowedTables;
@@ -37,6 +38,9 @@ final class TableSearch {
   private long instance;
 
   private boolean acceptsTemporaryFeed;
+
+  /// Whether the client's catalog is known to be at least as new as the reader's position.
+  private boolean isConfirmed;
 
   /// @param only the number of the one partition to follow, from 0; -1 for all
   TableSearch(BiConsumer<Call, Consumer<Reply>> client, String name, int only) {
@@ -123,11 +127,41 @@ final class TableSearch {
   private void findEarlier(Table found, ChangePosition position, Consumer<Reply> done) {
     client.accept(
         new Call.GetCatalog(TIMEOUT_NANOS),
-        reply ->
-            done.accept(
-                reply instanceof Reply.CatalogIs(Catalog catalog)
-                    ? earlier(catalog, found, position)
-                    : reply));
+        reply -> {
+          if (!(reply instanceof Reply.CatalogIs(Catalog catalog))) {
+            done.accept(reply);
+            return;
+          }
+          Reply result = earlier(catalog, found, position);
+          if (result instanceof Reply.TableIs
+              || isConfirmed
+              || !mayBeOfSuccessor(found, position, catalog)) {
+            done.accept(result);
+          } else {
+            confirm(position, done);
+          }
+        });
+  }
+
+  /// Returns whether the position's table could have the name in a later catalog.
+  private static boolean mayBeOfSuccessor(Table found, ChangePosition position, Catalog catalog) {
+    return position.kind() == ChangePosition.Kind.OF_TABLE
+        && (position.table().value() > found.id().value()
+            || catalog.table(position.table()) != null);
+  }
+
+  /// Repeats the search with the leader's catalog. An isolated node may have missed a cutover.
+  private void confirm(ChangePosition position, Consumer<Reply> done) {
+    client.accept(
+        new TableBoundCall(position.table(), new Call.GetTable(name, TIMEOUT_NANOS)),
+        reply -> {
+          if (isTransient(reply)) {
+            done.accept(reply);
+          } else {
+            isConfirmed = true;
+            find(position, done);
+          }
+        });
   }
 
   private Reply earlier(Catalog catalog, Table found, ChangePosition position) {

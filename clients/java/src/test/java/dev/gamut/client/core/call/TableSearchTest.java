@@ -9,6 +9,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeWitness;
@@ -37,6 +38,8 @@ final class TableSearchTest {
   private final Table left =
       table(2, TableCopy.replaced(second.spec(), third.id(), "replaced_2", 1_000));
 
+  private boolean hasLeader = true;
+
   private static Table table(int id, TableSpec spec) {
     TableId table = new TableId(id);
     PartitionDescriptor partition =
@@ -58,6 +61,9 @@ final class TableSearchTest {
                   none.with(2, left, none.counters())
                       .with(3, third, none.counters())
                       .with(4, unrelated, none.counters()));
+          case TableBoundCall unused ->
+              Reply.Failed.of(
+                  hasLeader ? Failure.Reason.NO_SUCH_TABLE : Failure.Reason.UNAVAILABLE, "");
           default -> throw new AssertionError(call);
         });
   }
@@ -81,6 +87,16 @@ final class TableSearchTest {
     var gone = assertInstanceOf(Reply.ChangesGone.class, find(ChangePosition.of(first.id())));
     assertEquals(ChangePosition.START, gone.oldest());
     assertInstanceOf(Reply.ChangesGone.class, find(ChangePosition.of(new TableId(7))));
+  }
+
+  @Test
+  void withoutTheCatalogLeaderAPositionMayBeThatOfASuccessor() {
+    hasLeader = false;
+    for (TableId id : List.of(new TableId(7), unrelated.id())) {
+      var failed = assertInstanceOf(Reply.Failed.class, find(ChangePosition.of(id)));
+      assertEquals(Failure.Reason.UNAVAILABLE, failed.failure().reason());
+    }
+    assertInstanceOf(Reply.ChangesGone.class, find(ChangePosition.of(first.id())));
   }
 
   @Test
