@@ -12,10 +12,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Decides whether the replicas that one call needs were connected despite some faults.
 final class Quorums {
   private static final int ANY_NODE = Integer.MAX_VALUE;
+
+  /// Nodes do not know the actual skew, and allow one second for each of two clocks.
+  private static final long CLOCK_MARGIN_NANOS = 2_000_000_000L;
 
   /// The descriptions of the table from before the faults until after the call.
   final List<Exchange> placements = new ArrayList<>();
@@ -227,19 +231,74 @@ final class Quorums {
     if (table.isOrdered() || !mustFindEarlierAttempts(write, table)) {
       return copies;
     }
+    // A session can have observed an attempt of a put that only one replica has.
+    int holders = write.mutations().getFirst().action() == Request.Action.PUT ? 1 : copies;
     return table.isSloppy() || table.isMultiLeader()
         ? ANY_NODE
-        : Math.max(copies, table.replicas() - copies + 1);
+        : Math.max(copies, table.replicas() - holders + 1);
   }
 
-  /// A delete without an age can be a retry, which must not remove the values that were written
-  /// since its acknowledgment (2). Only the replicas that acknowledged it know.
-  private static boolean mustFindEarlierAttempts(Request.Write write, Settings table) {
+  /// Trade-off 13: a write without an age can be a retry (2). A delete must then not remove later
+  /// values, and a put must stay replaced, but a session token cannot list the IDs in its past.
+  /// Only the replicas of the earlier attempt know.
+  private boolean mustFindEarlierAttempts(Request.Write write, Settings table) {
+    if (!(write.attempt() instanceof Request.Attempt(String client, _, long age)) || age >= 0) {
+      return false;
+    }
     Request.Mutation first = write.mutations().getFirst();
-    return write.attempt() instanceof Request.Attempt(_, _, long age)
-        && age < 0
-        && first.action() == Request.Action.DELETE
-        && (first.guard() == Request.Guard.NONE || table.policy().equals("last-writer-wins"));
+    boolean isLastWriterWins = table.policy().equals("last-writer-wins");
+    return switch (first.action()) {
+      case DELETE -> first.guard() == Request.Guard.NONE || isLastWriterWins;
+      case PUT ->
+          !isLastWriterWins
+              && timeline.table.calls().stream()
+                  .filter(other -> replacesInSession(other, first.key(), table))
+                  .filter(other -> mayHaveArrived(other) && mayLackPastOf(other))
+                  .anyMatch(other -> !isGrantedAfter(client, other));
+      default -> false;
+    };
+  }
+
+  private static boolean replacesInSession(Exchange other, String key, Settings table) {
+    return other.session() != 0
+        && other.request() instanceof Request.Write write
+        && Set.of(Status.OK, Status.UNKNOWN).contains(other.item(key).status())
+        && write.mutations().stream()
+            .filter(each -> each.key().equals(key))
+            .anyMatch(
+                each ->
+                    each.action() == Request.Action.DELETE
+                        || each.guard() != Request.Guard.NONE
+                        || table.policy().equals("add-wins"));
+  }
+
+  /// Returns whether the node of the call can know of another write.
+  private boolean mayHaveArrived(Exchange write) {
+    Links lasting =
+        new Links(
+            links.faults().stream()
+                .filter(each -> each.fromNanos() < write.start() && call.end() < each.toNanos())
+                .toList());
+    return write.start() != call.start()
+        && write.start() < call.end()
+        && !(Timeline.isServedByEntryNode(write)
+            && lasting.separates(write.node(), call.node(), environment.sites().keySet()));
+  }
+
+  private boolean mayLackPastOf(Exchange write) {
+    Stream<Exchange> past =
+        Stream.concat(timeline.sessionBefore(write), Stream.ofNullable(write.basis()));
+    return call.start() < environment.afterQuiet(write.end(), Environment.CONVERGENCE_NANOS)
+        && !Timeline.reaches(call, past, links.faults());
+  }
+
+  private boolean isGrantedAfter(String client, Exchange write) {
+    return timeline.table.calls().stream()
+        .anyMatch(
+            grant ->
+                grant.request() instanceof Request.NewClient
+                    && grant.result().token().equals(client)
+                    && write.end() + CLOCK_MARGIN_NANOS + environment.skewNanos() < grant.start());
   }
 
   private int needed(String level, Settings table) {

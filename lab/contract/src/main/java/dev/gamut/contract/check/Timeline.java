@@ -219,17 +219,21 @@ final class Timeline {
   /// Returns whether a call's session has used only reachable nodes, and only since the faults
   /// began. Trade-off 3 does not apply to it then.
   boolean reachesPast(Exchange call, List<Fault> faults) {
+    return reaches(call, sessionBefore(call), faults);
+  }
+
+  /// Returns whether nodes that a call reaches served all of `past`, since the faults began.
+  static boolean reaches(Exchange call, Stream<Exchange> past, List<Fault> faults) {
     Links links = new Links(faults);
-    return sessionBefore(call)
-        .allMatch(
-            earlier ->
-                faults.stream()
-                    .allMatch(
-                        fault ->
-                            fault.kind() != Fault.Kind.OTHER
-                                && fault.fromNanos() < earlier.start()
-                                && isServedByEntryNode(earlier)
-                                && links.connects(earlier.node(), call.node())));
+    return past.allMatch(
+        earlier ->
+            faults.stream()
+                .allMatch(
+                    fault ->
+                        fault.kind() != Fault.Kind.OTHER
+                            && fault.fromNanos() < earlier.start()
+                            && isServedByEntryNode(earlier)
+                            && links.connects(earlier.node(), call.node())));
   }
 
   /// Returns the earlier calls of a call's session.
