@@ -53,6 +53,19 @@ public final class Markers {
         : List.of();
   }
 
+  /// Returns the dots of the [Marker.SessionPast] markers that an item has gained since a time.
+  public static Frontier sessionPastsSince(Item item, long millis) {
+    Frontier dots = Frontier.EMPTY;
+    for (Item.Sibling each : item.siblings()) {
+      if (Marker.isMarker(each)
+          && each.version().time().millis() >= millis
+          && decoded(each) instanceof Marker.SessionPast past) {
+        dots = dots.join(past.dots());
+      }
+    }
+    return dots;
+  }
+
   /// Returns the latest write of an item, with all of the item's markers.
   static Item latest(Item item) {
     Item latest = removeAll(item).latest();

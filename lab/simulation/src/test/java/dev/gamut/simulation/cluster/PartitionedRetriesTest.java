@@ -23,6 +23,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.Value;
+import dev.gamut.model.WriteName;
 import dev.gamut.simulation.world.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,9 @@ final class PartitionedRetriesTest {
         kind.equals("sloppy")
             ? Map.of("strategy", "leaderless", "sloppy", "true")
             : Map.of("strategy", kind));
+    if (kind.equals("leaderless")) {
+      options.putAll(Map.of("replicas", "3", "writeQuorum", "1", "readQuorum", "1"));
+    }
     cluster.create(TableOptions.create("t", options));
     nodes.addAll(cluster.table("t").partitions().getFirst().participants());
     for (NodeId node : nodes) {
@@ -139,15 +143,71 @@ final class PartitionedRetriesTest {
     write(clients.get(1), numbered(put("k", "new", TERMS), 2, FIRST));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "multi-leader, add-wins, put, false",
+    "multi-leader, siblings, delete, false",
+    "leaderless, add-wins, delete, false",
+    "sloppy, add-wins, put, true",
+    "sloppy, siblings, delete, true",
+    "sloppy, siblings, delete, false"
+  })
+  void aRetryStaysReplacedWhileItsFirstAttemptIsUnreachable(
+      String kind, String policy, String replacement, boolean hasAge) {
+    create(kind, policy);
+    NetworkPartition cut = isolateFirstNode();
+    ProgramClient other = clients.get(1);
+    WriteTerms session = TERMS.in(new SessionMarks(SessionToken.EMPTY));
+    write(other, numbered(put("other", "v", TERMS), 1, AttemptAge.UNKNOWN));
+    long sentNanos = cluster.world.nowNanos();
+    write(clients.get(0), numbered(put("k", "v", session), 2, hasAge ? FIRST : AttemptAge.UNKNOWN));
+    write(other, replacing(replacement, session));
+    cluster.world.runFor(5 * SECOND);
+
+    Call retry = put("k", "v", TERMS);
+    Reply reply = other.await(numbered(retry, 2, hasAge ? since(sentNanos) : AttemptAge.UNKNOWN));
+
+    assertFalse(NodeClient.isApplied(reply), reply::toString);
+    write(other, numbered(put("other", "w", TERMS), 3, AttemptAge.UNKNOWN));
+    cluster.heal(cut);
+    assertEquals(replacement.equals("put") ? "later" : null, cluster.read("t", "k"));
+    write(other, numbered(put("k", "new", TERMS), 4, AttemptAge.UNKNOWN));
+  }
+
+  private static Call replacing(String replacement, WriteTerms session) {
+    return replacement.equals("put")
+        ? put("k", "later", session)
+        : new Call.Delete("t", Key.of("k"), ALWAYS, session);
+  }
+
+  @Test
+  void aPutThatBeganAfterASessionsDeleteIsAccepted() {
+    create("sloppy", "siblings");
+    isolateFirstNode();
+    ProgramClient other = clients.get(1);
+    WriteTerms session = TERMS.in(new SessionMarks(SessionToken.EMPTY));
+    write(clients.get(0), put("k", "v", session));
+    write(other, replacing("delete", session));
+
+    write(other, numbered(put("k", "first", TERMS), 1, FIRST));
+    cluster.world.runFor(5 * SECOND);
+    write(other, numbered(put("k", "recent", TERMS), 2, AttemptAge.repeated(SECOND / 2)));
+    Reply.Granted granted =
+        expect(Reply.Granted.class, other, new Call.GrantClient(60_000, TIMEOUT_NANOS));
+    OperationId id = new OperationId(granted.client(), 3, 1, granted.expires());
+    write(other, new Call.Named(put("k", "new client", TERMS), id, AttemptAge.UNKNOWN));
+  }
+
   @Test
   void aSessionsDeleteReplacesTheRetryOfAPutThatItHasSeen() {
     create("sloppy", "siblings");
+    OperationId id = new OperationId(WriteName.OWN_CLIENT_MIN, 1, 1, HybridTime.ofMillis(1L << 44));
     NetworkPartition cut = isolateFirstNode();
     WriteTerms session = TERMS.in(new SessionMarks(SessionToken.EMPTY));
     long sentNanos = cluster.world.nowNanos();
-    write(clients.get(0), numbered(put("k", "v", session), 1, FIRST));
+    write(clients.get(0), new Call.Named(put("k", "v", session), id, FIRST));
     write(clients.get(1), new Call.Delete("t", Key.of("k"), ALWAYS, session));
-    write(clients.get(1), numbered(put("k", "v", TERMS), 1, since(sentNanos)));
+    write(clients.get(1), new Call.Named(put("k", "v", TERMS), id, since(sentNanos)));
     // Later writes displace the first attempt from the replica's memory.
     cluster.world.runFor(40 * SECOND);
     for (int i = 0; i < 260; i++) {

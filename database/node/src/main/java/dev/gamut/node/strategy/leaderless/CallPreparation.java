@@ -24,15 +24,24 @@ final class CallPreparation {
   private final ReplicaHost host;
   private final Leaderless core;
   private final PaxosHost replica;
-  final CounterPromises promises;
+  private final CounterPromises promises;
   private final PartitionPolls polls;
   private final UndatedWrites undated;
   private final SessionPastReads pastReads;
   private final Consumer<NodeCall> dispatch;
+  private final UnseenAttempts unseen;
+  private final Consumer<NodeCall> execute;
   private @Nullable NodeCall prepared;
+  private @Nullable NodeCall released;
 
   /// @param dispatch runs a deferred call again
-  CallPreparation(ReplicaHost host, ReplicaMoveTask.Shared shared, Consumer<NodeCall> dispatch) {
+  /// @param execute continues a call after its retry lookup
+  CallPreparation(
+      ReplicaHost host,
+      ReplicaMoveTask.Shared shared,
+      ItemTransferReader items,
+      Consumer<NodeCall> dispatch,
+      Consumer<NodeCall> execute) {
     this.machine = shared.machine();
     this.host = host;
     this.core = shared.core();
@@ -41,6 +50,8 @@ final class CallPreparation {
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host);
     this.undated = new UndatedWrites(host, polls, core, machine.sequences(), machine.copyRecords());
+    this.unseen = new UnseenAttempts(host, shared, items, polls);
+    this.execute = execute;
     this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
     core.antiEntropy().leases().watch(machine::crowdedWrites);
     core.clock().setVerification(host::isClockVerified);
@@ -65,6 +76,28 @@ final class CallPreparation {
         && !isRedirected
         && (undated.check(call, replica.terms(), finding -> checked(call, finding))
             || pastReads.start(call));
+  }
+
+  /// Rejects a write that this replica may have promised not to execute, or returns false.
+  boolean turnAway(NodeCall call) {
+    boolean isForgotten = promises.mayBeForgotten(call);
+    if (isForgotten) {
+      call.answer(WriteAttempts.FORGOTTEN, null);
+    }
+    return isForgotten;
+  }
+
+  /// Returns whether a put that is ready to run must wait for [UnseenAttempts].
+  boolean holdsPut(NodeCall call) {
+    return WriteAttempts.mayBeRetry(call)
+        && !call.equals(released)
+        && unseen.check(call, () -> release(call));
+  }
+
+  private void release(NodeCall call) {
+    released = call;
+    execute.accept(call);
+    released = null;
   }
 
   private void checked(NodeCall call, UndatedWrites.Finding finding) {

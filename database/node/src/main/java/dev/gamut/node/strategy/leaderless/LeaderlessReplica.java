@@ -117,7 +117,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
                 machine, core, log, transferReader, calls, PAXOS, this::seenMore),
             origin.collecting());
     var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
-    this.preparation = new CallPreparation(host, moves, this::dispatch);
+    this.preparation =
+        new CallPreparation(host, moves, transferReader, this::dispatch, this::resume);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
     this.handover = new RebuildHandover(host, moves, incarnation);
     this.changes = new FollowedReplica(host, descriptor, machine, markers);
@@ -298,15 +299,14 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
         || ClockRedirect.turnAway(call, core.clock(), host, calls.rounds())) {
       return;
     }
-    if (preparation.promises.mayBeForgotten(call)) {
-      call.answer(WriteAttempts.FORGOTTEN, null);
+    if (preparation.turnAway(call)) {
       return;
     }
     if (calls.isOpen() && calls.terms().isDecided(call)) {
       paxos.begin(call);
       return;
     }
-    if (calls.isOpen() && changes.serve(call, calls.scans())) {
+    if (calls.isOpen() && (changes.serve(call, calls.scans()) || preparation.holdsPut(call))) {
       return;
     }
     LeaderlessEvent event = calls.admit(sessions.observingDeletes(call));

@@ -1,0 +1,182 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
+import dev.gamut.model.NameDots;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Origins;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Rejects a put with an application's ID if an earlier attempt may be unreachable and replaced.
+///
+/// A session replaces writes by their dots. A node that has not received those writes lacks their
+/// operation IDs, so a retry would receive a new dot and restore the replaced value.
+record UnseenAttempts(
+    ReplicaHost host,
+    ReplicaMoveTask.Shared shared,
+    ItemTransferReader items,
+    PartitionPolls polls) {
+  /// Allows for the clock skew, and for the transit time that an attempt's age omits.
+  private static final long MARGIN_MILLIS = 2_000;
+
+  /// Part of the past of every session whose token has overflowed.
+  private static final Frontier OVERFLOW = Marker.SessionPast.until(new HybridTime(1));
+
+  /// Starts a check of an unconditional write that may be a retry, or returns false if it needs
+  /// none. The check either rejects the call or runs `proceed`.
+  boolean check(NodeCall call, Runnable proceed) {
+    if (!(call.request().operation() instanceof Operation.Put put)
+        || !WriteName.of(call.request().envelope().operation()).isOfCaller()
+        || !shared.machine().rules().keepsSiblings()
+        || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return false;
+    }
+    items.stored(put.encodedKey(), new Check(call, put.encodedKey(), proceed)::start);
+    return true;
+  }
+
+  /// Returns the other nodes that may have coordinated an attempt.
+  private List<NodeId> coordinators(NodeCall call) {
+    LeaderlessCapabilities terms = shared.paxos().terms();
+    List<NodeId> nodes = new ArrayList<>(terms.descriptor().participants());
+    nodes.remove(host.self());
+    List<NodeId> replicas = terms.descriptor().replicas();
+    if (terms.table().strategy().isOfSites()
+        && call.request().envelope().attempts().isOfSite()
+        && !WriteAttempts.isUndated(call)
+        && replicas.contains(host.self())) {
+      int site = replicas.indexOf(host.self()) / terms.replicaCount();
+      nodes.removeIf(
+          node -> replicas.contains(node) && replicas.indexOf(node) / terms.replicaCount() != site);
+    }
+    return nodes;
+  }
+
+  /// Returns a time that precedes every attempt of a write.
+  private long earliestMillis(NodeCall call) {
+    OperationId id = call.request().envelope().operation();
+    long millis = OperationId.grantedMillis(id.expires());
+    if (!WriteAttempts.isUndated(call)) {
+      long ageMillis = call.ageNanos(host.monotonicNanos()) / 1_000_000;
+      millis = Math.max(millis, host.wallMillis() - ageMillis);
+    }
+    return Math.max(1, millis - MARGIN_MILLIS);
+  }
+
+  /// Returns whether any of the nodes may have assigned one of the dots. An unknown origin belongs
+  /// to a replica that was added while this node was isolated.
+  private boolean mayHaveAssigned(List<NodeId> nodes, Frontier dots) {
+    PartitionDescriptor partition = shared.paxos().terms().descriptor();
+    boolean mayHave = dots.intersects(OVERFLOW);
+    for (int i = 0; i < dots.originCount() && !NameDots.isReserved(dots.origin(i)); i++) {
+      long origin = Origins.owner(dots.origin(i));
+      mayHave |=
+          partition.isOrigin(origin)
+              ? nodes.stream().anyMatch(node -> partition.originOf(node) == origin)
+              : !TableCopy.mayHaveInherited(shared.machine().table(), origin);
+    }
+    return mayHave && !nodes.isEmpty();
+  }
+
+  private final class Check implements PartitionPolls.Poll {
+    private final NodeCall call;
+    private final Bytes key;
+    private final WriteName name;
+    private final Runnable proceed;
+    private final List<NodeId> unanswered;
+    private Frontier replacedElsewhere = Frontier.EMPTY;
+    private boolean isKnownElsewhere;
+
+    Check(NodeCall call, Bytes key, Runnable proceed) {
+      this.call = call;
+      this.key = key;
+      this.name = WriteName.of(call.request().envelope().operation());
+      this.proceed = proceed;
+      this.unanswered = coordinators(call);
+    }
+
+    /// During a fault, the replacing write may have reached only another node so far.
+    void start(Item local) {
+      boolean needsPoll = unanswered.stream().anyMatch(host::isUnreachable) || mayRestore(local);
+      if (!needsPoll || !polls.start(call, shared.paxos().terms().descriptor(), false, this)) {
+        proceed.run();
+      }
+    }
+
+    @Override
+    public LeaderlessMessage request(long id) {
+      return new LeaderlessMessage.ItemRequest(id, key);
+    }
+
+    @Override
+    public void accept(LeaderlessMessage response) {
+      if (response instanceof LeaderlessMessage.ItemResponse(_, Item item)) {
+        replacedElsewhere = replacedElsewhere.join(sessionPasts(item));
+        isKnownElsewhere |= identifiesPut(item);
+      }
+    }
+
+    @Override
+    public boolean isCompleteWithout(List<NodeId> missing) {
+      unanswered.retainAll(missing);
+      return unanswered.isEmpty();
+    }
+
+    @Override
+    public void finish(boolean isComplete) {
+      if (isComplete) {
+        unanswered.clear();
+      }
+      shared.log().onceApplied(() -> items.stored(key, this::decide));
+    }
+
+    private void decide(Item local) {
+      if (!mayRestore(local)) {
+        proceed.run();
+      } else if (WriteAttempts.isUndated(call)) {
+        call.answer(WriteAttempts.NEEDS_AGE, null);
+      } else {
+        call.answer(Result.Refused.LOOKUP_BLOCKED, null);
+      }
+    }
+
+    private boolean mayRestore(Item local) {
+      Frontier replaced = replacedElsewhere.join(sessionPasts(local));
+      Frontier unseen =
+          replaced.minus(shared.machine().seen()).minus(shared.core().antiEntropy().collectable());
+      // Just after a network partition, a node can respond before its writes have arrived.
+      return mayHaveAssigned(isKnownElsewhere ? coordinators(call) : unanswered, unseen)
+          && shared.core().known(key, name) == null
+          && !identifiesPut(local);
+    }
+
+    /// Returns the dots that sessions have replaced since the first attempt may have been sent.
+    private Frontier sessionPasts(Item item) {
+      return Markers.sessionPastsSince(item, earliestMillis(call));
+    }
+
+    private boolean identifiesPut(Item item) {
+      return item.live().stream().anyMatch(value -> value.name().equals(name))
+          || Markers.of(item).stream()
+              .anyMatch(
+                  marker ->
+                      (marker instanceof Marker.Attempt attempt && attempt.name().equals(name))
+                          || (marker instanceof Marker.Replaced puts && puts.contains(name)));
+    }
+  }
+}
