@@ -3,13 +3,16 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Failure;
@@ -20,8 +23,10 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Context;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
@@ -206,6 +211,29 @@ final class PartialOutageTest {
 
     Call start = new Call.ReadChanges("t", partition, Bytes.EMPTY, 1_000, 0, LIMIT_NANOS);
     assertEquals("", expect(Reply.PartitionChanges.class, client, start).doubt());
+  }
+
+  @Test
+  void aContextFromJustAfterTheCutReplacesTheRetryOfAnUnacknowledgedPut() {
+    cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
+    ProgramClient isolated = cluster.clientOf(new NodeId(1));
+    ProgramClient majority = cluster.clientOf(new NodeId(2));
+    List.of(isolated, majority).forEach(client -> write(client, put("old", ALWAYS)));
+    cluster.world.runFor(12 * SECOND);
+    var _ = cluster.cutFromPeers(new NodeId(1));
+    long sentNanos = cluster.world.nowNanos();
+    OperationId id = new OperationId(9, 1, 1, HybridTime.ofMillis(1L << 44));
+    isolated.submit(new Call.Named(put("k", ALWAYS), id, AttemptAge.first(0)), _ -> {});
+    cluster.world.runFor(SECOND / 20);
+    Call get = new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), false, SECOND));
+    Item item = requireNonNull(expect(Reply.Read.class, isolated, get).item());
+    Condition seen = new Condition.Seen(new Context(item.seen(), item.time()));
+    write(majority, new Call.Delete("t", Key.of("k"), seen, LIMIT_NANOS));
+
+    AttemptAge age = AttemptAge.repeated(cluster.world.nowNanos() - sentNanos);
+    Reply retry = majority.await(new Call.Named(put("k", ALWAYS), id, age));
+
+    assertEquals(null, expect(Reply.Read.class, majority, get).item(), retry::toString);
   }
 
   /// Creates a sloppy table with the converged item `k`, whose replicas are far from the client.

@@ -36,12 +36,14 @@ final class Contexts {
     return true;
   }
 
-  /// Returns whether contexts must include [NameDots], which nodes of release 0.5.0 reject.
-  static boolean needNames(MergeRules rules, PartitionDescriptor partition, ReplicaHost host) {
+  /// Returns whether contexts must include [NameDots], which nodes of release 0.5.0 reject. A read
+  /// of fewer than W replicas can precede the detection of a network partition.
+  static boolean needNames(
+      MergeRules rules, LeaderlessCapabilities terms, int readers, ReplicaHost host) {
     return rules.keepsSiblings()
         && !rules.counts()
         && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        && hasUnreachableNode(partition, host);
+        && (readers < terms.writeQuorum() || hasUnreachableNode(terms.descriptor(), host));
   }
 
   static boolean hasUnreachableNode(PartitionDescriptor partition, ReplicaHost host) {

@@ -417,7 +417,7 @@ final class LeaderlessCalls {
     }
     reportRead(read.item(), done.copies());
     Item shown = machine.rules().shown(read.item().at(expiry.now()));
-    if (Contexts.needNames(machine.rules(), descriptor, host)) {
+    if (Contexts.needNames(machine.rules(), terms, read.answered().size(), host)) {
       shown = shown.fill(NameDots.of(read.item(), common.get()));
     }
     call.answer(
