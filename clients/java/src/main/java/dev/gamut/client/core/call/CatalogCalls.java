@@ -50,7 +50,7 @@ final class CatalogCalls {
   }
 
   /// Passes on the catalog version that has a change, or ends the call with any other reply. If the
-  /// response was lost, the catalog itself may show that the change was made.
+  /// response was lost, the leader's catalog may show that the change was made.
   void commit(Asked asked, CatalogChange change, LongConsumer made) {
     Consumer<Reply> done =
         reply -> {
@@ -65,8 +65,10 @@ final class CatalogCalls {
         change,
         reply -> {
           if (reply instanceof Reply.Written && dispatcher.now() < asked.deadlineNanos()) {
-            newerCatalog.await(
-                asked, () -> done.accept(found(change, reply)), unused -> asked.answer(reply));
+            CatalogRefresh.askLeader(
+                dispatcher,
+                asked.deadlineNanos(),
+                isNewest -> done.accept(isNewest ? found(change, reply) : reply));
           } else {
             done.accept(reply);
           }

@@ -254,6 +254,25 @@ final class CatalogTest {
   }
 
   @Test
+  void aLostAnswerIsNotSettledByACatalogWithoutALeader() {
+    cluster.warm();
+    TableSpec existing = ToyCluster.spec("carts", PartitionBy.HASH, 4, List.of());
+    cluster.submit(new Call.CreateTable(existing, ToyCluster.SECOND));
+    cluster.world.runMillis(1);
+    for (int i = 1; i <= 3; i++) {
+      cluster.node(i).script =
+          received ->
+              received.answer(
+                  received.operation() instanceof Operation.GetCatalog
+                      ? Result.CatalogResult.of(cluster.catalog, -1)
+                      : ToyCluster.notLeader(0));
+    }
+    cluster.node(1).breakConnections();
+    cluster.world.runMillis(1_100);
+    assertInstanceOf(Reply.Written.class, cluster.onlyReply());
+  }
+
+  @Test
   void aLostAnswerToACreationOfAnotherTableStaysUnknown() {
     cluster.warm();
     cluster.submit(
