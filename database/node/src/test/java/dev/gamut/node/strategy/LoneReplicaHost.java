@@ -60,6 +60,7 @@ public final class LoneReplicaHost implements ReplicaHost {
   public boolean room = true;
 
   public boolean isIsolated;
+  public long roundTripNanos;
   public long entriesKeptMax = Long.MAX_VALUE;
   public final List<Sent> sent = new ArrayList<>();
   public final List<CatalogChange.ReplicaChange> suggested = new ArrayList<>();
@@ -133,6 +134,11 @@ public final class LoneReplicaHost implements ReplicaHost {
     firstIndex = before.firstIndex;
     state = before.state;
     return this;
+  }
+
+  @Override
+  public long withRoundTrips(long nanos, int count) {
+    return nanos + count * roundTripNanos;
   }
 
   @Override

@@ -90,6 +90,7 @@ public final class TransactionCoordinator {
 
   private Loop.@Nullable Timer timer;
   private long term;
+  private long termStartNanos;
   private boolean isClosed;
 
   private record Finishing(Set<PartitionId> left, long askedNanos) {}
@@ -126,6 +127,7 @@ public final class TransactionCoordinator {
         DefensiveBranch.ABORT_DURING_DECISION.taken();
         call.answer(UNDECIDED, null);
       }
+      case TransactionRequest.Abort _ when awaitsRetries() -> call.answer(UNDECIDED, null);
       case TransactionRequest.AwaitTurn(int of, List<KeyUse> keys) -> {
         queue.await(
             TransactionId.of(operation, of),
@@ -380,11 +382,17 @@ public final class TransactionCoordinator {
     applied();
   }
 
+  /// A new leader presumes no abort until distant clients have had time to resend their commits.
+  private boolean awaitsRetries() {
+    return term != 0 && host.monotonicNanos() < host.withRoundTrips(termStartNanos, 4);
+  }
+
   /// What is known only here belongs to one term.
   private void followLeadership() {
     long leads = log.leadingTerm();
     if (leads != term) {
       term = leads;
+      termStartNanos = host.monotonicNanos();
       finishing.clear();
       finished.clear();
       leftLocks.clear();

@@ -372,6 +372,18 @@ final class TransactionCoordinatorTest {
   }
 
   @Test
+  void aNewLeaderWaitsForDistantRetriesBeforeItPresumesAnAbort() {
+    host.roundTripNanos = 800_000_000;
+    TransactionRequest question = new TransactionRequest.Abort(77, Outcome.Aborted.COLLISION);
+    send(question);
+    assertEquals(List.of(), log);
+
+    loop.pass(4 * host.roundTripNanos);
+    send(question);
+    assertEquals(Outcome.Aborted.COLLISION, aborted());
+  }
+
+  @Test
   void aParticipantThatAsksIsNotToldTheOutcomeOfAnotherTransaction() {
     Caller participant = send(new TransactionRequest.Abort(77, Outcome.Aborted.COLLISION));
     log.getLast().answer(APPLIED, null);
