@@ -3,6 +3,7 @@ package dev.gamut.client.core;
 import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
+import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
@@ -33,7 +34,10 @@ public final class SessionHolders {
       return SessionMark.NONE;
     }
     SessionMark known = session.markOf(partition.id());
-    boolean hasQuorum = receipt.answered().size() >= writeQuorum;
+    // A node that is joining or leaving is no additional copy for a read quorum.
+    Move move = partition.peers().move();
+    int guests = move != null && receipt.answered().contains(move.guest()) ? 1 : 0;
+    boolean hasQuorum = receipt.answered().size() - guests >= writeQuorum;
     if (hasQuorum && known == null && operation instanceof Operation.Get) {
       // The coordinator has stored the result on the replicas that responded.
       return SessionMark.NONE;
