@@ -11,11 +11,13 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
+import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
+import dev.gamut.model.TentativeDots;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.StoredDots;
@@ -140,11 +142,11 @@ public final class CausalRequests {
   private void adopt(Request request, CausalPast relayed) {
     SessionMark known = dependenciesOf(request);
     SessionMark missing =
-        confirmations
+        registry
             .remainder(relayed.inherited())
             .filter(dot -> known.sequenceOf(dot.origin()) < dot.sequence());
     if (!missing.isEmpty()) {
-      var _ = registry.add(confirmations.index().scopesOf(request), missing);
+      registry.adopt(confirmations.index().scopesOf(request), missing);
     }
   }
 
@@ -170,7 +172,7 @@ public final class CausalRequests {
   /// Returns the dots that may be confirmed soon, unlike those that are already recorded.
   private List<Dot> awaited(Waiting write) {
     List<Dot> recorded = registry.current().dots();
-    return remainder(write).dots().stream()
+    return TentativeDots.assumed(remainder(write)).dots().stream()
         .filter(dot -> dot.origin() != CausalPast.WILDCARD && !recorded.contains(dot))
         .toList();
   }
@@ -187,7 +189,7 @@ public final class CausalRequests {
             : SessionNeed.gaps(call.request().envelope().session());
     return new CausalPast(
         confirmations.remainder(sent.own().filter(dot -> !confirmations.lacksOnly(gaps, dot))),
-        confirmations.remainder(sent.inherited()));
+        registry.remainder(sent.inherited()));
   }
 
   private void schedulePoll() {
@@ -227,7 +229,7 @@ public final class CausalRequests {
     Tracked tracked = new Tracked(write.call(), request, write.sent());
     SessionMark remainder = remainder(write);
     if (!remainder.isEmpty()) {
-      tracked.attempt = registry.add(confirmations.index().scopesOf(request), remainder);
+      tracked.attempts = registry.add(confirmations.index().scopesOf(request), remainder);
     }
     router.accept(tracked, first);
   }
@@ -237,12 +239,12 @@ public final class CausalRequests {
     Request request = call.request();
     PartitionDescriptor partition =
         confirmations.index().partitions.get(request.envelope().partition());
-    if (partition == null) {
+    if (partition == null
+        || request.envelope().level().rungs().getFirst().kind() != Level.Kind.CAUSAL) {
       return request;
     }
     SessionMark inherited =
-        confirmations
-            .remainder(sent.inherited())
+        TentativeDots.assumed(registry.remainder(sent.inherited()))
             .filter(dot -> dot.origin() == CausalPast.WILDCARD || partition.isOrigin(dot.origin()));
     if (inherited.isEmpty()) {
       return request;
@@ -265,9 +267,8 @@ public final class CausalRequests {
 
   private SessionMark dependenciesOf(Request request) {
     return confirmations.index().scopesOf(request).stream()
-        .map(registry.current()::of)
-        .reduce(SessionMark.NONE, SessionMark::and)
-        .filter(dot -> !confirmations.isConfirmed(dot));
+        .map(registry.current().without(confirmations::isConfirmed)::of)
+        .reduce(SessionMark.NONE, SessionMark::and);
   }
 
   public void close() {
@@ -329,8 +330,8 @@ public final class CausalRequests {
     private final Request request;
     private final CausalPast sent;
 
-    /// Identifies the dependencies that this call has recorded; 0 for none.
-    private long attempt;
+    /// The dependencies that this call has recorded.
+    private List<DependencyRegistry.Attempt> attempts = List.of();
 
     Tracked(NodeCall call, Request request, CausalPast sent) {
       this.call = call;
@@ -350,8 +351,8 @@ public final class CausalRequests {
 
     @Override
     public void answer(Result result, @Nullable Receipt receipt) {
-      if (attempt != 0 && isRejection(result)) {
-        first.run(() -> registry.withdraw(attempt));
+      if (!attempts.isEmpty()) {
+        first.run(() -> registry.finish(attempts, isRejection(result)));
       }
       if (receipt != null && isPrepare(request) && !CausalPast.of(receipt).isEmpty()) {
         first.run(

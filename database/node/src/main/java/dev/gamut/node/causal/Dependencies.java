@@ -6,8 +6,10 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.TentativeDots;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -36,7 +38,7 @@ record Dependencies(List<Entry> entries) {
 
   /// Readers of the scope inherit the dot, and the earlier dots of its origin.
   ///
-  /// @param attempt a random number for the request that added it; 0 if it stands for several
+  /// @param attempt a random number for this dot of a request; 0 if it cannot be withdrawn any more
   /// @param isWithdrawn whether that request was rejected. The entry then only cancels its copies
   record Entry(Scope scope, Dot dot, long attempt, boolean isWithdrawn) {
     Entry(Scope scope, Dot dot) {
@@ -86,15 +88,27 @@ record Dependencies(List<Entry> entries) {
     return kept;
   }
 
-  Dependencies withdraw(long attempt) {
+  Dependencies withdraw(LongPredicate attempts) {
     return new Dependencies(
         entries.stream()
             .map(
                 each ->
-                    each.attempt() == attempt
-                        ? new Entry(each.scope(), each.dot(), attempt, true)
+                    attempts.test(each.attempt())
+                        ? new Entry(each.scope(), each.dot(), each.attempt(), true)
                         : each)
             .toList());
+  }
+
+  /// Makes the entries of an attempt final.
+  Dependencies settle(long attempt) {
+    return new Dependencies(
+        distinct(
+            entries,
+            each -> each.attempt() == attempt ? new Entry(each.scope(), each.dot()) : each));
+  }
+
+  boolean isPending(long attempt) {
+    return entries.stream().anyMatch(each -> each.attempt() == attempt && !each.isWithdrawn());
   }
 
   Dependencies without(Predicate<Dot> isConfirmed) {
@@ -102,12 +116,12 @@ record Dependencies(List<Entry> entries) {
         entries.stream().filter(each -> !isConfirmed.test(each.dot())).toList());
   }
 
-  /// Returns the dots that a reader of a scope inherits.
+  /// Returns the dots that a reader of a scope inherits, including [TentativeDots].
   SessionMark of(Scope read) {
     SessionMark inherited = SessionMark.NONE;
     for (Entry entry : entries) {
       if (!entry.isWithdrawn() && (entry.scope().contains(read) || read.contains(entry.scope()))) {
-        inherited = inherited.and(entry.dot());
+        inherited = inherited.and(TentativeDots.of(entry.attempt(), entry.dot()));
       }
     }
     return inherited;

@@ -12,6 +12,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
+import dev.gamut.model.TentativeDots;
 import dev.gamut.node.causal.Dependencies.Entry;
 import dev.gamut.node.causal.Dependencies.Scope;
 import java.util.HexFormat;
@@ -47,12 +48,12 @@ final class DependenciesTest {
   void aWithdrawalCancelsOnlyTheCopiesOfItsOwnAttempt() {
     Scope key = new Scope(3, 1);
     Dependencies first = new Dependencies(List.of(new Entry(key, DOT, 1, false)));
-    Dependencies withdrawn = first.withdraw(1);
+    Dependencies withdrawn = first.withdraw(attempt -> attempt == 1);
     assertEquals(SessionMark.NONE, withdrawn.and(first.entries(), WILDCARD).of(key));
     assertEquals(withdrawn, first.and(withdrawn.entries(), WILDCARD));
     Dependencies both = first.and(List.of(new Entry(key, DOT, 2, false)), WILDCARD);
-    assertEquals(first.of(key), both.withdraw(1).of(key));
-    assertEquals(first.of(key), both.withdraw(2).of(key));
+    assertEquals(TentativeDots.of(2, DOT), both.withdraw(attempt -> attempt == 1).of(key));
+    assertEquals(first.of(key), both.withdraw(attempt -> attempt == 2).of(key));
   }
 
   @Test
@@ -83,5 +84,16 @@ final class DependenciesTest {
       assertEquals(past, SessionNeed.causalPast(past.appendTo(form)));
       assertEquals(SessionNeed.decode(form), SessionNeed.decode(past.appendTo(form)));
     }
+  }
+
+  @Test
+  void aTentativeDotHasAStableFormatAndBecomesCertain() {
+    Scope key = new Scope(3, 1);
+    Dependencies pending = new Dependencies(List.of(new Entry(key, DOT, 9, false)));
+
+    assertEquals(
+        List.of(new Dot((1L << 58) + 18, 5), new Dot((1L << 58) + 19, 7)), pending.of(key).dots());
+    assertEquals(List.of(DOT), TentativeDots.assumed(pending.of(key)).dots());
+    assertEquals(List.of(DOT), pending.settle(9).and(pending.entries(), WILDCARD).of(key).dots());
   }
 }

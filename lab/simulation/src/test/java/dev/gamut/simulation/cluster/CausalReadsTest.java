@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// An author's *cause* has its only copy on an isolated node, and readers observe the *effect* that
@@ -436,6 +437,68 @@ final class CausalReadsTest {
         .get(MAJORITY)
         .submit(new Call.Update("sums", KEY, one, ALWAYS, author.writing(0)), _ -> {});
     for (int i = 0; i < 100; i++) {
+      world.runFor(SECOND / 20);
+      assertEquals("missing", reader.get(MAJORITY, "sums", KEY, Level.session()));
+    }
+
+    assertEquals("missing", reader.readCause());
+  }
+
+  /// Lets the reader observe a key while a write of it is in flight.
+  private Reply observeDuring(Call write, Runnable meanwhile) {
+    world.network().between(nodes.get(1), nodes.get(2), LinkProfile.remote(SECOND / 5));
+    world.runFor(10 * SECOND);
+    List<Reply> replies = new ArrayList<>();
+    clients.get(MAJORITY).submit(write, replies::add);
+    while (reader.session.causalPast().inherited().isEmpty() && replies.isEmpty()) {
+      world.runFor(SECOND / 20);
+      reader.observe(MAJORITY, Key.of("old"));
+    }
+    meanwhile.run();
+    assertEquals(List.of(), replies);
+    world.runFor(TIMEOUT_NANOS);
+    return replies.getFirst();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+  void thePastOfAConcurrentWriteIsInheritedUnlessItIsRejected(
+      boolean isOrdered, boolean isApplied) {
+    cluster.create(leaderless("replies", 1));
+    writeCause(isOrdered ? ordered() : leaderless("effects", 1));
+    Condition condition = isApplied ? new Condition.Present() : new Condition.Absent();
+    User second = new User();
+
+    Reply reply =
+        observeDuring(
+            new Call.Put("effects", Key.of("old"), VALUE, condition, author.writing(0)),
+            () -> {
+              reader.write(
+                  MAJORITY, new Call.Put("replies", KEY, VALUE, ALWAYS, reader.writing(1)));
+              assertEquals("found", second.get(MAJORITY, "replies", KEY, Level.session()));
+            });
+
+    assertEquals(isApplied, NodeClient.isApplied(reply));
+    User late = new User();
+    assertEquals("found", late.get(MAJORITY, "replies", KEY, Level.session()));
+    for (User user : List.of(reader, second, late)) {
+      assertEquals(isApplied ? "UNAVAILABLE" : "missing", user.readCause());
+    }
+  }
+
+  @Test
+  void aResetWithAnUnreachablePastPassesNothingOn() {
+    cluster.create(leaderless("sums", 1).with(new Quorums(2, 2, false, ConflictPolicy.COUNTER)));
+    writeCause(ordered());
+    var one = Change.add(BigDecimal.ONE);
+    author.write(ISOLATED, new Call.Update("sums", KEY, one, ALWAYS, author.writing(1)));
+    world.network().between(nodes.get(1), nodes.get(2), LinkProfile.remote(SECOND / 20));
+
+    List<Reply> replies = new ArrayList<>();
+    clients
+        .get(MAJORITY)
+        .submit(new Call.Delete("sums", KEY, ALWAYS, author.writing(0)), replies::add);
+    while (replies.isEmpty()) {
       world.runFor(SECOND / 20);
       assertEquals("missing", reader.get(MAJORITY, "sums", KEY, Level.session()));
     }
