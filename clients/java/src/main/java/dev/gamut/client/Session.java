@@ -4,10 +4,12 @@ import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.SessionTables;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionToken;
 import java.util.Map;
@@ -30,7 +32,7 @@ public final class Session {
   private final Gamut gamut;
   private final ReentrantLock lock = new ReentrantLock();
   private final SessionMarks marks;
-  private final SessionView view = newView();
+  private final SessionView view = new View();
 
   Session(Gamut gamut, SessionToken token) {
     this.gamut = gamut;
@@ -58,63 +60,81 @@ public final class Session {
     return view;
   }
 
-  private SessionView newView() {
-    return new SessionView() {
-      @Override
-      public void enter(long instance) {
-        update(() -> marks.enter(instance));
-      }
+  private final class View implements SessionView {
+    @Override
+    public void enter(long instance) {
+      update(() -> marks.enter(instance));
+    }
 
-      @Override
-      public void sawTable(dev.gamut.model.Table table) {
-        update(() -> marks.sawTable(table));
-      }
+    @Override
+    public void sawTable(dev.gamut.model.Table table) {
+      update(() -> marks.sawTable(table));
+    }
 
-      @Override
-      public SessionTables tables() {
-        return locked(marks::tables);
-      }
+    @Override
+    public SessionTables tables() {
+      return locked(marks::tables);
+    }
 
-      @Override
-      public void track(PartitionId partition) {
-        update(() -> marks.track(partition));
-      }
+    @Override
+    public void track(PartitionId partition) {
+      update(() -> marks.track(partition));
+    }
 
-      @Override
-      public void dependOn(long origin) {
-        update(() -> marks.dependOn(origin));
-      }
+    @Override
+    public void dependOn(long origin) {
+      update(() -> marks.dependOn(origin));
+    }
 
-      @Override
-      public boolean dependsOn(long origin) {
-        return locked(() -> marks.dependsOn(origin));
-      }
+    @Override
+    public boolean dependsOn(long origin) {
+      return locked(() -> marks.dependsOn(origin));
+    }
 
-      @Override
-      public Bytes needOf(PartitionId partition) {
-        return locked(() -> marks.needOf(partition));
-      }
+    @Override
+    public CausalPast causalPast() {
+      return locked(marks::causalPast);
+    }
 
-      @Override
-      public PartitionId latest() {
-        return locked(marks::latest);
-      }
+    @Override
+    public void updateCausalPast(CausalPast removed, CausalPast added) {
+      update(() -> marks.updateCausalPast(removed, added));
+    }
 
-      @Override
-      public boolean hasTransacted() {
-        return locked(marks::hasTransacted);
-      }
+    @Override
+    public Frontier gaps() {
+      return locked(marks::gaps);
+    }
 
-      @Override
-      public void saw(Receipt receipt) {
-        update(() -> marks.saw(receipt));
-      }
+    @Override
+    public void sawGaps(Receipt receipt, Frontier unseen) {
+      update(() -> marks.sawGaps(receipt, unseen));
+    }
 
-      @Override
-      public void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins) {
-        update(() -> marks.sawTransaction(home, decided, origins));
-      }
-    };
+    @Override
+    public Bytes needOf(PartitionId partition) {
+      return locked(() -> marks.needOf(partition));
+    }
+
+    @Override
+    public PartitionId latest() {
+      return locked(marks::latest);
+    }
+
+    @Override
+    public boolean hasTransacted() {
+      return locked(marks::hasTransacted);
+    }
+
+    @Override
+    public void saw(Receipt receipt) {
+      update(() -> marks.saw(receipt));
+    }
+
+    @Override
+    public void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins) {
+      update(() -> marks.sawTransaction(home, decided, origins));
+    }
   }
 
   private void update(Runnable change) {
