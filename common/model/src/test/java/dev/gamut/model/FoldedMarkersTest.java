@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -26,5 +27,15 @@ final class FoldedMarkersTest {
             new Item(List.of(delete, past.carriedBy(version(2))), Frontier.EMPTY));
     assertFalse(Markers.areIn(folded));
     assertEquals(concurrent.siblings(), folded.merge(seen).merge(concurrent).live());
+  }
+
+  @Test
+  void thePastOfAnOverflowedSessionMatchesItsGoldenSample() throws MalformedException {
+    Marker past =
+        new Marker.SessionPast(Marker.SessionPast.until(new HybridTime(9)), WriteName.NONE);
+    Item.Sibling stored = past.carriedBy(version(2));
+
+    assertEquals("0201" + "ffffffffffffffff7f" + "010008" + "00", stored.value().bytes().toHex());
+    assertEquals(past, Marker.decode(stored));
   }
 }

@@ -70,7 +70,7 @@ final class ClientOutcomes {
 
   SequenceWindow window() {
     SequenceWindow window = SequenceWindow.below(lowestUnfinished);
-    for (int i = Math.max(from, to - SequenceWindow.SIZE); i < to; i++) {
+    for (int i = from; i < to; i++) {
       window = window.union(SequenceWindow.of(numbers[i]));
     }
     return window;

@@ -273,15 +273,17 @@ final class NumberedRetriesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"restart", "restore", "forget"})
+  @CsvSource({"restart", "restore", "move", "forget"})
   void aFirstAttemptIsAppliedAlthoughSeveralBatchesOvertookIt(String event) {
     cluster.create(
         TableOptions.create("c", Map.of("strategy", "leaderless", "partitions", "1")).forNodes(1));
     Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 3_000)));
+    assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1_000_000)));
     switch (event) {
       case "restart" -> restartNodes();
       case "restore" -> restore("c");
+      case "move" -> cluster.table("c").partitions().forEach(this::move);
       default -> {
         cluster.world.runFor(40 * SECOND);
         for (int i = 0; i < 260; i++) {

@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import java.util.Map;
@@ -39,5 +44,22 @@ final class EvictedClientsTest {
     assertTrue(second.hasExpired(id(1, 1_000)));
     assertFalse(second.hasExpired(id(6_000, 6_000_000)));
     assertNull(second.recordOf(Map.of(1L, new UsedNumbers(SequenceWindow.of(1), 1_000))));
+  }
+
+  @Test
+  void theReservedClientsMatchTheirGoldenSample() throws MalformedException {
+    Map<Long, UsedNumbers> page = new TreeMap<>();
+    ClientSequences.markComplete(page);
+    page.put(EarlierWrites.EVICTED_IDS, new UsedNumbers(SequenceWindow.below(8_001), 7));
+    ByteWriter out = new ByteWriter();
+    UsedNumbers.write(page, out);
+    Bytes encoded = out.take();
+    assertEquals(
+        "02feffffffffffff3f0101ff" + "ffffffffffffff3fc03e01ff00" + "ffffffffffffffff7f07",
+        encoded.toHex());
+
+    ClientSequences receiver = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
+    UsedNumbers.read(new ByteReader(encoded)).forEach(receiver::addRemote);
+    assertTrue(receiver.hasNumbersOfReplica());
   }
 }
