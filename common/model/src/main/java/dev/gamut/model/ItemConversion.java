@@ -57,7 +57,7 @@ public record ItemConversion(TableSpec from, TableSpec to) {
       values = new Item(values, Frontier.EMPTY).latest().siblings();
     }
     Item all = new Item(values, Frontier.EMPTY);
-    if (keepsSiblings(to) || (hidesValues(from) && hidesValues(to))) {
+    if (keepsSiblings(to) || keepsAllValues()) {
       return new Converted(all, List.of());
     }
     Item.Sibling latest = all.latest().single();
@@ -74,8 +74,34 @@ public record ItemConversion(TableSpec from, TableSpec to) {
         Item.of(latest.version(), kept), Defect.DROP_SIBLINGS.isPlanted() ? List.of() : others);
   }
 
+  /// Returns whether an expiration has changed, or will change, which values the target omits. The
+  /// source's change feed reports an expiration late, and possibly not before the cutover.
+  public boolean dependsOnExpiration(Item shown, long millis) {
+    if (shown.siblings().size() < 2 || keepsAllValues()) {
+      return false;
+    }
+    List<Item.Sibling> all = shown.live();
+    List<Item.Sibling> unexpired = shown.at(millis).live();
+    if (unexpired.isEmpty()) {
+      return false;
+    }
+    long latestDeadline = new Item(all, Frontier.EMPTY).latest().single().deadlineMillis();
+    return (keepsSiblings(from) && unexpired.size() < all.size())
+        || all.stream().anyMatch(each -> each.deadlineMillis() > latestDeadline);
+  }
+
+  /// Returns whether the target retains concurrent values as the source does.
+  public boolean keepsAllValues() {
+    return hidesValues(from) ? hidesValues(to) : keepsSiblings(to);
+  }
+
+  /// Copies expired values where possible, so that the target's feed reports their expiration.
   private List<Item.Sibling> values(Item shown, long millis) {
-    List<Item.Sibling> live = shown.siblings().size() > 1 ? shown.at(millis).live() : shown.live();
+    List<Item.Sibling> live = shown.live();
+    if (live.size() > 1 && !keepsAllValues()) {
+      List<Item.Sibling> unexpired = shown.at(millis).live();
+      live = unexpired.isEmpty() ? new Item(live, Frontier.EMPTY).latest().siblings() : unexpired;
+    }
     return live.stream().map(each -> new Item.Sibling(version(each, shown), each.value())).toList();
   }
 

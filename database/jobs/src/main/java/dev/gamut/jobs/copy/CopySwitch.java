@@ -245,7 +245,16 @@ final class CopySwitch {
     if (isDrained && copying.wouldTearRedisCommit()) {
       enter(Step.REDIS_COMMIT);
       requests.abort();
-    } else if (isDrained && copying.maySwitch(original)) {
+    } else if (isDrained) {
+
+      copying.applyExpirations(this::handOver);
+    } else {
+      requests.abort();
+    }
+  }
+
+  private void handOver() {
+    if (copying.maySwitch(original)) {
       enter(Step.HAND_OVER);
       outcomes.send(this::open);
     } else {

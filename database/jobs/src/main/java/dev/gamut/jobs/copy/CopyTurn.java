@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// What is done for a copy in a turn: it gets all items, then follows the changes of its table, and
@@ -79,6 +80,10 @@ final class CopyTurn implements Backfill.Target {
   private final ChangeBacklog backlog;
   private final LeftOverValues leftOver;
   private final ItemConversion conversion;
+
+  /// The copied items for which [ItemConversion#dependsOnExpiration] holds.
+  private final Map<Key, Item> expiring = new LinkedHashMap<>();
+
   private BuildProgress progress = BuildProgress.begin(0, 0, ChangePosition.NOW);
 
   /// The stored position, from which the next worker would resume.
@@ -265,8 +270,21 @@ final class CopyTurn implements Backfill.Target {
           ItemConversion.Converted converted = conversion.of(item, millis);
           items.put(key, converted.item());
           others.put(key, converted.leftOver());
+          if (item != null && conversion.dependsOnExpiration(item, millis)) {
+            expiring.put(key, item);
+          } else {
+            expiring.remove(key);
+          }
         });
     leftOver.keep(others, () -> writer.adopt(worker.copy, items, then));
+  }
+
+  /// Converts the items again in which a value has expired. Called while the source is locked.
+  void applyExpirations(Runnable then) {
+    long millis = turn.surroundings().nowMillis();
+    Map<Key, @Nullable Item> due = new LinkedHashMap<>(expiring);
+    due.values().removeIf(item -> item == null || item.at(millis).equals(item));
+    adopt(due, then);
   }
 
   @Override
@@ -287,7 +305,12 @@ final class CopyTurn implements Backfill.Target {
     long left = permille == 0 ? 0 : seconds * (WHOLE_PERMILLE - permille) / permille;
     var figures =
         new CopyRequest.Figures(progress.documents(), permille, leftOver.keyCount(), left);
-    writer.note(worker.copy, figures, progress.encode(), _ -> then.run());
+    // The next worker can find the expiring items only by reading the table again.
+    BuildProgress resumable =
+        expiring.isEmpty()
+            ? progress
+            : BuildProgress.begin(progress.build(), progress.knownMillis(), checkpoint);
+    writer.note(worker.copy, figures, resumable.encode(), _ -> then.run());
   }
 
   @Override
@@ -400,10 +423,13 @@ final class CopyTurn implements Backfill.Target {
         && table.partitions().stream().noneMatch(TableCopy::isChangingReplicas);
   }
 
-  /// Returns the keys whose last change in the table's feed differs from their state in the copy.
+  /// Returns the keys whose last change in the table's feed may differ from their state in the
+  /// copy.
   List<Key> keysToAnnounce() {
     boolean hasFeed = TableCopy.forNew(worker.copy.spec()).changesMillis() > 0;
-    return hasFeed && clusterVersion.isAtLeast(ClusterVersion.V0_6) ? leftOver.keys() : List.of();
+    return hasFeed && clusterVersion.isAtLeast(ClusterVersion.V0_6)
+        ? Stream.concat(leftOver.keys().stream(), expiring.keySet().stream()).distinct().toList()
+        : List.of();
   }
 
   /// Returns until when the copy records removed writes, for restores from a conflict log.

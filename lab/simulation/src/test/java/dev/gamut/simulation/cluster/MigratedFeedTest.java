@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
@@ -13,9 +14,11 @@ import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
@@ -87,6 +90,52 @@ final class MigratedFeedTest {
     Reply reply = mirror.poll(sites.client, ChangePosition.START);
     assertEquals(
         Failure.Reason.BAD_REQUEST, assertInstanceOf(Reply.Failed.class, reply).failure().reason());
+  }
+
+  private void putExpiring(String key, long ttlMillis) {
+    Value value = Value.text("for " + ttlMillis).withTtl(ttlMillis);
+    ThreeSites.write(
+        sites.client, new Call.Put("t", Key.of(key), value, new Condition.Always(), 10 * SECOND));
+  }
+
+  @Test
+  void everyExpirationAroundACutoverIsDeliveredOnce() {
+    sites.setRoundTrip(SECOND / 50);
+    sites.create(CONSENSUS);
+    for (int i = 0; i < 60; i++) {
+      putExpiring("k" + i, 2_000 + 100 * i);
+    }
+    ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
+
+    sites.convert(CONSENSUS.withPartitions(2));
+    sites.world.runFor(45 * SECOND);
+
+    var _ = mirror.catchUp(near, saved);
+    assertEquals(Map.of(), mirror.items);
+    assertEquals(2 * 60, mirror.changeCount);
+  }
+
+  static Stream<TableSpec> targets() {
+    return Stream.concat(singleValued(), Stream.of(ONE_COPY.withPartitions(2)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("targets")
+  void siblingsThatExpireJustBeforeAMigrationAreAChange(TableSpec target) {
+    sites.setRoundTrip(SECOND / 1_000);
+    sites.create(ONE_COPY);
+    put("some", "permanent");
+    putExpiring("some", 1_000);
+    putExpiring("all", 1_000);
+    putExpiring("all", 900);
+    ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
+    sites.world.runFor(SECOND);
+
+    sites.convert(target);
+    sites.world.runFor(45 * SECOND);
+
+    var _ = mirror.catchUp(near, saved);
+    assertEquals(Map.of("some", List.of("permanent")), mirror.items);
   }
 
   static Stream<TableSpec> singleValued() {
