@@ -30,10 +30,12 @@ public enum Intent {
   /// A [TransactionRequest.Batch] of Redis commands that also work on several partitions.
   BATCH,
   /// A [TransactionRequest.Batch] of Redis commands that need a single partition.
-  ONE_PARTITION;
+  ONE_PARTITION,
+  /// A [TransactionRequest.Batch] of Redis commands that need a table with transactions.
+  TRANSACTIONAL_BATCH;
 
   /// Returns whether a transaction with this intent is sent as a [TransactionRequest.Batch].
   public boolean isBatch() {
-    return this == BATCH || this == ONE_PARTITION;
+    return this == BATCH || this == ONE_PARTITION || this == TRANSACTIONAL_BATCH;
   }
 }

@@ -1,12 +1,18 @@
 package dev.gamut.wire;
 
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Token;
+import dev.gamut.model.Value;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /// The internal items of a Redis database that matter outside its executor. See
 /// `docs/internals/formats/redis.md`.
@@ -20,14 +26,49 @@ public final class RedisItems {
   /// The sort key prefix of the locks of an unfinished commit.
   public static final String LOCKS = "staged/lock/";
 
+  /// Exists if any [#skipOf] item does, and sorts after them.
+  public static final Key HAS_SKIPS = Key.of("@redis", "staged/skips");
+
   /// The lock whose fencing token the writes of an executor carry.
   public static final String EXECUTOR_LOCK = "gamut.redis.executor";
 
+  private static final int HEADER_BYTES_MAX = 1_024;
+
+  private static final Pattern IGNORED_BY_WATCH = Pattern.compile("\"next\"\\s*:\\s*\\d+|\\s");
+
   private RedisItems() {}
 
-  /// Returns the key of the item that locks a Redis key while [#PENDING] exists.
+  /// Returns the item that lists the [#lockHash] of a Redis key to lock it while [#PENDING] exists.
   public static Key lockOf(Key key) {
-    return Key.of("@redis", LOCKS + digest(key.partitionKey(), 16).toHex());
+    byte bucket = (byte) (Token.of(key.partitionKey()) >>> 56);
+    return Key.of("@redis", LOCKS + HexFormat.of().toHexDigits(bucket));
+  }
+
+  /// Returns a key's entry in its lock item. A collision only makes another key wait.
+  public static Bytes lockHash(Key key) {
+    return new ByteWriter(Integer.BYTES).i32((int) Token.of(key.partitionKey())).take();
+  }
+
+  /// Returns the item that records that another interface has overwritten a locked key.
+  public static Key skipOf(Key key) {
+    return Key.of("@redis", "staged/skip/" + digest(key.partitionKey(), 16).toHex());
+  }
+
+  /// Returns a digest of a stream's header and expiration time that its consumer groups do not
+  /// affect.
+  public static Bytes streamDigest(Item.Sibling header) {
+    String entries = IGNORED_BY_WATCH.matcher(header.value().bytes().toUtf8()).replaceAll("");
+    return digest(new ByteWriter().text(entries).i64(header.deadlineMillis()).take(), 16);
+  }
+
+  /// Returns whether a step only checks a stream, and specifies its [#streamDigest] as the value.
+  public static boolean matchesStream(TransactionRequest.Step step, Item.Sibling item) {
+    return step.write() == null
+        && step.read() instanceof Condition.ValueIs(Value expected)
+        && expected.kind() == Value.Kind.BYTES
+        && item.value().kind() == Value.Kind.DOCUMENT
+        && item.value().bytes().length() <= HEADER_BYTES_MAX
+        && expected.bytes().equals(streamDigest(item));
   }
 
   /// Returns the first bytes of a name's SHA-256.
@@ -46,13 +87,19 @@ public final class RedisItems {
     return startsWith(encodedKey, Key.of("@redis", REPLIES));
   }
 
-  /// Returns whether a batch advances a commit of several log entries. Its values were checked
-  /// against the table's size limit when they were staged, and a lower limit must not stall it.
+  /// Returns whether a batch is applied only if a commit of several log entries is pending. Its
+  /// values were checked against the table's size limit when they were staged, and a lower limit
+  /// must not stall it.
   public static boolean advancesCommit(List<TransactionRequest.Step> steps) {
     return isOfExecutor(steps)
-        && startsWith(
-            steps.stream().filter(step -> step.write() != null).toList().getLast().encodedKey(),
-            PENDING);
+        && steps.stream()
+            .anyMatch(
+                step -> step.read() instanceof Condition.Present && isPending(step.encodedKey()));
+  }
+
+  private static boolean isPending(Bytes encodedKey) {
+    return encodedKey.equals(PENDING.place(PartitionBy.HASH))
+        || encodedKey.equals(PENDING.place(PartitionBy.RANGE));
   }
 
   /// Returns whether the steps of a transaction carry an executor's fencing token.

@@ -58,6 +58,7 @@ public final class RequestRules {
       case EXPLICIT -> shape.kind().isScan() ? scan(shape, table) : admit(shape, table);
       case ALL_ACKNOWLEDGED, INTERNAL, BATCH -> null;
       case ONE_PARTITION -> onePartition(table);
+      case TRANSACTIONAL_BATCH -> transactions(table);
       case REPLACE -> shape.kind() == Kind.PUT && hasCounters(table) ? counter(shape) : null;
       case MERGE -> readModifyWrite(table, true);
       case HASH_CURSOR -> hashCursor(table);
@@ -83,11 +84,15 @@ public final class RequestRules {
       case SCAN, RANGE_SCAN, QUERY -> isOrdered ? null : oneReplicaRead(shape);
       case READ_CHANGES ->
           Rejection.ofFault("reads of the change feed", FollowedTables.fault(table));
-      case TRANSACTION -> Rejection.ofFault("transactions", TransactionTables.fault(table));
+      case TRANSACTION -> transactions(table);
       case BATCH -> onePartition(table);
       case PUT, DELETE, ADD, EXPIRING_NUMBER_UPDATE, NUMBER_UPDATE, FIELD_UPDATE ->
           isOrdered ? null : unorderedWrite(shape, table);
     };
+  }
+
+  private static @Nullable Rejection transactions(TableSpec table) {
+    return Rejection.ofFault("transactions", TransactionTables.fault(table));
   }
 
   /// Returns whether a leaderless table runs a request through Paxos.

@@ -124,11 +124,16 @@ public sealed interface TransactionRequest {
     List<Step> steps();
   }
 
-  /// A transaction of a node on a table with one partition. It becomes a single log entry, so it
-  /// may have more keys than a [Commit], and its table may be one that acknowledges asynchronously.
+  /// A transaction of the Redis service. It may have more keys than a [Commit], and its tables may
+  /// be `async` or `local`. Unless it spans tables, its table has one partition.
   record Batch(List<Step> steps) implements Submitted {
     public Batch {
       steps = List.copyOf(steps);
+    }
+
+    /// Returns whether it also checks keys of other tables, which takes a two-phase commit.
+    public boolean spansTables() {
+      return !steps.isEmpty() && !steps.getFirst().table().equals(steps.getLast().table());
     }
   }
 
@@ -340,10 +345,7 @@ public sealed interface TransactionRequest {
       case 10 -> new Batch(readSteps(in, BATCH_STEP_COUNT_MAX));
       case 2 ->
           new Prepare(
-              readPartition(in),
-              in.i32(),
-              readSteps(in, Limits.TRANSACTION_KEY_COUNT_MAX),
-              fingerprints);
+              readPartition(in), in.i32(), readSteps(in, BATCH_STEP_COUNT_MAX), fingerprints);
       case 3 ->
           new Decide(
               readSteps(in, BATCH_STEP_COUNT_MAX),

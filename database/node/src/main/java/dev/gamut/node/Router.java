@@ -40,7 +40,6 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
-import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
@@ -356,8 +355,14 @@ final class Router {
     if (isReplaced && !isForReplaced(call, descriptor)) {
       return Refusals.REPLACED;
     }
+    boolean spansTables =
+        call.request().operation()
+                instanceof Operation.OfTransaction(TransactionRequest.Batch batch)
+            && batch.spansTables();
     RequestRules.Rejection rejection =
-        table == null ? null : RequestRules.admit(RequestShape.of(call.request()), table);
+        table == null || spansTables
+            ? null
+            : RequestRules.admit(RequestShape.of(call.request()), table);
     if (rejection != null) {
       return rejection.response();
     }
@@ -467,17 +472,9 @@ final class Router {
         }
       }
     }
-    if (request instanceof TransactionRequest.Batch(List<TransactionRequest.Step> steps)) {
-      boolean isStaged = RedisItems.advancesCommit(steps);
-      for (TransactionRequest.Step step : steps) {
-        Result.Refused fault =
-            step.table().equals(id) ? WriteCheck.ofBatch(step, isStaged, table) : notHere();
-        if (fault != null) {
-          return fault;
-        }
-      }
-    }
-    return null;
+    return request instanceof TransactionRequest.Batch batch
+        ? WriteCheck.ofBatch(batch, replica.descriptor(), table, shard.clusterVersion())
+        : null;
   }
 
   private static Result.Refused notHere() {

@@ -7,6 +7,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Outcome;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +68,7 @@ public final class TransactionJudgement {
     Step step = steps.get(judged.size());
     Item current = item == null || item.deadlineMillis() <= readMillis ? null : item;
     if (!JudgedWrite.holds(step.read(), current, true)
+        && !(current != null && RedisItems.matchesStream(step, current.single()))
         && collision == null
         && !Defect.TRUST_WHAT_WAS_READ.isPlanted()) {
       collision = new Outcome.Aborted(step.number(), "");

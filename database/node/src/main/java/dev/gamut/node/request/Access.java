@@ -35,6 +35,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.TransactionRequest.Batch;
 import dev.gamut.wire.TransactionRequest.Commit;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.world.Caller;
@@ -290,6 +291,8 @@ public final class Access {
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
       case Operation.OfLocks(LockRequest asked) -> ofLocks(user, asked);
       case Operation.OfTransaction(Commit(List<Step> steps)) -> ofSteps(user, partition, steps);
+      case Operation.OfTransaction(Batch batch) when batch.spansTables() ->
+          ofSteps(user, partition, batch.steps());
       case Operation.KeepChanges _, Operation.ScanStored _, Operation.OfTransaction _ -> NODES_ONLY;
       case CatalogChange.CreateTable(var spec) -> of(user, toCreate(spec), spec.name());
       case CatalogChange.CopyTable(var wanted) -> of(user, Right.ADMINISTER, wanted.name());

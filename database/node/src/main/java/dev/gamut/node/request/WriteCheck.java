@@ -1,17 +1,20 @@
 package dev.gamut.node.request;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.Condition;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -78,9 +81,40 @@ public final class WriteCheck {
         : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
-  /// Checks one step of a batch against the limits of its table.
-  public static Result.@Nullable Refused ofBatch(Step step, boolean isStaged, TableSpec table) {
-    return isStaged && keyFault(step.encodedKey(), table) == null ? null : ofItem(step, table);
+  /// Checks a batch at the partition that decides it. A table without transactions is written only
+  /// there, because neither a snapshot nor a drop waits for its unfinished transactions.
+  public static Result.@Nullable Refused ofBatch(
+      TransactionRequest.Batch batch,
+      PartitionDescriptor home,
+      TableSpec table,
+      ClusterVersion version) {
+    if (batch.spansTables() && !version.isAtLeast(ClusterVersion.V0_6)) {
+      return Result.Refused.forNow(Result.Reason.RECOVERING, "the upgrade has not finished");
+    }
+    Result.Refused fault = null;
+    boolean isStaged = RedisItems.advancesCommit(batch.steps());
+    for (int i = 0; i < batch.steps().size() && fault == null; i++) {
+      Step step = batch.steps().get(i);
+      if (step.table().equals(home.table())) {
+        if (!home.holds(step.encodedKey())) {
+          fault = ofTable(step, table);
+        } else if (!isStaged || keyFault(step.encodedKey(), table) != null) {
+          fault = ofItem(step, table);
+        }
+      } else if (step.write() != null || !batch.spansTables()) {
+        fault =
+            Result.Refused.of(
+                Result.Reason.BAD_REQUEST, "a batch can only read other tables, in its last steps");
+      }
+    }
+    return fault;
+  }
+
+  /// Checks one step of a batch that spans tables.
+  public static Result.@Nullable Refused ofOrderedTable(Step step, TableSpec table) {
+    return table.strategy().ordersWrites() && !GlobalIndex.isTable(table)
+        ? ofItem(step, table)
+        : ofTable(step, table);
   }
 
   /// Checks the key and value of one step against the limits of its table.
@@ -112,6 +146,12 @@ public final class WriteCheck {
       Operation operation, Function<TableId, @Nullable TableSpec> tables, TableId home) {
     return switch (operation) {
       case Operation.Update update -> update.within(sizeMax(tables.apply(home)));
+      case Operation.OfTransaction(TransactionRequest.Batch batch) when batch.spansTables() -> {
+        int sizeMax = sizeMax(tables.apply(home));
+        yield new Operation.OfTransaction(
+            new TransactionRequest.Batch(
+                batch.steps().stream().map(step -> step.within(sizeMax)).toList()));
+      }
       case Operation.OfTransaction(TransactionRequest.Commit(List<Step> steps)) -> {
         List<Step> within =
             steps.stream().map(step -> step.within(sizeMax(tables.apply(step.table())))).toList();

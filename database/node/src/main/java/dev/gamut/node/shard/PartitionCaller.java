@@ -72,24 +72,25 @@ final class PartitionCaller implements OtherPartitions {
   }
 
   @Override
-  public void locate(List<Step> steps, Consumer<Located> done) {
+  public void locate(TransactionRequest.Submitted transaction, Consumer<Located> done) {
     node.shards()
         .first()
         .run(
             () -> {
-              Located located = locate(steps);
+              Located located =
+                  locate(transaction.steps(), transaction instanceof TransactionRequest.Batch);
               shard.run(() -> done.accept(located));
             });
   }
 
-  private Located locate(List<Step> steps) {
+  private Located locate(List<Step> steps, boolean isBatch) {
     SortedMap<PartitionId, List<Step>> parts = new TreeMap<>();
     List<Step> translated = new ArrayList<>();
     Set<TableIdentity> identities = new LinkedHashSet<>();
     boolean isConverted = false;
     for (Step step : steps) {
       Table table = node.catalog().table(step.table());
-      Result.Refused fault = fault(step, table);
+      Result.Refused fault = fault(step, table, isBatch);
       if (fault != null || table == null) {
         return new Located(new TreeMap<>(), List.of(), fault);
       }
@@ -104,10 +105,13 @@ final class PartitionCaller implements OtherPartitions {
         : new Located(parts, List.of(), null);
   }
 
-  private static Result.@Nullable Refused fault(Step step, @Nullable Table table) {
-    return table == null || !table.isCut()
-        ? Result.Refused.forNow(
-            Result.Reason.NOT_FOUND, "a table in the transaction is not known to this node")
+  private static Result.@Nullable Refused fault(Step step, @Nullable Table table, boolean isBatch) {
+    if (table == null || !table.isCut()) {
+      return Result.Refused.forNow(
+          Result.Reason.NOT_FOUND, "a table in the transaction is not known to this node");
+    }
+    return isBatch
+        ? WriteCheck.ofOrderedTable(step, table.spec())
         : WriteCheck.ofTable(step, table.spec());
   }
 }

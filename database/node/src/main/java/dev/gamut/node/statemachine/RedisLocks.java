@@ -19,13 +19,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Enforces the locks on the keys that a Redis commit of several log entries has yet to write.
+/// Enforces the locks on the keys that a Redis commit of several log entries writes.
 ///
-/// An unconditional put or delete is ordered after the commit: it removes the lock, and the commit
-/// then skips the key. Any other write would miss the commit's value, so its client must retry.
+/// An unconditional put or delete is ordered after the commit: it leaves an item that makes the
+/// commit skip the key. Any other write would miss the commit's value, so its client must retry.
 /// Locks are items, and thus survive failovers, migrations and restores.
-final class RedisLocks {
-  static final Result.Refused LOCKED =
+public final class RedisLocks {
+  public static final Result.Refused LOCKED =
       Result.Refused.forNow(Result.Reason.RECOVERING, "a large Redis command is writing the key");
 
   private static final Bytes HASHED_MARKER = RedisItems.PENDING.place(PartitionBy.HASH);
@@ -46,8 +46,11 @@ final class RedisLocks {
     return isOnlyPartition && fences.knows(RedisItems.EXECUTOR_LOCK) && command.id().client() != 0;
   }
 
-  /// Reports the locks on the keys of an operation, by their own encoded keys.
-  void find(Operation operation, Store.Batch batch, Consumer<Map<Bytes, Item>> done) {
+  /// @param skips the encoded keys of the items to create if the locked key is overwritten
+  record Lock(List<Bytes> skips) {}
+
+  /// Reports the first lock on the keys of an operation, or null.
+  void find(Operation operation, Store.Batch batch, Consumer<@Nullable Lock> done) {
     List<Bytes> keys =
         switch (operation) {
           case Operation.Write write -> List.of(write.encodedKey());
@@ -56,7 +59,7 @@ final class RedisLocks {
           default -> List.of();
         };
     if (keys.isEmpty()) {
-      done.accept(Map.of());
+      done.accept(null);
       return;
     }
     readExisting(
@@ -65,8 +68,49 @@ final class RedisLocks {
         markers -> {
           PartitionBy order =
               markers.containsKey(HASHED_MARKER) ? PartitionBy.HASH : PartitionBy.RANGE;
-          readExisting(markers.isEmpty() ? List.of() : locksOf(keys, order), batch, done);
+          if (markers.isEmpty()) {
+            done.accept(null);
+          } else {
+            find(redisKeys(keys, order), order, batch, done);
+          }
         });
+  }
+
+  private void find(
+      List<Key> keys, PartitionBy order, Store.Batch batch, Consumer<@Nullable Lock> done) {
+    readExisting(
+        keys.stream().map(key -> RedisItems.lockOf(key).place(order)).distinct().toList(),
+        batch,
+        locks -> {
+          Key locked =
+              keys.stream()
+                  .filter(key -> lists(locks.get(RedisItems.lockOf(key).place(order)), key))
+                  .findFirst()
+                  .orElse(null);
+          if (locked == null) {
+            done.accept(null);
+            return;
+          }
+          List<Bytes> skips =
+              List.of(RedisItems.HAS_SKIPS.place(order), RedisItems.skipOf(locked).place(order));
+          readExisting(
+              skips,
+              batch,
+              found ->
+                  done.accept(
+                      new Lock(skips.stream().filter(key -> !found.containsKey(key)).toList())));
+        });
+  }
+
+  private static boolean lists(@Nullable Item lock, Key key) {
+    Bytes hashes = lock == null ? Bytes.EMPTY : lock.single().value().bytes();
+    Bytes hash = RedisItems.lockHash(key);
+    for (int at = 0; at + hash.length() <= hashes.length(); at += hash.length()) {
+      if (hashes.startsWith(hash, at)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static List<Bytes> foreignKeys(List<Step> steps) {
@@ -75,19 +119,19 @@ final class RedisLocks {
         : steps.stream().map(Step::encodedKey).toList();
   }
 
-  private static List<Bytes> locksOf(List<Bytes> encodedKeys, PartitionBy order) {
-    List<Bytes> locks = new ArrayList<>();
+  private static List<Key> redisKeys(List<Bytes> encodedKeys, PartitionBy order) {
+    List<Key> keys = new ArrayList<>();
     for (Bytes encodedKey : encodedKeys) {
       try {
         Key key = Key.atPlace(order, encodedKey);
         if (key.sortKey().isEmpty()) {
-          locks.add(RedisItems.lockOf(key).place(order));
+          keys.add(key);
         }
       } catch (MalformedException _) {
         // An executor cannot have locked such a key.
       }
     }
-    return locks;
+    return keys;
   }
 
   private void readExisting(List<Bytes> keys, Store.Batch batch, Consumer<Map<Bytes, Item>> done) {

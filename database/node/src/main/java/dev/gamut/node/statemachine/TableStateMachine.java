@@ -13,6 +13,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.apply.JudgedWrite;
 import dev.gamut.storage.Store;
@@ -114,18 +115,21 @@ public final class TableStateMachine implements StateMachine {
     }
     if (redisLocks.mayBlock(command)) {
       redisLocks.find(
-          command.operation(), batch, locks -> executeLocked(locks, command, entry, batch, done));
+          command.operation(), batch, lock -> executeLocked(lock, command, entry, batch, done));
     } else {
       execute(command, entry, batch, done);
     }
   }
 
-  /// @param locks the [RedisLocks] on the command's keys
   private void executeLocked(
-      Map<Bytes, Item> locks, Command command, LogEntry entry, Store.Batch batch, Done done) {
+      RedisLocks.@Nullable Lock lock,
+      Command command,
+      LogEntry entry,
+      Store.Batch batch,
+      Done done) {
     boolean isBlind =
         command.operation() instanceof Operation.Write write && !JudgedWrite.dependsOnItem(write);
-    if (!locks.isEmpty() && !isBlind) {
+    if (lock != null && !isBlind) {
       done.result(RedisLocks.LOCKED);
       return;
     }
@@ -134,9 +138,10 @@ public final class TableStateMachine implements StateMachine {
         entry,
         batch,
         result -> {
-          if (result instanceof Result.Written) {
-            locks.forEach(
-                (key, lock) -> writer.write(key, lock, null, entry.time().millis(), batch));
+          if (lock != null && result instanceof Result.Written(Outcome.Applied(Version version))) {
+            Item empty = Item.of(version, Value.bytes(Bytes.EMPTY));
+            lock.skips()
+                .forEach(key -> writer.write(key, null, empty, entry.time().millis(), batch));
           }
           done.result(result);
         });

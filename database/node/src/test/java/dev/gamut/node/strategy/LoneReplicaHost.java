@@ -91,7 +91,7 @@ public final class LoneReplicaHost implements ReplicaHost {
     }
 
     @Override
-    public void locate(List<TransactionRequest.Step> steps, Consumer<Located> done) {
+    public void locate(TransactionRequest.Submitted transaction, Consumer<Located> done) {
       throw new AssertionError("there are no other partitions");
     }
   }

@@ -6,26 +6,22 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
-import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.model.Limits;
-import dev.gamut.model.Table;
-import dev.gamut.model.TransactionTables;
+import dev.gamut.model.Value;
 import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.redis.data.ItemWrite;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A watched key of another database. If possible, it becomes a condition of the commit.
+/// A watched key of another database. It becomes a condition of the commit.
 ///
 /// @param version [Version#NONE] if the key is missing
 /// @param streamDigest see [ItemFormat#streamDigest]
 public record ForeignWatch(String table, Bytes key, Version version, Bytes streamDigest) {
   /// Returns whether the key is a stream, whose version also changes when a consumer group reads.
-  public boolean isStream() {
+  private boolean isStream() {
     return !streamDigest.isEmpty();
   }
 
@@ -36,31 +32,29 @@ public record ForeignWatch(String table, Bytes key, Version version, Bytes strea
         : version.equals(item == null ? Version.NONE : item.version());
   }
 
-  /// Adds the checks of the keys to a commit, unless a transaction cannot include them.
-  ///
-  /// @param valueBytes of the commit's writes
-  /// @return whether they were added
-  public static boolean addTo(
-      List<Call.Part> parts, List<ForeignWatch> watches, long valueBytes, Catalog catalog) {
-    List<Call.Part> checks = watches.stream().map(ForeignWatch::toPart).toList();
-    long size = valueBytes;
-    for (Call.Part part : Stream.concat(parts.stream(), checks.stream()).toList()) {
-      Table table = catalog.table(part.table());
-      if (table == null || TransactionTables.fault(table.spec()) != null) {
-        return false;
-      }
-      size += ItemWrite.sizeOf(part.key());
-    }
-    return watches.stream().noneMatch(ForeignWatch::isStream)
-        && size <= Limits.TRANSACTION_SIZE_MAX
-        && parts.size() + checks.size() <= Limits.TRANSACTION_KEY_COUNT_MAX
-        && parts.addAll(checks);
+  /// Returns an upper bound for the bytes of its condition in a commit.
+  public int size() {
+    return ItemWrite.sizeOf(Key.of(key));
   }
 
-  private Call.Part toPart() {
+  /// Returns the longest prefix of some watches that fits into a number of bytes.
+  public static List<ForeignWatch> within(List<ForeignWatch> watches, long bytes) {
+    int count = 0;
+    for (long left = bytes; count < watches.size() && watches.get(count).size() <= left; count++) {
+      left -= watches.get(count).size();
+    }
+    return watches.subList(0, count);
+  }
+
+  /// Returns the part of a transaction that checks the key.
+  public Call.Part toPart() {
     Condition read =
         version.equals(Version.NONE) ? new Condition.Absent() : new Condition.VersionIs(version);
-    return new Call.Part(table, Key.of(key), read, null);
+    return new Call.Part(
+        table,
+        Key.of(key),
+        isStream() ? new Condition.ValueIs(Value.bytes(streamDigest)) : read,
+        null);
   }
 
   void write(ByteWriter out) {

@@ -1,6 +1,5 @@
 package dev.gamut.redis.data;
 
-import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.Change;
@@ -69,11 +68,7 @@ public final class ItemFormat {
     if (item == null || header == null || header.counters() == null) {
       return Bytes.EMPTY;
     }
-    Value entries =
-        new CollectionHeader(header.type(), header.id(), header.count(), 0, header.counters())
-            .write();
-    return RedisItems.digest(
-        new ByteWriter().raw(entries.bytes()).i64(item.deadlineMillis()).take(), 16);
+    return RedisItems.streamDigest(item);
   }
 
   /// Returns the bytes of the item that stores a value, without the elements of a large collection.

@@ -16,7 +16,6 @@ final class EngineState implements Execution.Environment {
   final Tuning tuning;
   final RandomSource random;
   final TableAccess access;
-  final ForeignCheck foreignCheck;
   final StagedCommit staged;
   final Sweeper sweeper;
   final WatchedKeys watched;
@@ -32,8 +31,7 @@ final class EngineState implements Execution.Environment {
     this.tuning = tuning;
     this.random = RandomSource.seeded(host.entropy().nextLong());
     this.access = new TableAccess(host, table);
-    this.foreignCheck = new ForeignCheck(host, table.name());
-    this.staged = new StagedCommit(host, access, foreignCheck, tuning.entryBytes());
+    this.staged = new StagedCommit(host, access, tuning.entryBytes());
     this.sweeper = new Sweeper(access, tuning.entryBytes(), host.nanos());
     this.watched = new WatchedKeys(random);
   }

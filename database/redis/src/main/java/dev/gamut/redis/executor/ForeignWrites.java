@@ -1,6 +1,6 @@
 package dev.gamut.redis.executor;
 
-import dev.gamut.base.Bytes;
+import dev.gamut.base.ByteWriter;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
@@ -16,13 +16,17 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
+import java.util.Set;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /// Keeps a staged commit from overwriting what other interfaces write after it was staged. Such a
 /// write is ordered after the commit, so the commit skips its key.
 final class ForeignWrites {
+  /// The condition of every step after the marker was created, see [RedisItems#advancesCommit].
+  static final Map<Key, Condition> IS_PENDING =
+      Map.of(InternalKeys.PENDING, new Condition.Present());
+
   private static final int READ_COUNT = 32;
   private static final int AWAIT_COUNT = 128;
 
@@ -32,21 +36,33 @@ final class ForeignWrites {
     this.access = access;
   }
 
-  /// Returns an upper bound for the bytes that a write's lock and condition add to a log entry.
+  /// Returns an upper bound for the bytes that a write's condition adds to a log entry.
   static int overhead(ItemWrite write) {
     return ItemWrite.OVERHEAD * (InternalKeys.isInternal(write.key()) ? 1 : 2);
   }
 
   /// Creates a marker, and locks the clients' keys among the writes.
   TableAccess.Commit lock(List<ItemWrite> writes, ItemWrite marker, int entryBytes) {
-    Iterator<Key> keys = clientKeys(writes).iterator();
-    TableAccess.Commit outcome = new TableAccess.Commit.Applied();
-    while (keys.hasNext() && outcome instanceof TableAccess.Commit.Applied) {
-      List<ItemWrite> locks = new ArrayList<>(List.of(marker));
-      for (long size = 0; size < entryBytes / 2 && keys.hasNext(); size += locks.getLast().size()) {
-        locks.add(ItemWrite.put(RedisItems.lockOf(keys.next()), Bytes.EMPTY));
+    Map<Key, ByteWriter> hashes = new LinkedHashMap<>();
+    clientKeys(writes)
+        .forEach(
+            key ->
+                hashes
+                    .computeIfAbsent(RedisItems.lockOf(key), _ -> new ByteWriter())
+                    .raw(RedisItems.lockHash(key)));
+    Iterator<ItemWrite> left =
+        hashes.entrySet().stream()
+            .map(each -> ItemWrite.put(each.getKey(), each.getValue().take()))
+            .iterator();
+    // Skips that an earlier commit has left must be deleted first.
+    TableAccess.Commit outcome =
+        access.commit(List.of(marker), Map.of(RedisItems.HAS_SKIPS, new Condition.Absent()));
+    while (left.hasNext() && outcome instanceof TableAccess.Commit.Applied) {
+      List<ItemWrite> locks = new ArrayList<>();
+      for (long size = 0; size < entryBytes / 2 && left.hasNext(); size += locks.getLast().size()) {
+        locks.add(left.next());
       }
-      outcome = access.commit(locks, Map.of());
+      outcome = access.commit(locks, IS_PENDING);
     }
     return outcome;
   }
@@ -58,29 +74,20 @@ final class ForeignWrites {
         .allMatch(access::awaitTransactions);
   }
 
-  /// Commits a marker, and the writes whose keys are still locked. Usually all are.
+  /// Commits a marker, and the writes whose keys have not been overwritten since [#lock].
   TableAccess.Commit commitLocked(List<ItemWrite> slice, ItemWrite marker) {
-    TableAccess.Commit outcome = commitLocked(slice, marker, _ -> true);
-    return outcome instanceof TableAccess.Commit.Conflict
-        ? commitLocked(
-            slice, marker, read(clientKeys(slice).map(RedisItems::lockOf).toList())::containsKey)
-        : outcome;
-  }
-
-  private TableAccess.Commit commitLocked(
-      List<ItemWrite> slice, ItemWrite marker, Predicate<Key> exists) {
-    List<ItemWrite> writes = new ArrayList<>();
-    Map<Key, Condition> conditions = new LinkedHashMap<>();
-    for (ItemWrite write : slice) {
-      if (!InternalKeys.isInternal(write.key())) {
-        Key lock = RedisItems.lockOf(write.key());
-        if (!exists.test(lock)) {
-          continue;
-        }
-        conditions.put(lock, new Condition.Present());
-        writes.add(ItemWrite.delete(lock));
-      }
-      writes.add(write);
+    List<ItemWrite> writes = new ArrayList<>(slice);
+    Map<Key, Condition> conditions = new LinkedHashMap<>(IS_PENDING);
+    if (access.readVersion(RedisItems.HAS_SKIPS) == null) {
+      conditions.put(RedisItems.HAS_SKIPS, new Condition.Absent());
+    } else {
+      Set<Key> skips = read(clientKeys(slice).map(RedisItems::skipOf).toList()).keySet();
+      writes.removeIf(
+          write ->
+              !InternalKeys.isInternal(write.key())
+                  && skips.contains(RedisItems.skipOf(write.key())));
+      clientKeys(writes)
+          .forEach(key -> conditions.put(RedisItems.skipOf(key), new Condition.Absent()));
     }
     writes.add(marker);
     return access.commit(writes, conditions);
@@ -90,7 +97,7 @@ final class ForeignWrites {
   TableAccess.Commit commitOlder(List<ItemWrite> slice, HybridTime staged, ItemWrite marker) {
     Map<Key, Version> versions = read(clientKeys(slice).toList());
     List<ItemWrite> writes = new ArrayList<>();
-    Map<Key, Condition> conditions = new LinkedHashMap<>();
+    Map<Key, Condition> conditions = new LinkedHashMap<>(IS_PENDING);
     for (ItemWrite write : slice) {
       Version version = versions.get(write.key());
       if (version != null && version.time().compareTo(staged) > 0) {

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Defect;
 import dev.gamut.redis.command.BlockingCommands;
+import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
-import dev.gamut.redis.command.WatchState;
 import dev.gamut.redis.data.Database;
 import dev.gamut.redis.data.Elements;
 import dev.gamut.redis.data.ItemWrite;
@@ -30,14 +30,13 @@ final class GroupRun {
 
   private static final int TRIALS_MAX = 6;
   private static final long CONTENDED_NANOS_MAX = 2_000_000_000L;
+  private static final long UNCHECKED_NANOS_MAX = 5_000_000_000L;
   private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000L;
   private static final Resp CONTENDED =
       new Resp.Fault("TRYAGAIN not executed: another interface keeps changing the same keys");
   private static final Resp UNCHECKED =
-      new Resp.Fault("TRYAGAIN not executed: a watched key of another database is unavailable");
-  private static final TableAccess.Commit.Rejected NO_SPACE_FOR_LOCKS =
-      new TableAccess.Commit.Rejected(
-          "the disk is full: free disk space, or do not watch keys of another database", false);
+      new Resp.Fault(
+          "TRYAGAIN not executed: the keys are contended, or a watched database is unavailable");
 
   private final EngineState state;
   private final Database database;
@@ -196,12 +195,8 @@ final class GroupRun {
         state.sweeper.add(set.dropped());
         yield true;
       }
-      case TableAccess.Commit.Conflict _ ->
-          switch (state.foreignCheck.stateOf(attempt.foreign, false)) {
-            case UNCHANGED -> conflict(attempt);
-            case CHANGED -> reject(attempt, Resp.NIL_ARRAY);
-            case UNKNOWN -> reject(attempt, UNCHECKED);
-          };
+      case TableAccess.Commit.Conflict _ -> conflict(attempt);
+      case TableAccess.Commit.WatchChanged _ -> reject(attempt, Resp.NIL_ARRAY);
       case TableAccess.Commit.Rejected rejected -> reject(attempt, notExecuted(rejected));
     };
   }
@@ -239,23 +234,15 @@ final class GroupRun {
     state.access.intent = attempt.keys.needsExecutor() ? Intent.ONE_PARTITION : Intent.BATCH;
     committing = attempt;
     state.watched.committing(attempt.keys.slots());
+    long size = all.size() + attempt.foreign.stream().mapToLong(ForeignWatch::size).sum();
     TableAccess.Commit outcome =
-        all.size() + ItemWrite.OVERHEAD * 2 > state.tuning.entryBytes()
+        size + ItemWrite.OVERHEAD * 2 > state.tuning.entryBytes()
             ? new TableAccess.Commit.Rejected("the commit is too large", true)
             : state.access.commit(all.writes(), all.conditions(), attempt.foreign);
-    boolean needsCheck = outcome.equals(TableAccess.NEEDS_CHECK);
-    if (needsCheck && set.writes().isEmpty()) {
-      outcome =
-          state.foreignCheck.stateOf(attempt.foreign, false) == WatchState.UNCHANGED
-              ? state.access.commit(all.writes(), all.conditions())
-              : new TableAccess.Commit.Conflict();
-    } else if (needsCheck && state.access.isDiskFull()) {
-      outcome = NO_SPACE_FOR_LOCKS;
-    }
     if (attempt.count <= 1
         && outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize)
         && isForSize) {
-      state.access.intent = needsCheck ? state.access.intent : Intent.ONE_PARTITION;
+      state.access.intent = Intent.ONE_PARTITION;
       outcome =
           state.staged.commit(
               set,
@@ -272,9 +259,12 @@ final class GroupRun {
     state.access.cache.reset(0);
     conflicts++;
     source = newSource();
-    boolean isLate =
-        state.host.nanos() - startNanos > state.host.withRoundTrips(CONTENDED_NANOS_MAX, 10);
-    return (attempt.count > 1 ? conflicts > 1 : isLate) && reject(attempt, CONTENDED);
+    boolean isOwn = attempt.foreign.isEmpty();
+    long nanosMax =
+        state.host.withRoundTrips(isOwn ? CONTENDED_NANOS_MAX : UNCHECKED_NANOS_MAX, 10);
+    boolean isLate = state.host.nanos() - startNanos > nanosMax;
+    return (attempt.count > 1 ? conflicts > 1 : isLate)
+        && reject(attempt, isOwn ? CONTENDED : UNCHECKED);
   }
 
   /// Halves the group, or gives its only task an error. Returns false.

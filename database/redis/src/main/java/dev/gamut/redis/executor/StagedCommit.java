@@ -12,7 +12,6 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.ForeignWatch;
-import dev.gamut.redis.command.WatchState;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
@@ -26,10 +25,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Commits writes that exceed one log entry, or need a [ForeignCheck], by a redo log in the table:
+/// Commits writes that exceed one log entry, by a redo log in the table:
 ///
-///     stage     store the encoded writes in chunks
 ///     lock      create the pending marker, and lock the keys against other interfaces
+///     stage     store the encoded writes in chunks
 ///     decide    check the watched keys and the conditions, and record the chunks in the marker
 ///     apply     write a slice at a time, and advance the marker with each
 ///     finish    delete the marker and the chunks
@@ -48,13 +47,11 @@ final class StagedCommit {
   private final int entryBytes;
   private final RedisHost host;
   private final ForeignWrites foreign;
-  private final ForeignCheck check;
 
   /// Whether the current commit locks its keys. Release 0.5.0 does not enforce locks.
   private boolean hasLocks;
 
-  StagedCommit(RedisHost host, TableAccess access, ForeignCheck check, int entryBytes) {
-    this.check = check;
+  StagedCommit(RedisHost host, TableAccess access, int entryBytes) {
     this.host = host;
     this.foreign = new ForeignWrites(access);
     this.access = access;
@@ -93,9 +90,12 @@ final class StagedCommit {
     // The slice with the last write removes the marker, so there must be one.
     List<ItemWrite> given = staged.isEmpty() ? List.of(TableAccess.NO_CHANGE) : staged;
     int chunks = 0;
-    TableAccess.Commit outcome = new TableAccess.Commit.Applied();
     List<ItemWrite> writes = given.stream().map(write -> absolute(write, stampMillis)).toList();
     hasLocks = !watches.isEmpty() || host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
+    TableAccess.Commit outcome =
+        hasLocks
+            ? foreign.lock(set.writes(), ItemWrite.put(InternalKeys.PENDING, UNDECIDED), entryBytes)
+            : new TableAccess.Commit.Applied();
     int chunkBytes = Math.min(valueSizeMax, entryBytes / 2);
     ByteWriter out = new ByteWriter().u8(StagedWrites.FORMAT);
     for (Iterator<ItemWrite> left = writes.iterator(); out.size() > 0 && isApplied(outcome); ) {
@@ -109,17 +109,10 @@ final class StagedCommit {
               List.of(ItemWrite.put(StagedWrites.chunk(chunks++), buffered.slice(0, size))));
       out = new ByteWriter().raw(buffered.slice(size, buffered.length()));
     }
-    if (hasLocks && isApplied(outcome)) {
-      outcome =
-          foreign.lock(set.writes(), ItemWrite.put(InternalKeys.PENDING, UNDECIDED), entryBytes);
-    }
-    if (isApplied(outcome)
-        && !watches.isEmpty()
-        && !(foreign.awaitTransactions(set.writes())
-            && check.stateOf(watches, true) == WatchState.UNCHANGED)) {
+    if (isApplied(outcome) && !watches.isEmpty() && !foreign.awaitTransactions(set.writes())) {
       outcome = new TableAccess.Commit.Conflict();
     }
-    outcome = isApplied(outcome) ? decide(deciding, set.conditions(), chunks) : outcome;
+    outcome = isApplied(outcome) ? decide(deciding, set.conditions(), watches, chunks) : outcome;
     try {
       if (isApplied(outcome)) {
         apply(writes, chunks, 0, writes.size());
@@ -129,6 +122,23 @@ final class StagedCommit {
       deleteChunks();
     } catch (Resignation e) {
       throw new Resignation(String.valueOf(e.getMessage()), isApplied(outcome));
+    }
+    // A commit that has yielded to another one waits for it without locks.
+    return outcome instanceof TableAccess.Commit.Conflict
+            && check(watches, Map.of()) instanceof TableAccess.Commit.WatchChanged changed
+        ? changed
+        : outcome;
+  }
+
+  /// Checks watched keys of other databases, a slice at a time.
+  private TableAccess.Commit check(List<ForeignWatch> watches, Map<Key, Condition> conditions) {
+    TableAccess.Commit outcome = new TableAccess.Commit.Applied();
+    for (int from = 0; from < watches.size() && isApplied(outcome); ) {
+      List<ForeignWatch> slice =
+          ForeignWatch.within(
+              watches.subList(from, watches.size()), entryBytes / 2L + watches.get(from).size());
+      outcome = access.commit(List.of(), conditions, slice);
+      from += slice.size();
     }
     return outcome;
   }
@@ -177,11 +187,20 @@ final class StagedCommit {
 
   /// Conditions that do not fit beside the marker and the writes are checked just before them.
   private TableAccess.Commit decide(
-      List<ItemWrite> writes, Map<Key, Condition> conditions, int chunks) {
+      List<ItemWrite> writes,
+      Map<Key, Condition> conditions,
+      List<ForeignWatch> watches,
+      int chunks) {
+    List<ForeignWatch> included = ForeignWatch.within(watches, spareBytes(writes));
+    TableAccess.Commit checked =
+        check(watches.subList(included.size(), watches.size()), ForeignWrites.IS_PENDING);
+    if (!isApplied(checked)) {
+      return checked;
+    }
     Set<Key> written = writes.stream().map(ItemWrite::key).collect(Collectors.toSet());
-    Map<Key, Condition> last = new LinkedHashMap<>();
+    Map<Key, Condition> last = new LinkedHashMap<>(hasLocks ? ForeignWrites.IS_PENDING : Map.of());
     Map<Key, Condition> slice = new LinkedHashMap<>();
-    long spare = spareBytes(writes);
+    long spare = spareBytes(writes) - included.stream().mapToLong(ForeignWatch::size).sum();
     long size = 0;
     for (Map.Entry<Key, Condition> each : conditions.entrySet()) {
       int own = written.contains(each.getKey()) ? 0 : ItemWrite.sizeOf(each.getKey());
@@ -205,7 +224,7 @@ final class StagedCommit {
         slice.isEmpty() ? new TableAccess.Commit.Applied() : access.commit(List.of(), slice);
     List<ItemWrite> all = new ArrayList<>(writes);
     all.add(marker(chunks, 0));
-    return isApplied(outcome) ? access.commit(all, last) : outcome;
+    return isApplied(outcome) ? access.commit(all, last, included) : outcome;
   }
 
   /// Applies consecutive writes of a commit.
@@ -240,6 +259,8 @@ final class StagedCommit {
       } else if (outcome instanceof TableAccess.Commit.Rejected(String reason, boolean isForSize)
           && (!isForSize || end == from + 1)) {
         throw new Resignation("a large commit cannot be applied: " + reason, true);
+      } else if (!isPending()) {
+        throw new Resignation("the marker of a large commit was deleted", true);
       } else {
         bytesMax /= 2;
       }
@@ -290,15 +311,16 @@ final class StagedCommit {
     }
   }
 
-  /// Deletes the chunks, and then in larger pages the unused locks, which sort after them.
+  /// Deletes the chunks, and then in larger pages the locks and skips, which sort after them.
   private void deleteChunks() {
     Bytes locks = Bytes.utf8(RedisItems.LOCKS);
     for (Bytes from = Bytes.EMPTY; from != null; ) {
-      int count = from.startsWith(locks) ? entryBytes / (4 * ItemWrite.OVERHEAD) : 8;
+      int count = from.compareTo(locks) >= 0 ? entryBytes / (4 * ItemWrite.OVERHEAD) : 8;
       ItemSource.Page page = access.scanInternal(InternalKeys.STAGED, from, count, true);
-      if (!page.rows().isEmpty()) {
-        var _ =
-            commitInternal(page.rows().stream().map(row -> ItemWrite.delete(row.key())).toList());
+      List<ItemWrite> deletes =
+          page.rows().stream().map(row -> ItemWrite.delete(row.key())).toList();
+      if (!deletes.isEmpty() && !isApplied(commitInternal(deletes))) {
+        return;
       }
       from = page.next();
     }

@@ -50,10 +50,6 @@ final class TableAccess {
       new Commit.Rejected(
           "the disk is full: only reads and deletes are accepted until space is freed", false);
 
-  /// The watched keys of other tables need a [ForeignCheck].
-  static final Commit.Rejected NEEDS_CHECK =
-      new Commit.Rejected("a transaction cannot include the watched keys", true);
-
   /// An undelivered pop stays among its node's replies until there is space to push it back.
   private static final Commit.Rejected REPLIES_TOO_LARGE =
       new Commit.Rejected(
@@ -94,6 +90,9 @@ final class TableAccess {
 
     /// An item has changed since it was read.
     record Conflict() implements Commit {}
+
+    /// A watched key of another database has changed.
+    record WatchChanged() implements Commit {}
 
     /// @param isForSize whether smaller commits of the same writes could succeed
     record Rejected(String reason, boolean isForSize) implements Commit {}
@@ -315,7 +314,7 @@ final class TableAccess {
     return commit(writes, conditions, List.of());
   }
 
-  /// Also checks keys of other tables, or returns [#NEEDS_CHECK].
+  /// Also checks keys of other tables, in a two-phase commit.
   Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions, List<ForeignWatch> foreign) {
     // A write carries the fencing token, so there must be one.
     List<ItemWrite> writes = given.isEmpty() ? List.of(NO_CHANGE) : given;
@@ -341,13 +340,53 @@ final class TableAccess {
               write.call(table.name(), parts.isEmpty() ? fenced(always) : always, terms)));
     }
     unwritten.forEach((key, read) -> parts.add(new Call.Part(table.name(), key, read, null)));
-    if (!foreign.isEmpty()) {
-      if (isDiskFull() || !ForeignWatch.addTo(parts, foreign, valueBytes(writes), host.catalog())) {
-        return NEEDS_CHECK;
-      }
-      terms = terms(Intent.INTERNAL);
+    return commitParts(parts, foreign, writes);
+  }
+
+  private Commit commitParts(
+      List<Call.Part> own, List<ForeignWatch> foreign, List<ItemWrite> writes) {
+    if (foreign.isEmpty()) {
+      return outcome(await(new Call.Transact(own, terms(intent))), writes);
     }
-    return outcome(await(new Call.Transact(parts, terms)), writes);
+    List<Call.Part> parts = new ArrayList<>(own);
+    foreign.forEach(watch -> parts.add(watch.toPart()));
+    WriteTerms terms = WriteTerms.within(host.withRoundTrips(TIMEOUT_NANOS, 20)).withIntent(intent);
+    Reply reply = await(new Call.Transact(parts, terms));
+    if (reply instanceof Reply.Written(Outcome.Aborted aborted, _)
+        && aborted.isCollision()
+        && aborted.step() >= own.size()) {
+      return new Commit.WatchChanged();
+    }
+    if (isFailed(reply, Failure.Reason.NO_SUCH_TABLE)) {
+      List<String> missing =
+          foreign.stream().map(ForeignWatch::table).distinct().filter(this::isMissing).toList();
+      if (!missing.isEmpty()) {
+        return foreign.stream()
+                .anyMatch(each -> missing.contains(each.table()) && !each.matches(null))
+            ? new Commit.WatchChanged()
+            : commitParts(
+                own,
+                foreign.stream().filter(each -> !missing.contains(each.table())).toList(),
+                writes);
+      }
+    } else if (!isFailed(reply, Failure.Reason.UNAVAILABLE)) {
+      return outcome(reply, writes);
+    }
+    // The executor resigns only if its own table is the cause.
+    requireFence();
+    return new Commit.Conflict();
+  }
+
+  private boolean isMissing(String name) {
+    Reply reply =
+        host.steps()
+            .await(
+                done -> host.call(RedisHost.NODE, new Call.GetTable(name, timeoutNanos()), done));
+    return isFailed(reply, Failure.Reason.NO_SUCH_TABLE);
+  }
+
+  private static boolean isFailed(Reply reply, Failure.Reason reason) {
+    return reply instanceof Reply.Failed(Failure failure) && failure.reason() == reason;
   }
 
   /// Waits for the prepared transactions that use some keys, and returns false if one remains. Only

@@ -1,5 +1,6 @@
 package dev.gamut.server.redis;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -10,9 +11,12 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Value;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.ForeignWatch;
+import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.KeySlot;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
@@ -22,8 +26,10 @@ import dev.gamut.wire.Intent;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -54,6 +60,10 @@ final class KeyTransaction {
   private final KeyJob first;
   private final Runnable ended;
   private final long begunNanos = System.nanoTime();
+
+  /// The tables that the latest attempt did not find.
+  private final Set<String> missingTables = new HashSet<>();
+
   private long heldBytes;
   private int attempts;
   private boolean hasCreated;
@@ -70,6 +80,7 @@ final class KeyTransaction {
   }
 
   void begin() {
+    missingTables.clear();
     release();
     if (first.reads() || first.names().isEmpty()) {
       read(List.copyOf(first.names()), this::run);
@@ -164,14 +175,16 @@ final class KeyTransaction {
   }
 
   /// Returns why the keys are not read; null if they are. A table that is not there is empty.
-  private static @Nullable Resp take(
+  private @Nullable Resp take(
       List<KeyName> names, List<Reply> replies, Map<KeyName, Item.Sibling> found) {
     for (int i = 0; i < names.size(); i++) {
       if (replies.get(i) instanceof Reply.Read(Item item, _)) {
         if (item != null) {
-          found.put(names.get(i), item.latest().single());
+          found.put(names.get(i), retained(names.get(i), item.latest().single()));
         }
-      } else if (!Tables.isFailed(replies.get(i), Failure.Reason.NO_SUCH_TABLE)) {
+      } else if (Tables.isFailed(replies.get(i), Failure.Reason.NO_SUCH_TABLE)) {
+        missingTables.add(names.get(i).table());
+      } else {
         return Tables.fault(replies.get(i));
       }
     }
@@ -183,6 +196,13 @@ final class KeyTransaction {
         ? null
         : new Resp.Fault(
             "ERR the values of one command are limited to 16 MiB in Gamut: use fewer keys");
+  }
+
+  /// A watched key of another database needs its value only if it is a stream.
+  private Item.Sibling retained(KeyName name, Item.Sibling item) {
+    return name.table().equals(first.table()) || !ItemFormat.streamDigest(item).isEmpty()
+        ? item
+        : new Item.Sibling(item.version(), Value.bytes(Bytes.EMPTY));
   }
 
   /// Returns what makes the attempt count.
@@ -197,20 +217,15 @@ final class KeyTransaction {
     }
     WriteTerms terms = WriteTerms.within(leftNanos());
     Function<KeySlot, Call.ItemWrite> plain = slot -> slot.toCall(new Condition.Always(), terms);
-    List<ForeignWatch> versioned =
-        foreign.isEmpty() ? foreign : foreign.stream().filter(each -> !each.isStream()).toList();
-    if (!versioned.isEmpty()) {
-      List<Call.Part> parts =
-          new ArrayList<>(slots.stream().map(slot -> part(slot, plain)).toList());
-      if (ForeignWatch.addTo(parts, versioned, sizeOf(written), tables.catalog())) {
-        Call checked =
-            new Call.Transact(
-                parts, terms.withIntent(slots.size() == 1 ? Intent.INTERNAL : Intent.EXPLICIT));
-        return () -> tables.askAll(first.principal(), List.of(checked), this::written);
-      }
-    }
+    List<ForeignWatch> watches = foreign.isEmpty() ? foreign : watchesToCommit(slots);
     List<Call> calls;
-    if (slots.size() == 1) {
+    if (!watches.isEmpty()) {
+      Intent intent = slots.size() == 1 ? Intent.BATCH : Intent.TRANSACTIONAL_BATCH;
+      List<Call.Part> parts = new ArrayList<>();
+      slots.forEach(slot -> parts.add(part(slot, plain)));
+      watches.forEach(watch -> parts.add(watch.toPart()));
+      calls = List.of(new Call.Transact(parts, terms.withIntent(intent)));
+    } else if (slots.size() == 1) {
       KeySlot only = slots.getFirst();
       calls = List.of(only.toCall(only.condition(), terms));
     } else if (first.isDivisible()
@@ -225,6 +240,24 @@ final class KeyTransaction {
       calls = List.of(new Call.Transact(parts, terms.withIntent(intent)));
     }
     return () -> tables.askAll(first.principal(), calls, this::written);
+  }
+
+  /// Returns the watched keys of other databases that fit into the commit. There are none if the
+  /// table rejects so many keys of its own.
+  private List<ForeignWatch> watchesToCommit(List<KeySlot> slots) {
+    if (slots.size()
+        > (tables.hasTransactions(first.table()) ? Limits.TRANSACTION_KEY_COUNT_MAX : 1)) {
+      return List.of();
+    }
+    long spare = Limits.TRANSACTION_SIZE_MAX;
+    for (KeySlot slot : slots) {
+      spare -= slot.needsWrite() ? slot.toWrite().size() : ItemWrite.sizeOf(name(slot).key());
+    }
+    return ForeignWatch.within(
+        first.job().foreign().stream()
+            .filter(each -> !missingTables.contains(each.table()))
+            .toList(),
+        spare);
   }
 
   private static long sizeOf(List<KeySlot> written) {

@@ -3,6 +3,7 @@ package dev.gamut.server.redis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -128,6 +129,36 @@ final class RedisTransactionsTest {
         second.pipeline(List.of("select 1", add, "watch s", "select 0", "multi", add));
         first.sendRaw("exec\r\n");
         List<String> replies = List.of(second.ask("exec"), first.next());
+        assertEquals(1, replies.stream().filter(CONFLICT::equals).count(), replies::toString);
+        assertTrue(replies.stream().anyMatch(reply -> reply.startsWith("[")), replies::toString);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"local, set", "local, xadd", "async, set", "consensus, xadd"})
+  void aTableWithoutAnExecutorCommitsOnlyWhileTheWatchedKeyIsUnchanged(
+      String kind, String command, @TempDir Path directory) throws IOException {
+    TableSpec carts =
+        switch (kind) {
+          case "local" -> TableSpec.local("carts");
+          case "async" -> TableSpec.singleLeader("carts").with(Acknowledgement.ASYNC);
+          default -> TableSpec.consensus("carts");
+        };
+    try (RealRedisNode own = RealRedisNode.start(directory);
+        RespClient client = own.connect();
+        RespClient rival = own.connect()) {
+      own.gamut().createTable(carts.withPartitions(2));
+      String write = command.equals("set") ? "set w 1" : "xadd w * f v";
+      for (int round = 0; round < 20; round++) {
+        client.pipeline(List.of("select 0", write, "watch w", "select 2", "multi", "set k 1"));
+        if (round == 0) {
+          assertEquals("[+OK]", client.ask("exec"));
+          continue;
+        }
+        rival.pipeline(List.of("select 2", "watch k", "select 0", "multi", write));
+        client.sendRaw("exec\r\n");
+        List<String> replies = List.of(rival.ask("exec"), client.next());
         assertEquals(1, replies.stream().filter(CONFLICT::equals).count(), replies::toString);
         assertTrue(replies.stream().anyMatch(reply -> reply.startsWith("[")), replies::toString);
       }

@@ -6,10 +6,13 @@ import static dev.gamut.simulation.redis.RedisScenario.TABLE;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Acknowledgement;
@@ -22,19 +25,44 @@ import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
+import dev.gamut.wire.Intent;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Transactions whose watched keys of another database cannot be conditions of their commit.
+/// Transactions that watch keys of another database.
 final class RedisForeignWatchTest {
   private static void create(RedisScenario it, TableSpec table) {
     assertInstanceOf(Reply.Changed.class, it.admin.await(new Call.CreateTable(table, 10 * SECOND)));
     it.world.runFor(2 * SECOND);
+  }
+
+  private static TableSpec otherTable(String kind) {
+    return switch (kind) {
+      case "local" -> TableSpec.local(OTHER_TABLE).withPartitions(3);
+      case "async" ->
+          TableSpec.singleLeader(OTHER_TABLE)
+              .with(Acknowledgement.ASYNC)
+              .withPartitions(1)
+              .withReplicas(3);
+      default -> TableSpec.consensus(OTHER_TABLE).withPartitions(1).withReplicas(3);
+    };
+  }
+
+  private static Call.Put putWatched(String key) {
+    return new Call.Put(
+        OTHER_TABLE,
+        Key.of(key),
+        Value.document("1"),
+        new Condition.Always(),
+        WriteTerms.within(20 * SECOND));
   }
 
   /// Runs a command if its key, and `count - 1` others, are missing in the other database.
@@ -52,16 +80,18 @@ final class RedisForeignWatchTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 1, 1, 1", "false, 501, 501, 1", "false, 501, 1, 1", "false, 1, 1, 140000"})
+  @CsvSource({
+    "async, 1, 1, 1",
+    "consensus, 501, 501, 1",
+    "consensus, 501, 1, 1",
+    "consensus, 1, 1, 140000",
+    "consensus, 2000, 2000, 1"
+  })
   void onlyOneOfTwoTransactionsThatWatchEachOtherCommits(
-      boolean isAsync, int firstCount, int secondCount, int firstBytes) {
+      String kind, int firstCount, int secondCount, int firstBytes) {
     RedisScenario.run(
         it -> {
-          TableSpec other =
-              isAsync
-                  ? TableSpec.singleLeader(OTHER_TABLE).with(Acknowledgement.ASYNC)
-                  : TableSpec.consensus(OTHER_TABLE);
-          create(it, other.withPartitions(1).withReplicas(3));
+          create(it, otherTable(kind));
           Gateway node = it.leader();
           for (int round = 0; round < 8; round++) {
             String key = "k" + round;
@@ -72,6 +102,91 @@ final class RedisForeignWatchTest {
                 List.of("[OK]", "nil"),
                 Stream.of(first.received(), second.received()).sorted().toList());
           }
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"async, 1", "local, 1", "consensus, 501"})
+  void aClientThatChangesAWatchedKeyTooLateSeesTheTransaction(String kind, int count) {
+    RedisScenario.run(
+        it -> {
+          create(it, otherTable(kind));
+          Gateway node = it.leader();
+          Set<String> replies = new HashSet<>();
+          for (int round = 0; round < 60; round++) {
+            String key = "k" + round;
+            Sent sent = exec(node, TABLE, count, "set", key, "1");
+            it.world.runFor(10_000L * round * round);
+            it.write(putWatched(key));
+            String expected = it.get(Key.of(key)) == null ? "nil" : "[OK]";
+            assertEquals(expected, sent.received(), key);
+            replies.add(expected);
+          }
+          assertTrue(replies.contains("[OK]"));
+        });
+  }
+
+  /// The write waits for the first lock, and reaches the log behind a later one.
+  @Test
+  void anAsyncWriteOfAWatchedKeyIsVisibleOnceAcknowledged() {
+    RedisScenario.run(
+        it -> {
+          create(it, otherTable("async"));
+          create(it, TableSpec.local("home").withPartitions(3));
+          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(Intent.BATCH);
+          for (int round = 0; round < 20; round++) {
+            Key key = Key.of("k" + round);
+            Call.Part watch = new Call.Part(OTHER_TABLE, key, new Condition.Absent(), null);
+            Call get = new Call.Get(OTHER_TABLE, key, ReadTerms.within(10 * SECOND));
+            List<Reply> reads = new ArrayList<>();
+            for (int i = 0; i < 12; i++) {
+              Call.Delete write =
+                  new Call.Delete("home", Key.of(round + "/" + i), new Condition.Always(), terms);
+              it.admin.submit(
+                  new Call.Transact(List.of(Call.Part.of(write), watch), terms),
+                  reply -> assertInstanceOf(Reply.Written.class, reply));
+              it.world.runFor(SECOND / 500);
+              if (i == 2) {
+                it.admin.submit(putWatched("k" + round), _ -> it.admin.submit(get, reads::add));
+              }
+            }
+            it.await(() -> !reads.isEmpty());
+            assertNotNull(assertInstanceOf(Reply.Read.class, reads.getFirst()).item());
+          }
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "async"})
+  void aRestartLeavesNoWatchedKeyLocked(String kind) {
+    RedisScenario.run(
+        it -> {
+          create(it, otherTable(kind));
+          for (int round = 1; round <= 4; round++) {
+            assertEquals("[OK]", exec(it.leader(), TABLE, 1, "set", "warm", "1").received());
+            var _ = exec(it.leader(), TABLE, 1, "set", "k" + round, "1");
+            it.world.runFor(SECOND / 1_000 * round * round);
+            it.restartWithoutRedis();
+            it.write(putWatched("k" + round));
+            it.startRedis();
+          }
+        });
+  }
+
+  @Test
+  void aWatchedKeyIsMissingWhileItsTableIs() {
+    RedisScenario.run(
+        it -> assertEquals("[OK]", exec(it.leader(), TABLE, 1, "set", "k", "1").received()));
+  }
+
+  @Test
+  void aDeleteWithAWatchSucceedsOnAFullDisk() {
+    RedisScenario.run(
+        it -> {
+          create(it, otherTable("consensus"));
+          Gateway node = it.leader();
+          it.fillDisks();
+          assertEquals("[1]", exec(node, TABLE, 1, "del", "created").received());
         });
   }
 
@@ -101,7 +216,7 @@ final class RedisForeignWatchTest {
               new Job.Transaction(List.of(), List.of(node.command("set", "k0", "1")), watches);
           Sent prepared = node.send(OTHER_TABLE, RedisHost.NODE, job);
           it.world.runFor(SECOND / 20);
-          Sent checked = exec(node, TABLE, 501, "set", "k0", "1");
+          Sent checked = exec(node, TABLE, 2_000, "set", "k0", "1");
           assertEquals(List.of("[OK]", "nil"), List.of(prepared.received(), checked.received()));
         });
   }
@@ -114,13 +229,7 @@ final class RedisForeignWatchTest {
           create(it, TableSpec.local(OTHER_TABLE).withPartitions(3));
           assertEquals("[OK]", exec(node, TABLE, 1, "set", "k", "1").received());
           assertEquals("[1]", exec(node, TABLE, 1, "get", "k").received());
-          it.write(
-              new Call.Put(
-                  OTHER_TABLE,
-                  Key.of("k"),
-                  Value.document("1"),
-                  new Condition.Always(),
-                  WriteTerms.within(SECOND)));
+          it.write(putWatched("k"));
           assertEquals("nil", exec(node, TABLE, 1, "set", "k", "2").received());
           assertEquals("nil", exec(node, TABLE, 1, "get", "k").received());
           assertEquals("1", node.ask("get", "k"));

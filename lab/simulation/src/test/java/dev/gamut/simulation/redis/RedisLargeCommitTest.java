@@ -15,6 +15,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Intent;
 import dev.gamut.wire.RedisItems;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +85,45 @@ final class RedisLargeCommitTest {
         });
   }
 
+  @Test
+  void onlyAPendingCommitIsExemptFromTheValueLimit() {
+    RedisScenario.run(
+        it -> {
+          var _ = it.leader();
+          it.limitValues(1_000);
+          Condition always = new Condition.Always();
+          Condition fence = new Condition.Fenced(RedisItems.EXECUTOR_LOCK, 1 << 20, always);
+          Call.Put large =
+              new Call.Put(TABLE, UNAPPLIED, Value.text("x".repeat(2_000)), fence, TERMS);
+          Call.Delete finish = new Call.Delete(TABLE, RedisItems.PENDING, always, TERMS);
+          for (Condition read : List.of(always, new Condition.Present())) {
+            List<Call.Part> parts =
+                List.of(
+                    Call.Part.of(large), new Call.Part(TABLE, RedisItems.PENDING, read, finish));
+            var _ = it.admin.await(new Call.Transact(parts, TERMS.withIntent(Intent.BATCH)));
+            assertNull(it.get(UNAPPLIED));
+          }
+        });
+  }
+
+  @Test
+  void aCommitSucceedsAlthoughConditionalWritesKeepChangingItsKey() {
+    RedisScenario.run(
+        it -> {
+          assertEquals("1", it.leader().ask("incr", "n"));
+          String script =
+              "for i = 1, 40 do redis.call('set', 'b' .. i, string.rep('x', 50000)) end redis.call('incr', 'n')";
+          RedisScenario.Sent sent = it.leader().send("eval", script, "0");
+          for (int i = 0; i < 100; i++) {
+            it.write(
+                new Call.Put(
+                    TABLE, Key.of("n"), Value.document("1"), new Condition.Present(), TERMS));
+            it.world.runFor(SECOND / 40);
+          }
+          assertEquals("nil", sent.received());
+        });
+  }
+
   private static void rename(RedisScenario it, String from, String to) {
     Call rename = new Call.Change(new CatalogChange.RenameTable(from, to), 10 * SECOND);
     assertInstanceOf(Reply.Changed.class, it.admin.await(rename));
@@ -96,7 +136,7 @@ final class RedisLargeCommitTest {
           var _ =
               it.leader()
                   .send("eval", "for i = 1, 3000 do redis.call('set', 'b' .. i, i) end", "0");
-          while (it.get(RedisItems.PENDING) == null) {
+          while (it.get(RedisItems.lockOf(UNAPPLIED)) == null) {
             it.world.runFor(1_000);
           }
           it.restartWithoutRedis();

@@ -27,16 +27,19 @@ import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.transaction.LockQueue;
+import dev.gamut.node.strategy.transaction.TransactionCoordinator;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
+import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /// Strategy `local`: one replica and no agreement. A write is durable in this node's journal before
@@ -49,6 +52,7 @@ public final class LocalReplica implements Replica {
   private final Applier applier;
   private final AppliedStateReader reader;
   private final LockQueue locks;
+  private final TransactionCoordinator transactions;
   private final OrderedItems items;
   private final ArrayDeque<NodeCall> arrived = new ArrayDeque<>();
   private final Map<Long, NodeCall> unanswered = new HashMap<>();
@@ -78,9 +82,11 @@ public final class LocalReplica implements Replica {
     this.items =
         new OrderedItems(host, descriptor, machine, () -> applier, this::handle, () -> true);
     this.reader = items.reader();
-    Transactions transactions = machine.transactions();
-    this.locks =
-        new LockQueue(transactions == null ? null : transactions.locks(), host::monotonicNanos);
+    Transactions state = Objects.requireNonNull(machine.transactions());
+    this.locks = new LockQueue(state.locks(), host::monotonicNanos);
+    this.transactions =
+        new TransactionCoordinator(
+            host, descriptor, state, locks, () -> closed ? 0 : 1, this::arrive);
     LogEntry last = recovered.isEmpty() ? null : recovered.getLast();
     lastIndex = last == null ? applied.index() : last.index();
     lastTime = last == null ? applied.time() : last.time();
@@ -120,11 +126,9 @@ public final class LocalReplica implements Replica {
         }
       }
       case Operation.Write _, Operation.KeepChanges _, Operation.OfCopy _ -> arrive(call);
-      case CatalogChange _,
-          Operation.NodeRead _,
-          Operation.NewestCatalog _,
-          Operation.OfLocks _,
-          Operation.OfTransaction _ ->
+      case Operation.OfTransaction(TransactionRequest request) ->
+          transactions.handle(call, request);
+      case CatalogChange _, Operation.NodeRead _, Operation.NewestCatalog _, Operation.OfLocks _ ->
           call.refuse(Result.Reason.BAD_REQUEST, "not an operation on items");
     }
   }
@@ -196,6 +200,7 @@ public final class LocalReplica implements Replica {
   private void answerApplied(List<Applier.Applied> entries) {
     serveEarlyReads();
     items.applied();
+    transactions.applied();
     for (Applier.Applied applied : entries) {
       NodeCall call = unanswered.remove(applied.entry().index());
       if (call != null && TransactionLocks.LOCKED.equals(applied.result())) {
@@ -238,6 +243,7 @@ public final class LocalReplica implements Replica {
       host.logStart(firstIndex);
     }
     locks.expire();
+    transactions.runMaintenance();
     if (descriptor.peers().move() == null) {
       items.runMaintenance();
     } else if (flushed < lastIndex) {
@@ -264,6 +270,7 @@ public final class LocalReplica implements Replica {
 
   @Override
   public void addFigures(Map<String, Long> figures) {
+    transactions.addFigures(figures);
     CopySteps copying = machine.copying();
     if (copying != null) {
       copying.addFigures(figures);
@@ -280,6 +287,7 @@ public final class LocalReplica implements Replica {
     closed = true;
     applier.close();
     items.close();
+    transactions.close();
     locks.endAll(Result.Refused.forNow(Result.Reason.DRAINING, "the replica is stopping"));
     arrived.forEach(call -> call.refuse(Result.Reason.DRAINING, "the replica is stopping"));
     arrived.clear();

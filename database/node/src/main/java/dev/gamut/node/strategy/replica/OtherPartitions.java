@@ -26,7 +26,7 @@ public interface OtherPartitions {
       Consumer<Result> done);
 
   /// Finds the partitions of a transaction.
-  void locate(List<Step> steps, Consumer<Located> done);
+  void locate(TransactionRequest.Submitted transaction, Consumer<Located> done);
 
   /// @param steps of each partition
   /// @param fault why there can be no such transaction; null if there can

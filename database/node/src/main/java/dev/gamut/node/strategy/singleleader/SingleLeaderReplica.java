@@ -27,6 +27,7 @@ import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,8 +78,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private ReachedReplicas reached;
 
-  /// Entries that lock all keys and are not applied yet: writes behind them will be refused.
-  private int lockingAll;
+  /// Unanswered requests that lock keys. A write behind one of them may be rejected.
+  private int locking;
 
   /// Noted as lost since people were told last.
   private int untoldLosses;
@@ -158,16 +159,10 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       case Operation.GetConflicts lost ->
           machine.readLosses(lost, result -> call.answer(result, null));
       case Operation.Write _ when view.leadingTerm() != 0 -> write(call);
-      case Operation.OfCopy(CopyRequest.LockAll _) -> {
-        lockingAll++;
-        log.handle(
-            OwnCall.of(
-                call,
-                (result, receipt) -> {
-                  lockingAll--;
-                  call.answer(result, receipt);
-                }));
-      }
+      case Operation.OfCopy(CopyRequest.LockAll _) -> log.handle(countLocking(call));
+      case Operation.OfTransaction(TransactionRequest request)
+          when view.leadingTerm() != 0 && acknowledgement.canLose() && isTwoPhase(request) ->
+          write(countLocking(call));
       case Operation.OfTransaction of
           when view.leadingTerm() != 0 && of.kind() == OperationKind.TRANSACT ->
           // What ends one waits for no replicas: others wait for it.
@@ -200,8 +195,25 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     return call.request().envelope().level().rungs().getFirst().kind() == Level.Kind.EVENTUAL;
   }
 
-  private boolean isLockingAll() {
-    return (lockingAll > 0 || machine.copying().isLocked())
+  private static boolean isTwoPhase(TransactionRequest request) {
+    return request instanceof TransactionRequest.Prepare
+        || (request instanceof TransactionRequest.Batch batch && batch.spansTables());
+  }
+
+  private NodeCall countLocking(NodeCall call) {
+    locking++;
+    return OwnCall.of(
+        call,
+        (result, receipt) -> {
+          locking--;
+          call.answer(result, receipt);
+        });
+  }
+
+  private boolean isLocking() {
+    return (locking > 0
+            || machine.copying().isLocked()
+            || !machine.transactions().prepared().isEmpty())
         && !Defect.ACKNOWLEDGE_BEHIND_LOCK.isPlanted();
   }
 
@@ -231,7 +243,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     boolean willTakeEffect = unapplied.add(write);
     if (Defect.ACKNOWLEDGE_WHAT_IS_REFUSED.isPlanted()
         || (willTakeEffect
-            && !isLockingAll()
+            && !isLocking()
             && machine.isInTerm(write.term)
             && machine.writtenIndex() >= view.lastNoteIndex())) {
       undurable.add(write);

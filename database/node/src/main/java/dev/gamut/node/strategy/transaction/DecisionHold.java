@@ -3,6 +3,8 @@ package dev.gamut.node.strategy.transaction;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.TransactionTables;
+import dev.gamut.node.apply.JudgedStep;
 import dev.gamut.node.statemachine.CommitRecord;
 import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -118,8 +120,19 @@ final class DecisionHold implements ViewOpener.Cuts {
 
   private void noteHomes() {
     for (Hold hold : holds.values()) {
-      state.prepared().forEach(each -> hold.homes().add(each.home()));
+      state.prepared().stream()
+          .filter(this::mayWriteOutsideHome)
+          .forEach(each -> hold.homes().add(each.home()));
     }
+  }
+
+  /// A batch of an `async` or `local` table writes only its home, so no view can have a part of it.
+  private boolean mayWriteOutsideHome(Transactions.Prepared prepared) {
+    return prepared.steps().stream().anyMatch(JudgedStep::isWritten)
+        || host.catalog().tables().values().stream()
+            .filter(table -> TransactionTables.fault(table.spec()) != null)
+            .flatMap(table -> table.partitions().stream())
+            .noneMatch(partition -> partition.id().equals(prepared.home()));
   }
 
   @Override

@@ -57,6 +57,7 @@ public final class LockQueue {
   private static final long KEPT_NANOS = 1_500_000_000;
 
   private static final int TURN_COUNT_MAX = 10_000;
+  private static final int PAIRWISE_KEYS_MAX = 16;
 
   private final @Nullable TransactionLocks locks;
   private final LockWaits reads;
@@ -189,6 +190,11 @@ public final class LockQueue {
 
   /// Whether two transactions cannot have their keys at the same time.
   private static boolean meet(List<KeyUse> some, List<KeyUse> others) {
+    if (Math.min(some.size(), others.size()) > PAIRWISE_KEYS_MAX) {
+      Map<Bytes, Boolean> wanted = new HashMap<>();
+      some.forEach(key -> wanted.put(key.encodedKey(), key.isWritten()));
+      return others.stream().anyMatch(key -> isWanted(wanted.get(key.encodedKey()), key));
+    }
     for (KeyUse one : some) {
       for (KeyUse other : others) {
         if ((one.isWritten() || other.isWritten()) && one.encodedKey().equals(other.encodedKey())) {

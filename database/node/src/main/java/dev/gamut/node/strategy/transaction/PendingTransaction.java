@@ -8,10 +8,12 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
+import dev.gamut.node.statemachine.RedisLocks;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.KeyUse;
@@ -253,6 +255,8 @@ final class PendingTransaction {
         note(partition, refused);
         answered(partition, missing(partition));
       }
+      case Result.Refused refused when refused.equals(RedisLocks.LOCKED) && yieldsTo(partition) ->
+          answered(partition, Outcome.Aborted.COLLISION);
       default -> {
         note(partition, result);
         home.host
@@ -260,6 +264,12 @@ final class PendingTransaction {
             .schedule(home.host.monotonicNanos() + RETRY_NANOS, () -> prepare(partition, request));
       }
     }
+  }
+
+  /// Prevents deadlocks: a large Redis command that holds locks waits only for later partitions.
+  private boolean yieldsTo(PartitionId participant) {
+    return participant.compareTo(home.partition()) < 0
+        && RedisItems.advancesCommit(parts.getOrDefault(home.partition(), List.of()));
   }
 
   /// Why a participant that does not accept the operation id aborts the transaction.

@@ -120,8 +120,7 @@ public final class TransactionCoordinator {
     followLeadership();
     OperationId operation = call.request().envelope().operation();
     switch (request) {
-      case TransactionRequest.Commit commit -> commit(call, commit);
-      case TransactionRequest.Batch(List<Step> steps) -> decide(call, steps);
+      case TransactionRequest.Submitted submitted -> commit(call, submitted);
       case TransactionRequest.Abort(int of, _, _)
           when deciding.containsKey(TransactionId.of(operation, of)) -> {
         DefensiveBranch.ABORT_DURING_DECISION.taken();
@@ -248,13 +247,14 @@ public final class TransactionCoordinator {
     write(new TransactionEntry(call, new TransactionRequest.Decide(steps), call::answer));
   }
 
-  private void commit(NodeCall call, TransactionRequest.Commit request) {
+  private void commit(NodeCall call, TransactionRequest.Submitted request) {
     List<Step> steps = request.steps();
     if (steps.stream().allMatch(this::isHere)) {
       decide(call, steps);
       return;
     }
-    TransactionId id = identify(call.request().envelope().operation(), request);
+    TransactionId id =
+        identify(call.request().envelope().operation(), new TransactionRequest.Commit(steps));
     PendingTransaction before = deciding.get(id);
     if (before != null) {
       DefensiveBranch.DUPLICATE_COMMIT_JOINED.taken();
@@ -263,7 +263,7 @@ public final class TransactionCoordinator {
     }
     PendingTransaction next = new PendingTransaction(this, call, id);
     deciding.put(id, next);
-    others.locate(steps, next::located);
+    others.locate(request, next::located);
   }
 
   /// A leader of release 0.5.0 may have logged the transaction in command format 1, which has

@@ -103,7 +103,8 @@ final class TransactionCoordinatorTest {
     }
 
     @Override
-    public void locate(List<Step> steps, Consumer<Located> done) {
+    public void locate(TransactionRequest.Submitted transaction, Consumer<Located> done) {
+      List<Step> steps = transaction.steps();
       TreeMap<PartitionId, List<Step>> parts = new TreeMap<>();
       parts.put(HOME.id(), List.of(steps.getFirst()));
       parts.put(OTHER, List.of(steps.getLast()));
