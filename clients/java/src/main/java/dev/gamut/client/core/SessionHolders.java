@@ -34,7 +34,7 @@ public final class SessionHolders {
       return SessionMark.NONE;
     }
     SessionMark known = session.markOf(partition.id());
-    // A node that is joining or leaving is no additional copy for a read quorum.
+    // A node that is joining or leaving does not count as another copy in a read quorum.
     Move move = partition.peers().move();
     int guests = move != null && receipt.answered().contains(move.guest()) ? 1 : 0;
     boolean hasQuorum = receipt.answered().size() - guests >= writeQuorum;

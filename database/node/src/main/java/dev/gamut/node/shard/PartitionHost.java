@@ -323,11 +323,6 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
-  public boolean isClockVerified() {
-    return shard.time().isVerified();
-  }
-
-  @Override
   public long withRoundTrips(long nanos, int count) {
     return shard.time().withRoundTrips(nanos, count);
   }

@@ -73,6 +73,7 @@ public final class ChangeFeed {
   /// has that before.
   private LongSupplier begin = () -> 0;
 
+  private LongSupplier latestMillis = () -> Long.MAX_VALUE;
   private long keptMillis;
 
   /// When a replica began that may have less than others, by the time of its log; 0 once it has as
@@ -172,6 +173,11 @@ public final class ChangeFeed {
   /// Returns when tracking for backups started; 0 if a change feed existed before.
   public long trackedMillis() {
     return trackedMillis;
+  }
+
+  /// Sets an upper bound on the current time, so that a future timestamp does not trim the feed.
+  public void limitTime(LongSupplier millis) {
+    latestMillis = millis;
   }
 
   /// Has readers from the start begin behind an entry.
@@ -289,14 +295,14 @@ public final class ChangeFeed {
   ///
   /// @param seen by it before
   public void applied(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
-    long millis = entry.time().millis();
+    long millis = Math.min(entry.time().millis(), latestMillis.getAsLong());
     long retainedMillis = isBackfilling() ? backfillMillis : keptMillis;
     if (isBackfilling()) {
       pending.removeIf(change -> isLoadOlderThan(change, millis - backfillMillis));
     }
     if (!pending.isEmpty()) {
       Frontier ends = isBackfilling() ? Frontier.EMPTY : seen == null ? null : seen.ends();
-      note(entry.index(), write(entry, ends, batch), millis);
+      note(entry.index(), write(entry, ends, batch), entry.time().millis());
       pending.clear();
     }
     if (isTracked() && isYoung() && millis - sinceMillis > keptMillis) {

@@ -213,7 +213,12 @@ public final class Leaderless {
       return;
     }
     Context context = put.context();
-    Version version = give(context == null ? HybridTime.ZERO : context.time(), state.now());
+    // Only last-writer-wins needs a later timestamp to replace the context.
+    boolean replacesContext =
+        context == null
+            || clock.adoptFromClient(context.time(), state.now())
+            || state.start().rules().keepsSiblings();
+    Version version = replacesContext ? give(HybridTime.ZERO, state.now()) : null;
     if (version == null) {
       state.add(LeaderlessEffect.WriteRefused.clockAhead(put.call()));
       return;
@@ -240,7 +245,8 @@ public final class Leaderless {
         !put.name().isNone() && antiEntropy.leases().isGranted(),
         put.past(),
         antiEntropy.common(),
-        markers);
+        markers,
+        clock.leadMillis(sibling.version().time(), state.now()));
   }
 
   private boolean marksWrites(Item view) {

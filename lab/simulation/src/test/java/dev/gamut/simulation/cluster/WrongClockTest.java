@@ -72,7 +72,7 @@ final class WrongClockTest {
   }
 
   @Test
-  void aReplicaWithAFutureTimestampRedirectsWrites() {
+  void aReplicaWithAFutureTimestampAcceptsWrites() {
     ThreeSites sites = new ThreeSites();
     Quorums one = TWO.with(3, 1);
     List<TableSpec> tables =

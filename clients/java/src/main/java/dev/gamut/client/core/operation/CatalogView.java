@@ -190,8 +190,8 @@ public final class CatalogView {
             && copy.partitions().stream().anyMatch(each -> each.id().compareTo(latest) <= 0));
   }
 
-  /// Returns whether a read of the session must fetch the catalog first. A migration is no reason
-  /// to: its cutover locks every replica that would serve the read.
+  /// Returns whether a read of the session must fetch the catalog first. A migration does not
+  /// require that, because its cutover locks every replica that would serve the read.
   public boolean needsRefreshFor(SessionView session, @Nullable TableView table) {
     boolean isMigrating = table != null && TableCopy.copy(table.table().spec()) != null;
     return mayBeOutdatedFor(session, isMigrating ? null : table);

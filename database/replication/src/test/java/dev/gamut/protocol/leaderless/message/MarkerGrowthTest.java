@@ -147,7 +147,7 @@ final class MarkerGrowthTest {
 
   @Test
   void aFullItemRejectsALeasedPutInsteadOfOmittingItsMarker() throws MalformedException {
-    Marking leased = new Marking(false, true, Frontier.EMPTY, Frontier.EMPTY, List.of());
+    Marking leased = new Marking(false, true, Frontier.EMPTY, Frontier.EMPTY, List.of(), 0);
     ByteWriter out = new ByteWriter();
     leased.write(out);
     Bytes encoded = out.take();
