@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
@@ -22,17 +23,20 @@ import dev.gamut.client.core.SessionMarks;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ReadChangedKeys;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -245,5 +249,46 @@ final class ScanDuringMoveTest {
       assertEquals(written, page.page().rows().size());
     } while (partition().peers().move() != null && written < 200);
     assertTrue(written > 1 && written < 200, "scans during the move: " + written);
+  }
+
+  private static ReadTerms overflowed() {
+    SessionToken token = new SessionToken(HybridTime.ZERO, new LinkedHashMap<>(), true, false);
+    return new ReadTerms(Level.session(), false, TIMEOUT_NANOS).in(new SessionMarks(token));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1", "3, 2, 2"})
+  void staleReplicasServeNoOverflowedSession(int replicas, int read, int write) {
+    ProgramClient reader = staleReader(replicas, read, write);
+
+    assertInstanceOf(
+        Reply.Failed.class, reader.await(new Call.Get("t", Key.of("k"), overflowed())));
+    assertInstanceOf(Reply.Failed.class, reader.await(scan(overflowed())));
+  }
+
+  @Test
+  void anOverflowedSessionScansDuringARebuild() {
+    var _ = rebuildDuringMove(2);
+
+    assertEquals(
+        1, ThreeSites.expect(Reply.Page.class, reader(), scan(overflowed())).rows().size());
+  }
+
+  @Test
+  void anOverflowedSessionScansAfterItsHolderHasLeft() {
+    PartitionDescriptor before = create(3, 2, 2);
+    put("k");
+    ProgramClient reader = reader();
+    assertInstanceOf(Reply.Page.class, reader.await(SCAN));
+    List<SimulatedMachine> others = new ArrayList<>(cluster.world.machines());
+    others.remove(reader.machine());
+    NetworkPartition cut = cluster.world.network().partition(List.of(reader.machine()), others);
+    startMove(before, false);
+    assertTrue(cluster.holdsWithin(() -> partition().peers().move() == null, 20));
+    ReadTerms terms = overflowed();
+    requireNonNull(terms.session()).dependOn(before.originOf(before.replicas().getFirst()));
+    cluster.world.network().mend(cut);
+
+    assertEquals(1, ThreeSites.expect(Reply.Page.class, reader, scan(terms)).rows().size());
   }
 }

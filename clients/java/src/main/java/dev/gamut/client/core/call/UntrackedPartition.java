@@ -11,6 +11,7 @@ import dev.gamut.client.core.SessionHolders;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
@@ -19,6 +20,7 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -33,8 +35,6 @@ final class UntrackedPartition implements DelegatingSessionView {
   private final TableView table;
   private final PartitionDescriptor partition;
   private final List<Receipt> receipts = new ArrayList<>();
-  private int failures;
-  private boolean isDone;
 
   private UntrackedPartition(SessionView session, TableView table, PartitionDescriptor partition) {
     this.session = session;
@@ -69,43 +69,105 @@ final class UntrackedPartition implements DelegatingSessionView {
       long deadlineNanos,
       Runnable tracked,
       Consumer<Reply> failed) {
-    TableSpec spec = table.table().spec();
-    List<NodeId> nodes = new ArrayList<>(partition.replicas());
-    if (needsAllNodes(spec)) {
-      nodes.addAll(partition.peers().fallbacks());
-      nodes.removeIf(partition::isRebuilding);
+    new Round(new EpochCheck(dispatcher, partition), deadlineNanos, tracked, failed).start();
+  }
+
+  /// The reads of one epoch. In the next, other nodes form the quorum and hold the session's past.
+  private final class Round {
+    private final EpochCheck epoch;
+    private final long deadlineNanos;
+    private final Runnable tracked;
+    private final Consumer<Reply> failed;
+    private final List<PendingOperation> pending = new ArrayList<>();
+    private final List<NodeId> responded = new ArrayList<>();
+
+    /// The nodes that have not failed.
+    private final List<NodeId> nodes;
+
+    private final List<NodeId> holders;
+    private final int quorum;
+
+    /// A replica that is being rebuilt has no more than all other nodes together.
+    private final int needed;
+
+    Round(EpochCheck epoch, long deadlineNanos, Runnable tracked, Consumer<Reply> failed) {
+      this.epoch = epoch;
+      this.deadlineNanos = deadlineNanos;
+      this.tracked = tracked;
+      this.failed = failed;
+      TableSpec spec = table.table().spec();
+      PartitionDescriptor current = epoch.partition();
+      nodes = new ArrayList<>(current.replicas());
+      if (needsAllNodes(spec)) {
+        nodes.addAll(current.peers().fallbacks());
+      }
+      quorum =
+          nodes.size() - (needsAllNodes(spec) ? 0 : GuaranteedCopies.in(spec, current.id()) - 1);
+      if (!nodes.stream().allMatch(current::isRebuilding)) {
+        nodes.removeIf(current::isRebuilding);
+      }
+      needed = Math.min(quorum, nodes.size());
+      holders = SessionHolders.of(session, current).stream().filter(nodes::contains).toList();
     }
-    List<NodeId> holders = new ArrayList<>(SessionHolders.of(session, partition));
-    holders.retainAll(nodes);
-    int count = nodes.size();
-    int quorum =
-        needsAllNodes(spec) ? count : count + 1 - GuaranteedCopies.in(spec, partition.id());
-    Operation ofHints = new Operation.ScanReplica(partition.from(), 1, 1, false);
-    Operation scan = new Operation.Scan(partition.from(), partition.to(), Bytes.EMPTY, 1, 1, true);
-    ReadTerms terms =
-        new ReadTerms(Level.eventual(), false, Math.max(1, deadlineNanos - dispatcher.now()))
-            .in(this);
-    for (NodeId replica : nodes) {
-      Operation read = partition.replicas().contains(replica) ? scan : ofHints;
-      dispatcher.submit(
-          table.spec(partition.from(), read, terms, deadlineNanos).at(replica),
-          reply -> {
-            if (isDone) {
-              return;
-            }
-            receipts.forEach(each -> holders.remove(each.servedBy()));
-            if (receipts.size() >= quorum && holders.isEmpty()) {
-              isDone = true;
-              receipts.forEach(session::saw);
-              session.track(partition.id());
-              tracked.run();
-            } else if ((reply instanceof Reply.Failed
-                    || OperationDispatcher.TABLE_GONE.equals(reply))
-                && (++failures > count - quorum || holders.contains(replica))) {
-              isDone = true;
-              failed.accept(reply);
-            }
-          });
+
+    void start() {
+      OperationDispatcher dispatcher = epoch.dispatcher();
+      Bytes from = partition.from();
+      Operation ofHints = new Operation.ScanReplica(from, 1, 1, false);
+      Operation scan = new Operation.Scan(from, partition.to(), Bytes.EMPTY, 1, 1, true);
+      ReadTerms terms =
+          new ReadTerms(Level.eventual(), false, Math.max(1, deadlineNanos - dispatcher.now()))
+              .in(UntrackedPartition.this);
+      for (NodeId node : List.copyOf(nodes)) {
+        if (isPossible()) {
+          Operation read = epoch.partition().replicas().contains(node) ? scan : ofHints;
+          pending.add(
+              dispatcher.prepare(
+                  table.spec(from, read, terms, deadlineNanos).at(node),
+                  reply -> answered(node, reply)));
+          dispatcher.submit(pending.getLast());
+        }
+      }
+    }
+
+    private boolean isPossible() {
+      return nodes.size() >= needed && nodes.containsAll(holders);
+    }
+
+    private void answered(NodeId node, Reply reply) {
+      if (reply instanceof Reply.Part(Result.Done unused)) {
+        responded.add(node);
+      } else {
+        nodes.remove(node);
+      }
+      boolean hasQuorum = responded.size() >= needed && responded.containsAll(holders);
+      if (!hasQuorum && isPossible() && !epoch.hasChanged()) {
+        return;
+      }
+      pending.forEach(epoch.dispatcher()::cancel);
+      nodes.clear();
+      responded.remove(epoch.replaced());
+      if (epoch.hasChanged()) {
+        restart();
+      } else if (!hasQuorum) {
+        failed.accept(reply);
+      } else if (responded.size() >= quorum) {
+        finish();
+      } else {
+        epoch.confirm(needed < quorum, deadlineNanos, this::finish, this::restart, failed);
+      }
+    }
+
+    private void restart() {
+      receipts.clear();
+      EpochCheck next = new EpochCheck(epoch.dispatcher(), epoch.latest());
+      new Round(next, deadlineNanos, tracked, failed).start();
+    }
+
+    private void finish() {
+      receipts.forEach(session::saw);
+      session.track(partition.id());
+      tracked.run();
     }
   }
 
