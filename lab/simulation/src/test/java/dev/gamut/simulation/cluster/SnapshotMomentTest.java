@@ -15,10 +15,12 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.event.LinkProfile;
+import dev.gamut.simulation.world.SimulatedMachine;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A snapshot that contains a write also contains the writes that precede it in other partitions.
 final class SnapshotMomentTest {
@@ -63,5 +65,27 @@ final class SnapshotMomentTest {
       List<Integer> numbers = snapshot.views().stream().map(this::read).sorted().toList();
       assertEquals(2, numbers.getLast() - numbers.getFirst(), numbers::toString);
     }
+  }
+
+  /// The second snapshot requests its holds shortly before those of the first end.
+  @ParameterizedTest
+  @ValueSource(longs = {3_000, 4_500})
+  void overlappingSnapshotsOfDistantSitesOpenWithin20RoundTrips(long delayMillis) {
+    cluster.create(TableSpec.consensus("t").withReplicas(3).byRange("g", "t"));
+    LinkProfile slow = LinkProfile.remote(4 * SECOND / 10);
+    SimulatedMachine distant = cluster.machine(new NodeId(2));
+    cluster.world.machines().stream()
+        .filter(other -> other != distant)
+        .forEach(other -> cluster.world.network().between(distant, other, slow));
+    cluster.world.runFor(15 * SECOND);
+    cluster.client.submit(
+        new BackupCall.OpenViews(List.of("t"), 100, 60 * SECOND),
+        first -> assertInstanceOf(Reply.Views.class, first));
+    cluster.world.runFor(delayMillis * 1_000_000);
+    long start = cluster.world.nowNanos();
+    Reply second = cluster.copier.await(new BackupCall.OpenViews(List.of("t"), 200, 60 * SECOND));
+    assertEquals(List.of(), assertInstanceOf(Reply.Views.class, second).gaps());
+    long nanos = cluster.world.nowNanos() - start;
+    assertTrue(nanos < 16 * SECOND, nanos + " ns");
   }
 }

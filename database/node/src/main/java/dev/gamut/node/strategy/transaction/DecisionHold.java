@@ -60,7 +60,7 @@ final class DecisionHold implements ViewOpener.Cuts {
 
   final WritePause writes = new WritePause();
 
-  /// After this time no further cut may join, so that overlapping holds end too.
+  /// After this time no cut may join while a decision waits, so that overlapping holds end too.
   private long joinUntilNanos;
 
   private List<Decision> heldBack = new ArrayList<>();
@@ -74,12 +74,35 @@ final class DecisionHold implements ViewOpener.Cuts {
   /// @param pauseMark see [WritePause#start]; [Long#MAX_VALUE] if writes continue
   private record Hold(
       Set<PartitionId> scope,
-      Loop.Timer expiry,
+      Expiry expiry,
       Set<PartitionId> homes,
       List<NodeCall> waiting,
       long pauseMark) {
     boolean views(Collection<PartitionId> partitions) {
       return partitions.stream().anyMatch(each -> scope.isEmpty() || scope.contains(each));
+    }
+  }
+
+  /// Ends a hold. The request for the view extends it, because a retried hold request has little
+  /// time left, and the client may have waited for other homes.
+  private final class Expiry {
+    private final long cut;
+    private final long firstNanos;
+    private Loop.Timer timer;
+    private boolean isExtended;
+
+    Expiry(long cut, long atNanos) {
+      this.cut = cut;
+      firstNanos = atNanos;
+      timer = host.loop().schedule(atNanos, () -> release(cut));
+    }
+
+    void extendOnce(long atNanos) {
+      if (!isExtended && atNanos > firstNanos) {
+        isExtended = true;
+        timer.cancel();
+        timer = host.loop().schedule(atNanos, () -> release(cut));
+      }
     }
   }
 
@@ -98,17 +121,21 @@ final class DecisionHold implements ViewOpener.Cuts {
 
   /// A step has reached the leader. What is proposed from now on is behind what it will see.
   void arrived(NodeCall call, Operation.OfCut of) {
-    if (of.step() != CutStep.HOLD || holds.containsKey(of.cut())) {
-      return;
-    }
     long now = host.monotonicNanos();
     long timeoutNanos = call.deadlineNanos() - call.arrivedNanos();
     long holdNanos = Math.clamp(timeoutNanos / 3 * 5, HOLD_NANOS_MIN, HOLD_NANOS_MAX);
-    if (holds.isEmpty()) {
+    Hold hold = holds.get(of.cut());
+    if (hold != null && of.step().opensView()) {
+      hold.expiry().extendOnce(now + holdNanos);
+    }
+    if (hold != null || of.step() != CutStep.HOLD) {
+      return;
+    }
+    if (heldBack.isEmpty()) {
       joinUntilNanos = now + holdNanos / 2;
     }
     if (now < joinUntilNanos) {
-      Loop.Timer expiry = host.loop().schedule(now + holdNanos, () -> release(of.cut()));
+      Expiry expiry = new Expiry(of.cut(), now + holdNanos);
       Set<PartitionId> scope = new TreeSet<>(of.scope());
       // The view of a single partition shows one moment in any case.
       boolean pauses = scope.size() > 1 && scope.contains(call.request().envelope().partition());
@@ -221,7 +248,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     if (hold == null) {
       return;
     }
-    hold.expiry().cancel();
+    hold.expiry().timer.cancel();
     answer(hold, ENDED);
     writes.end(cut);
     List<Decision> decisions = heldBack;
