@@ -5,6 +5,7 @@ import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +43,9 @@ final class Access {
   /// The writes whose values this access returned.
   final Set<Access> returned = new LinkedHashSet<>();
 
+  /// The values of other requests with its operation ID that this write can have instead (2).
+  final List<String> otherValues = new ArrayList<>();
+
   /// The mutations of the same transaction, including this one.
   List<Access> transaction = List.of(this);
 
@@ -55,6 +59,9 @@ final class Access {
   long latestExpiry = Environment.NEVER;
   boolean isBelowQuorum;
   boolean isListedAsLost;
+
+  /// Whether a failover may have lost this write without a remaining report.
+  boolean mayBeLost;
 
   /// Creates a read or a drop.
   Access(Kind kind, Exchange call, Result.Item item) {
@@ -100,7 +107,10 @@ final class Access {
                         each.session(),
                         each.request(),
                         Result.of(
-                            Status.UNKNOWN, "may have gone to the table before or after a restore"),
+                            Status.UNKNOWN,
+                            "ended as "
+                                + each.result().status()
+                                + ", but may be lost or in another table"),
                         each.start(),
                         each.end(),
                         each.basis()))
@@ -116,6 +126,7 @@ final class Access {
             List.of(restore));
     restored.earliestExpiry = earliestExpiry;
     restored.latestExpiry = latestExpiry;
+    restored.otherValues.addAll(otherValues);
     return restored;
   }
 

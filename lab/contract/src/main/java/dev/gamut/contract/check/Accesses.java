@@ -1,6 +1,5 @@
 package dev.gamut.contract.check;
 
-import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
@@ -119,7 +118,7 @@ final class Accesses {
     List<Exchange> past = timeline.sessionBefore(call).toList();
     return past.stream()
             .flatMap(earlier -> of(earlier).stream())
-            .anyMatch(write -> write.isListedAsLost)
+            .anyMatch(write -> write.isListedAsLost || write.mayBeLost)
         || (!past.isEmpty()
             && byKey.values().stream()
                 .flatMap(List::stream)
@@ -148,7 +147,13 @@ final class Accesses {
           continue;
         }
         access = access.uncertain();
+      } else if (timeline.durability().mayBeLostWithoutReport(access)) {
+        access = access.uncertain();
+        access.mayBeLost = true;
+      } else {
+        access.firstSeen = WitnessRules.firstSeen(access.call, timeline);
       }
+      access.otherValues.addAll(otherValues(mutation, attempts));
       access.isBelowQuorum = timeline.isBelowQuorum(access.call) || hasOnlyMajority(access);
       if (access.kind == Access.Kind.PUT) {
         setExpiry(access, mutation.ttlMillis());
@@ -159,6 +164,21 @@ final class Accesses {
       parts.add(access);
       add(access);
     }
+  }
+
+  /// A request that reuses an ID is another attempt of the same write (2). It can be the one that
+  /// takes effect if its node need not know the first.
+  private List<String> otherValues(Request.Mutation mutation, List<Exchange> attempts) {
+    return attempts.stream()
+        .skip(1)
+        .filter(
+            each ->
+                Set.of(Status.OK, Status.UNKNOWN).contains(each.item(mutation.key()).status())
+                    && !timeline.mustRecognize(each, attempts.getFirst()))
+        .flatMap(each -> ((Request.Write) each.request()).mutations().stream())
+        .filter(each -> each.key().equals(mutation.key()))
+        .map(Request.Mutation::value)
+        .toList();
   }
 
   /// An attempt that is listed as lost counts as rejected (27), so a retry can still be applied.
@@ -194,11 +214,7 @@ final class Accesses {
         && !write.isConditional()
         && !Demand.isStrong(write.receiptLevel())
         && timeline.mayBe(write.call, Settings::isAsync)
-        && timeline.environment.faults().stream()
-            .anyMatch(
-                fault ->
-                    fault.kind() != Fault.Kind.MAINTENANCE
-                        && fault.overlaps(write.start - Environment.RECOVERY_NANOS, last.end()));
+        && timeline.environment.hasFault(write.start - Environment.RECOVERY_NANOS, last.end());
   }
 
   private boolean isListedAsLost(Result.Item written) {
@@ -247,7 +263,7 @@ final class Accesses {
   }
 
   private void addOther(Exchange call) {
-    if (call.mayHaveRun(Request.Verb.DROP) && era.mayContain(call)) {
+    if (call.mayHaveRun(Request.Verb.DROP) && !call.mayHaveUsedForce() && era.mayContain(call)) {
       byKey.keySet().forEach(key -> add(new Access(Access.Kind.DROP, call, call.item(key))));
     } else if (call.request() instanceof Request.Read read
         && read.path() != Request.Path.LOST_VALUES
@@ -316,7 +332,7 @@ final class Accesses {
   static List<String> writtenValues(Result.Item item) {
     List<String> written = new ArrayList<>();
     for (Result.Value value : item.values()) {
-      String text = value.text().strip();
+      String text = compact(value.text());
       if (item.key().startsWith(TableHistory.COUNTER_PREFIX) && text.matches("\\d{1,18}")) {
         long sum = Long.parseLong(text);
         for (long amount = 1; amount <= sum; amount *= 4) {
@@ -329,11 +345,19 @@ final class Accesses {
     return written;
   }
 
-  /// Returns the write of a value. Interfaces can differ in the whitespace of a document.
+  /// Interfaces can differ in the whitespace of a document.
+  private static String compact(String text) {
+    return text.replace(" ", "").replace("\n", "");
+  }
+
+  /// Returns the write of a value.
   Optional<Access> writeOf(String key, String text) {
-    String compact = text.replace(" ", "").replace("\n", "");
+    String compact = compact(text);
     return of(key).stream()
-        .filter(each -> each.hasValue() && each.value().equals(compact))
+        .filter(
+            each ->
+                each.hasValue()
+                    && (each.value().equals(compact) || each.otherValues.contains(compact)))
         .findFirst();
   }
 

@@ -50,6 +50,7 @@ final class AvailabilityRules {
     if (timeline.durability().isExceeded(call)
         || (hasFailed
             && (mayBeRetry(call)
+                || mayLackLossReport(call)
                 || isContended(call)
                 || isInterrupted(call, faults)
                 || lacksCausalPast(call, faults)
@@ -60,13 +61,15 @@ final class AvailabilityRules {
     if (faults.isEmpty()) {
       findings.require(
           !hasFailed, Guarantee.AVAILABILITY, failure + "without a fault", item.key(), call);
-    } else if (usesTable || call.request() instanceof Request.NewClient) {
+    } else if (usesTable || call.usesLock() || call.request() instanceof Request.NewClient) {
       boolean isStable =
           faults.stream()
               .allMatch(fault -> fault.fromNanos() < call.start() - Environment.RECOVERY_NANOS);
       Quorums quorums = new Quorums(timeline, call, faults);
       if (quorums.areConnected()) {
         findings.covered(Situation.AVAILABILITY_DURING_FAULTS);
+        findings.coveredIf(call.usesLock(), Situation.LOCK_DURING_FAULTS);
+        findings.coveredIf(call.queriesGlobalIndex(), Situation.GLOBAL_INDEX_DURING_FAULTS);
         findings.require(
             !hasFailed,
             Guarantee.AVAILABILITY,
@@ -78,6 +81,11 @@ final class AvailabilityRules {
             quorums.placements.getFirst());
       }
     }
+  }
+
+  /// Guarantee 27 lists losses only once the former leader returns, which a lost disk prevents.
+  private boolean mayLackLossReport(Exchange call) {
+    return call.lists(Request.LOSSES) && timeline.environment.lostDisks() > 0;
   }
 
   private boolean lacksCausalPast(Exchange call, List<Fault> faults) {

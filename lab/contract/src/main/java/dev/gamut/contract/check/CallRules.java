@@ -87,8 +87,14 @@ final class CallRules {
     String key = write.item.key();
     for (Exchange other : write.attempts) {
       Result.Item item = other.item(key);
-      if (write.isOk()
+      Exchange first = write.attempts.getFirst();
+      if (!((Request.Write) other.request())
+          .mutations()
+          .equals(((Request.Write) first.request()).mutations())) {
+        checkReuse(other, first, key);
+      } else if (write.isOk()
           && other.start() != write.call.start()
+          && write.attempts.stream().noneMatch(timeline::mayUseFormerTable)
           && !timeline.durability().isExceeded(write.attempts.getLast())) {
         boolean differs =
             item.status() == Status.CONDITION_FAILED
@@ -102,6 +108,19 @@ final class CallRules {
             key,
             write.attempts.reversed().toArray(Exchange[]::new));
       }
+    }
+  }
+
+  private void checkReuse(Exchange call, Exchange first, String key) {
+    if (timeline.mustRecognize(call, first)) {
+      findings.covered(Situation.REUSED_OPERATION_ID);
+      findings.require(
+          call.item(key).status() != Status.OK,
+          Guarantee.HONEST_SUCCESS,
+          "a request with the operation ID of another one succeeded",
+          key,
+          call,
+          first);
     }
   }
 

@@ -34,7 +34,8 @@ public final class ContractChecker {
     RejectionRules rejections = new RejectionRules(timeline, findings);
     AvailabilityRules availability = new AvailabilityRules(timeline, all, findings);
     new LockRules(timeline, findings).check();
-    for (Exchange call : table.calls()) {
+    new WitnessRules(timeline, findings).check(all);
+    for (Exchange call : timeline.table.calls()) {
       calls.check(call);
       restores.check(call);
       rejections.check(call);

@@ -2,6 +2,7 @@ package dev.gamut.contract.check;
 
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import java.util.List;
 import java.util.function.Function;
@@ -36,7 +37,23 @@ record Demand(
   }
 
   static Demand of(Access access, Timeline timeline) {
-    return access.kind == Access.Kind.READ ? ofRead(access, timeline) : ofWrite(access, timeline);
+    Demand full =
+        access.kind == Access.Kind.READ ? ofRead(access, timeline) : ofWrite(access, timeline);
+    // To nodes that are exempt from a lower W (23), later writes are below the table's quorum (4).
+    long horizon =
+        timeline
+            .forcedWithout(access.call, Request.Verb.ALTER)
+            .filter(alter -> lowersWriteQuorum(alter, timeline))
+            .mapToLong(Exchange::start)
+            .reduce(full.horizon, Math::min);
+    return new Demand(
+        horizon, full.reason, full.scope, full.seesSession, full.isCausal, full.isFinal);
+  }
+
+  private static boolean lowersWriteQuorum(Exchange alter, Timeline timeline) {
+    String quorum = alter.option("writeQuorum");
+    return !quorum.isEmpty()
+        && timeline.mayBe(alter, each -> Integer.parseInt(quorum) < each.writeQuorum());
   }
 
   private static Demand ofRead(Access read, Timeline timeline) {

@@ -6,7 +6,6 @@ import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// Decides what lost disks and replaced replicas can have destroyed (guarantee 26).
 record Durability(Timeline timeline, Environment environment) {
@@ -22,10 +21,7 @@ record Durability(Timeline timeline, Environment environment) {
     if (losses.isEmpty()) {
       return Environment.NEVER;
     }
-    if (timeline.table.mayHaveBeenAsync()) {
-      // The disk can have had the only record of what an earlier failover lost (27).
-      return environment.faults().getFirst().fromNanos();
-    }
+
     int copies =
         timeline.settings(call.start(), Environment.NEVER).stream()
             .mapToInt(Settings::writeQuorum)
@@ -41,6 +37,19 @@ record Durability(Timeline timeline, Environment environment) {
     return environment.lostDisks() + emptied < copies
         ? Environment.NEVER
         : losses.getFirst().fromNanos();
+  }
+
+  /// Returns whether a failover may have lost a write (27), and a drop, a restore or a lost disk
+  /// may have destroyed the report of that.
+  boolean mayBeLostWithoutReport(Access write) {
+    return write.isOk()
+        && !write.isConditional()
+        && timeline.mayBe(write.call, Settings::isAsync)
+        && environment.hasFault(
+            write.start - Environment.RECOVERY_NANOS, write.end + Environment.CONVERGENCE_NANOS)
+        && (!environment.faults(Fault.Kind.DISK_LOSS).isEmpty()
+            || timeline.ranDuring(
+                write.start, Environment.NEVER, Request.Verb.DROP, Request.Verb.RESTORE));
   }
 
   /// A replica counts as emptied until its rebuild has finished. A rebuild after the loss does not
@@ -63,32 +72,5 @@ record Durability(Timeline timeline, Environment environment) {
                     isProtected
                         ? from <= loss.fromNanos() && loss.fromNanos() <= write.end
                         : loss.overlaps(from, end));
-  }
-
-  /// Returns whether a call on a convergent table may reach only replicas that replaced others.
-  boolean mayHaveOnlyNewReplicas(Exchange call) {
-    long replaced =
-        timeline.commands.stream()
-                .filter(
-                    each ->
-                        each.start() < call.end()
-                            && each.mayHaveRun(Request.Verb.MOVE, Request.Verb.REBUILD))
-                .count()
-            + Stream.of(Fault.Kind.DISK_LOSS, Fault.Kind.MAINTENANCE)
-                .flatMap(kind -> environment.faults(kind).stream())
-                .filter(fault -> fault.fromNanos() < call.end())
-                .mapToInt(fault -> fault.nodes().size())
-                .sum();
-    boolean hasFault = !environment.affecting(call).isEmpty();
-    return timeline.settings(-Environment.NEVER, call.end()).stream()
-        .anyMatch(each -> !each.isOrdered() && replaced >= awaited(each, hasFault));
-  }
-
-  /// During a fault, a read must not wait for more replicas than its level needs (30).
-  private static int awaited(Settings table, boolean hasFault) {
-    if (!hasFault) {
-      return table.replicas();
-    }
-    return Demand.isStrong(table.strategyLevel()) ? table.readQuorum() : 1;
   }
 }

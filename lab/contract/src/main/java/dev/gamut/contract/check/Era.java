@@ -7,7 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The time between two restores of a table. A restored value is not unique in the whole history,
-/// but is within an era.
+/// but is within an era. A forced drop is a restore without items, because exempt nodes can serve
+/// the former table alongside the next one (24).
 ///
 /// @param opening the restore that starts the era, or null for the first one
 /// @param closing the restore that may have ended the era, or null for the last one
@@ -16,7 +17,8 @@ record Era(Timeline timeline, @Nullable Exchange opening, @Nullable Exchange clo
     List<Era> eras = new ArrayList<>();
     Exchange opening = null;
     for (Exchange command : timeline.commands) {
-      if (command.mayHaveRun(Request.Verb.RESTORE)) {
+      if (command.mayHaveRun(Request.Verb.RESTORE)
+          || (command.requests(Request.Verb.DROP) && command.mayHaveUsedForce())) {
         eras.add(new Era(timeline, opening, command));
         opening = command;
       }

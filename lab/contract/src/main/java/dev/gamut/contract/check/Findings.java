@@ -33,6 +33,12 @@ final class Findings {
     count("checks." + Text.label(situation));
   }
 
+  void coveredIf(boolean applies, Situation situation) {
+    if (applies) {
+      covered(situation);
+    }
+  }
+
   void count(String name) {
     counts.merge(name, 1L, Long::sum);
   }

@@ -156,7 +156,8 @@ final class KeyRules {
       }
     }
     for (Access read : reads) {
-      if (!read.returned.equals(reads.getFirst().returned)) {
+      if (!Set.copyOf(Accesses.writtenValues(read.item))
+          .equals(Set.copyOf(Accesses.writtenValues(reads.getFirst().item)))) {
         violated(
             read,
             reads.getFirst(),
@@ -174,9 +175,11 @@ final class KeyRules {
           (value, reason) -> used.addAll(involved(access, value, List.of(reason))));
     }
     used.forEach(findings::exercised);
+    findings.coveredIf(
+        !used.isEmpty() && access.guard() == Request.Guard.VALUE, Situation.VALUE_CONDITION);
     if (!used.isEmpty() && access.call.request() instanceof Request.Read read) {
       findings.count("checks." + Text.label(bounds.policy) + "." + Text.label(read.path()));
-      countSituations(access.call, used);
+      new Coverage(timeline, findings).count(access, read, used);
       if (bounds.stale.keySet().stream().anyMatch(put -> mayReturnFromFirstAttempt(put, access))) {
         findings.covered(Situation.RETRIED_PUT_REPLACED);
       }
@@ -190,18 +193,6 @@ final class KeyRules {
         && put.attempts.getFirst().item(key).status() == Status.UNKNOWN
         && !timeline.mayBe(put.call, Settings::isOrdered)
         && timeline.environment.affecting(read.call).isEmpty();
-  }
-
-  private void countSituations(Exchange read, Set<Guarantee> used) {
-    if (timeline.mustBe(read, Settings::isRangePartitioned)) {
-      findings.covered(Situation.RANGE_PARTITIONS);
-    }
-    if (used.contains(Guarantee.SESSIONS) && timeline.hasOverflowed(read)) {
-      findings.covered(Situation.SESSION_OVERFLOW);
-    }
-    if (timeline.mustBe(read, each -> each.isAsync() != timeline.initial.isAsync())) {
-      findings.covered(Situation.ASYNC_MIGRATION);
-    }
   }
 
   /// Adds the guarantees that extend the given ones to this policy, read path and history.

@@ -36,4 +36,9 @@ record Links(List<Fault> faults) {
                     || fault.cuts().contains(List.of(one, other))
                     || fault.cuts().contains(List.of(other, one)));
   }
+
+  /// Returns whether the faults specify everything that they interrupt.
+  boolean areKnown() {
+    return faults.stream().noneMatch(fault -> fault.kind() == Fault.Kind.OTHER);
+  }
 }

@@ -1,7 +1,9 @@
 package dev.gamut.contract.check;
 
+import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Auxiliary;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import java.util.ArrayList;
@@ -51,9 +53,9 @@ final class LockRules {
       if (call.request() instanceof Request.Release && call.basis() != null) {
         checkExclusion(call.basis(), call.start(), call);
       } else if (call.requests(Request.Verb.ABANDON_LOCK)) {
-        // A lease is valid for its holder, in the sense of 28, for seven eighths of its duration.
+
         checkExclusion(
-            call, call.start() + Long.parseLong(call.option("leaseMillis")) * 875_000, call);
+            call, call.start() + Long.parseLong(call.option("leaseMillis")) * 1_000_000, call);
       } else if (call.requests(Request.Verb.LIST_WAITERS)) {
         checkQueue(call);
       }
@@ -77,6 +79,8 @@ final class LockRules {
       if (next.end() <= validUntil) {
         others.add(grant);
       }
+      findings.coveredIf(!others.isEmpty(), Situation.SEMAPHORE);
+      findings.coveredIf(validUntil < next.end() && next.end() < heldUntil, Situation.REVOKED_LOCK);
       require(
           others.size() < permits(next),
           "the lock had more holders than permits",
@@ -132,8 +136,7 @@ final class LockRules {
     }
   }
 
-  /// Returns the granted request that a listing shows, if no other request can be meant. During a
-  /// fault, a waiter can lose its lease, and with it its position.
+  /// Returns the granted request that a listing shows, if no other request can be meant.
   private Optional<Exchange> waiting(String driver, Exchange listing) {
     List<Exchange> candidates =
         requests.stream()
@@ -145,12 +148,14 @@ final class LockRules {
                             < each.end() + (each.result().isOk() ? 0 : Environment.RECOVERY_NANOS))
             .toList();
     return candidates.stream()
-        .filter(
-            each ->
-                candidates.size() == 1
-                    && each.result().isOk()
-                    && timeline.environment.affecting(each).isEmpty())
+        .filter(each -> candidates.size() == 1 && each.result().isOk() && canRenew(each))
         .findFirst();
+  }
+
+  /// The claim of a waiter that cannot reach a quorum expires like an abandoned one.
+  private boolean canRenew(Exchange waiter) {
+    List<Fault> faults = timeline.environment.affecting(waiter);
+    return faults.isEmpty() || new Quorums(timeline, waiter, faults).reaches(Auxiliary.LOCKS);
   }
 
   private void require(boolean holds, String message, Exchange... calls) {

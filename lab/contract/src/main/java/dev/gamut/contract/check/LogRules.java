@@ -115,6 +115,7 @@ final class LogRules {
   private void checkReplaced(Exchange poll, Result.Item change, @Nullable Access previous) {
     List<Result.Value> before = change.before();
     if (before != null && previous != null && poll.end() < previous.earliestExpiry) {
+      findings.covered(Situation.BEFORE_IMAGE);
       findings.require(
           before.size() == 1
               && accesses

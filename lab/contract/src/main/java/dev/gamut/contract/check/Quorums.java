@@ -4,10 +4,10 @@ import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Auxiliary;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
-import dev.gamut.contract.history.TableHistory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ final class Quorums {
   private static final long CLOCK_MARGIN_NANOS = 2_000_000_000L;
 
   /// The descriptions of the table from before the faults until after the call.
-  final List<Exchange> placements = new ArrayList<>();
+  final List<Exchange> placements;
 
   private final Timeline timeline;
   private final Environment environment;
@@ -34,24 +34,53 @@ final class Quorums {
     this.call = call;
     environment = timeline.environment;
     links = new Links(faults);
-    for (Exchange command : timeline.commands) {
+    placements = placements(timeline.commands);
+  }
+
+  private List<Exchange> placements(List<Exchange> calls) {
+    List<Exchange> found = new ArrayList<>();
+    for (Exchange command : calls) {
       if (command.requests(Request.Verb.DESCRIBE) && command.result().isOk()) {
-        if (command.end() < faults.getFirst().fromNanos() - Environment.RECOVERY_NANOS
+        if (command.end() < links.faults().getFirst().fromNanos() - Environment.RECOVERY_NANOS
             && environment.affecting(command).isEmpty()) {
-          placements.clear();
+          found.clear();
         }
-        placements.add(command);
+        found.add(command);
         if (command.start() > call.end() && reachesCatalog(command.node())) {
           break;
         }
       }
     }
+    return found;
+  }
+
+  /// Returns whether the call reaches the catalog and a majority of each partition of a table.
+  boolean reaches(Auxiliary table) {
+    List<Exchange> described = placements(timeline.callsOn(table));
+    return !described.isEmpty()
+        && links.areKnown()
+        && reachesCatalog(call.node())
+        && described.stream()
+            .flatMap(each -> each.result().items().stream())
+            .map(replicas -> replicas.values().stream().map(Result.Value::text).toList())
+            .allMatch(nodes -> links.reaches(call.node(), nodes, nodes.size() / 2 + 1));
+  }
+
+  private boolean lacksAuxiliaryTable() {
+    if (call.queriesGlobalIndex()) {
+      // The node that maintains the index holds a lock.
+      return !reaches(Auxiliary.GLOBAL_INDEX)
+          || (!timeline.levels(call).equals(List.of("eventual")) && !reaches(Auxiliary.LOCKS));
+    }
+    return call.witness() != null && !reaches(Auxiliary.WITNESSES);
   }
 
   boolean areConnected() {
-    if (placements.isEmpty()
-        || links.faults().stream().anyMatch(fault -> fault.kind() == Fault.Kind.OTHER)) {
+    if (placements.isEmpty() || !links.areKnown() || lacksAuxiliaryTable()) {
       return false;
+    }
+    if (call.usesLock()) {
+      return reaches(Auxiliary.LOCKS);
     }
     // Guarantee 30 does without the catalog only on convergent and local tables.
     boolean needsCatalog =
@@ -205,8 +234,7 @@ final class Quorums {
     // Trade-off 3, guarantees 11 and 20, and reads whose replicas clients cannot determine.
     if ((lacksPast && !read.level().equals("eventual"))
         || needsAllSites
-        || read.path() == Request.Path.LOST_VALUES
-        || read.argument().equals(TableHistory.GLOBAL_INDEX)) {
+        || read.path() == Request.Path.LOST_VALUES) {
       return ANY_NODE;
     }
     if (call.readsEverySite() && !table.policy().equals("counter")) {

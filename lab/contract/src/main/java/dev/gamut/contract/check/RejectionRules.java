@@ -46,11 +46,14 @@ final class RejectionRules {
           key,
           call);
     }
-    if (isOfUser(call) && isLatest(call, Request.Verb.REVOKE, Request.Verb.GRANT)) {
+    checkRestrictions(call);
+    if (isOfUser(call)
+        && (call.witness() != null || isLatest(call, Request.Verb.REVOKE, Request.Verb.GRANT))) {
       findings.require(
           !isServed, Guarantee.SETTINGS, "a user without the privilege was served", key, call);
     }
     if (usesDroppedIndex(call)) {
+      findings.covered(Situation.DROPPED_INDEX);
       findings.require(!isServed, Guarantee.SETTINGS, "a dropped index was served", key, call);
     }
     if (!hasCause(call, item.status())) {
@@ -60,6 +63,33 @@ final class RejectionRules {
           key,
           call,
           List.of(call));
+    }
+  }
+
+  private void checkRestrictions(Exchange call) {
+    for (Request.Mutation mutation : mutations(call).toList()) {
+      if (mutation.action() != Request.Action.RESTORE
+          && timeline.mustBe(call, each -> each.isTooLarge(mutation.value()))) {
+        findings.covered(Situation.VALUE_TOO_LARGE);
+        findings.require(
+            call.item(mutation.key()).status() != Status.OK,
+            Guarantee.SETTINGS,
+            "a value above the size limit was accepted",
+            mutation.key(),
+            call);
+      }
+    }
+    // An export can also use a snapshot.
+    if (call.request() instanceof Request.Read read
+        && read.path() != Request.Path.EXPORT
+        && timeline.mustBe(call, each -> Support.isShed(read, each))) {
+      findings.covered(Situation.SCANS_OFF);
+      findings.require(
+          !call.result().isOk(),
+          Guarantee.SETTINGS,
+          "a read was served although scans are off",
+          "",
+          call);
     }
   }
 
@@ -95,7 +125,6 @@ final class RejectionRules {
       // Guarantee 21 permits this outcome, but only a lost or replaced history explains it.
       case GONE ->
           timeline.durability().isExceeded(call)
-              || timeline.durability().mayHaveOnlyNewReplicas(call)
               || timeline.ranBefore(
                   call.end(), Request.Verb.DROP, Request.Verb.RESTORE, Request.Verb.RENAME);
     };
@@ -128,8 +157,9 @@ final class RejectionRules {
     if (!(call.request() instanceof Request.Read read) || !read.keys().isEmpty()) {
       return true;
     }
-    // A restore writes every key (24), and thus contends with a read of several pages (30).
-    return !timeline.ranDuring(call.start(), call.end(), Request.Verb.RESTORE)
+    // A restore writes every key (24), and thus contends with a read of one moment (20, 30).
+    return !(call.readsEverySite()
+            && timeline.ranDuring(call.start(), call.end(), Request.Verb.RESTORE))
         && (read.path() != Request.Path.QUERY
             || timeline.holds(
                 call,
@@ -159,7 +189,8 @@ final class RejectionRules {
   }
 
   private boolean mayBeForbidden(Exchange call) {
-    return isOfUser(call) && !isLatest(call, Request.Verb.GRANT, Request.Verb.REVOKE);
+    return isOfUser(call)
+        && (call.witness() != null || !isLatest(call, Request.Verb.GRANT, Request.Verb.REVOKE));
   }
 
   /// Privileges belong to a name, and are initially revoked.

@@ -63,6 +63,13 @@ public record Report(
     return missing;
   }
 
+  /// Returns this report with a situation that the history does not show.
+  public Report covering(Situation situation) {
+    SortedMap<String, Long> all = new TreeMap<>(counts);
+    all.merge("checks." + Text.label(situation), 1L, Long::sum);
+    return new Report(calls, violations, exercised, all);
+  }
+
   /// Returns the combined result of several runs.
   public static Report sum(List<Report> reports) {
     List<Violation> violations = new ArrayList<>();

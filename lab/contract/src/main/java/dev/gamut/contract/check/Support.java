@@ -2,6 +2,7 @@ package dev.gamut.contract.check;
 
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.history.Settings;
+import java.util.EnumSet;
 
 /// Whether a table supports a request, according to the manual's feature matrix and its table of
 /// consistency levels. Guarantee 3 requires the rejection of the others.
@@ -52,6 +53,9 @@ enum Support {
         && !table.isRangePartitioned()) {
       return UNSUPPORTED;
     }
+    if (isShed(read, table)) {
+      return UNSPECIFIED;
+    }
     return switch (read.path()) {
       case EXPORT, SNAPSHOT -> SUPPORTED;
       case FEED -> when(table.options().containsKey("changes"));
@@ -65,6 +69,14 @@ enum Support {
               .reduce((one, other) -> one == other ? one : UNSPECIFIED)
               .orElseThrow();
     };
+  }
+
+  /// Returns whether `whenOverloaded` rejects a read.
+  static boolean isShed(Request.Read read, Settings table) {
+    return table.degrades("scans=off")
+        && EnumSet.of(
+                Request.Path.SCAN, Request.Path.COUNT, Request.Path.QUERY, Request.Path.EXPORT)
+            .contains(read.path());
   }
 
   static boolean offers(Settings table, Request.Path path, String level) {
@@ -86,7 +98,7 @@ enum Support {
   }
 
   private static Support ofMutation(Request.Mutation mutation, Settings table) {
-    if (mutation.action() == Request.Action.RESTORE) {
+    if (mutation.action() == Request.Action.RESTORE || table.isTooLarge(mutation.value())) {
       return UNSPECIFIED;
     }
     if (mutation.action() == Request.Action.CHANGE) {

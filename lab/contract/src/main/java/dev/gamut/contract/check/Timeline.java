@@ -4,6 +4,7 @@ import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Auxiliary;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
@@ -24,19 +25,40 @@ final class Timeline {
   final Settings initial;
 
   private final List<Exchange> alterations;
+  private final List<Exchange> forced;
+  private final Map<Auxiliary, List<Exchange>> auxiliary = new HashMap<>();
   private final Map<Long, List<Settings>> settingsByCall = new HashMap<>();
   private final Map<Long, List<String>> levelsByCall = new HashMap<>();
 
-  Timeline(TableHistory table, Environment environment) {
-    this.table = table;
+  Timeline(TableHistory history, Environment environment) {
+    table = history.withoutAuxiliary();
+    for (Auxiliary each : Auxiliary.values()) {
+      auxiliary.put(each, history.calls().stream().filter(each::receives).toList());
+    }
     this.environment = environment;
     initial = table.settings();
     commands =
         table.calls().stream().filter(call -> call.request() instanceof Request.Command).toList();
+    forced = commands.stream().filter(Exchange::mayHaveUsedForce).toList();
     alterations =
         commands.stream()
             .filter(call -> call.mayHaveRun(Request.Verb.ALTER, Request.Verb.MIGRATE))
             .toList();
+  }
+
+  List<Exchange> callsOn(Auxiliary other) {
+    return auxiliary.getOrDefault(other, List.of());
+  }
+
+  /// Returns the forced commands whose exempt nodes may have formed the quorum of a call (24).
+  Stream<Exchange> forcedWithout(Exchange call, Request.Verb... verbs) {
+    return forced.stream()
+        .filter(each -> each.requests(verbs) && each.start() < call.end() && !governs(each, call));
+  }
+
+  /// Returns whether a call may have used a table that was dropped or replaced by force.
+  boolean mayUseFormerTable(Exchange call) {
+    return forcedWithout(call, Request.Verb.DROP, Request.Verb.RESTORE).findAny().isPresent();
   }
 
   /// Returns the settings that may govern a call in this interval.
@@ -108,11 +130,15 @@ final class Timeline {
         || (needsQuorum
             && command.result().isOk()
             && command.end() < call.start()
-            && !mayHaveReconnected(command, call));
+            && !mayHaveExemptQuorum(command, call));
   }
 
-  /// Returns whether a node that is still exempt from a command (24) may reach a quorum again.
-  boolean mayHaveReconnected(Exchange command, Exchange call) {
+  /// Returns whether a node that is still exempt from a command (24) may reach a quorum.
+  boolean mayHaveExemptQuorum(Exchange command, Exchange call) {
+    if (forcedWithout(call, Request.Verb.DROP, Request.Verb.RENAME, Request.Verb.RESTORE)
+        .anyMatch(each -> each.start() <= command.start())) {
+      return true;
+    }
     return !command.result().items().isEmpty()
         && environment.affecting(command).stream()
             .anyMatch(
@@ -162,6 +188,17 @@ final class Timeline {
                             instanceof Request.Attempt(String client, long sequence, _)
                         && sequence == ownSequence
                         && client.equals(ownClient));
+  }
+
+  /// Returns whether the view of an attempt contains an earlier one that was acknowledged.
+  boolean mustRecognize(Exchange later, Exchange first) {
+    boolean hasFault =
+        environment.hasFault(first.start() - Environment.RECOVERY_NANOS, later.end());
+    return mustBe(later, Settings::isOrdered)
+        && !(hasFault && mayBe(first, Settings::isAsync))
+        && later.end() <= durability().protectedUntil(first)
+        && !mayUseFormerTable(first)
+        && !mayUseFormerTable(later);
   }
 
   /// Returns whether the token of a call's session has overflowed.

@@ -166,7 +166,7 @@ final class Views {
         if (timeline.governs(write.call, access.attempts.getFirst())
             || (write.end < demand.horizon()
                 && demand.scope() != Demand.Scope.CONDITIONAL
-                && !timeline.mayHaveReconnected(write.call, access.call))) {
+                && !timeline.mayHaveExemptQuorum(write.call, access.call))) {
           view.must.put(write, Guarantee.NAMES);
         }
       } else if (write.end < demand.horizon()

@@ -29,6 +29,12 @@ public sealed interface Request {
   /// rejection unless the cutover comes first.
   String CANCEL_AFTER = "cancelAfterMillis";
 
+  /// The option of a command that lets it proceed although unreachable nodes could form a quorum.
+  String FORCE = "force";
+
+  /// A feature flag that is on for everyone if [Target#hasAllVariants].
+  String FLAG = "lite";
+
   /// A way to read. Paths other than `GET` and `BATCH` cover the table and follow all pages.
   enum Path {
     GET,
@@ -89,8 +95,23 @@ public sealed interface Request {
       List<Mutation> mutations,
       int quorum,
       @Nullable String session,
-      @Nullable Attempt attempt)
-      implements Request {}
+      @Nullable Attempt attempt,
+      @Nullable Witness witness)
+      implements Request {
+    /// Creates a write to one table.
+    public Write(
+        String table,
+        Form form,
+        List<Mutation> mutations,
+        int quorum,
+        @Nullable String session,
+        @Nullable Attempt attempt) {
+      this(table, form, mutations, quorum, session, attempt, null);
+    }
+  }
+
+  /// The first or last part of a transaction, which adds 1 to a new key of another table.
+  record Witness(String table, String key, boolean isFirst) {}
 
   /// What a mutation does with its `value`.
   enum Action {

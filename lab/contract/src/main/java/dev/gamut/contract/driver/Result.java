@@ -14,6 +14,9 @@ public record Result(
   /// The result of a request that an interface cannot express.
   public static final Result UNSUPPORTED = of(Status.UNSUPPORTED, "");
 
+  /// The result of a migration that was canceled before its cutover.
+  public static final Result CANCELED = of(Status.REJECTED, "the migration was canceled");
+
   /// The token of a command that reported that it reached every node.
   public static final String ALL_NODES = "on all nodes";
 

@@ -14,8 +14,8 @@ public interface Target {
     return List.of();
   }
 
-  /// Returns whether all drivers support sort keys, ranges, field changes, value conditions, feeds
-  /// from now, semaphores, revocations, index drops and canceled migrations.
+  /// Returns whether all drivers support every variant of a [Request], such as sort keys, ranges,
+  /// field changes, witnesses, semaphores and forced commands.
   default boolean hasAllVariants() {
     return false;
   }

@@ -9,7 +9,6 @@ import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Creates a table, runs commands on it during the load, and drops it.
 final class Administrator {
-  /// Checking an asynchronous table takes its list of losses at the end of the run (guarantee 27).
-  private static final List<Verb> DISCARDING_LOSSES = List.of(Verb.DROP, Verb.RESTORE);
 
   private final ScratchTable table;
   private final Draws draws;
+  private final Variants variants;
   private final List<Verb> verbs;
   private final List<Caller> callers = new ArrayList<>();
   private boolean mayOwnTable;
@@ -33,6 +31,7 @@ final class Administrator {
   Administrator(ScratchTable table, Draws draws) {
     this.table = table;
     this.draws = draws;
+    variants = new Variants(table, draws);
     verbs = new ArrayList<>(table.verbs);
     verbs.remove(Verb.OVERFLOW_SESSION);
     if (verbs.contains(Verb.GRANT)) {
@@ -51,13 +50,16 @@ final class Administrator {
     if (target.userDrivers().isEmpty()) {
       verbs.remove(Verb.GRANT);
     }
-    if (settings.isAsync()) {
-      verbs.removeAll(DISCARDING_LOSSES);
+    if (settings.isAsync() && target.hasAllVariants() && draws.chance(0.25)) {
+      // Asynchronous tables are too rare for a campaign to cover this otherwise.
+      verbs.add(draws.pick(List.of(Verb.DROP, Verb.RESTORE)));
+      verbs.retainAll(permitted);
     }
     return verbs;
   }
 
   Result create() {
+    table.witnesses.create(draws);
     Result created = run(Verb.CREATE, table.current.options());
     mayOwnTable = created.isOk() || created.status() == Status.UNKNOWN;
     if (created.isOk()) {
@@ -67,8 +69,12 @@ final class Administrator {
       }
       if (table.current.isOrdered()
           && table.current.options().containsKey("changes")
-          && draws.chance(0.2)) {
+          && (draws.chance(0.2) || variants.chance(0.2))) {
         createIndex(TableHistory.GLOBAL_INDEX);
+        if (table.target.hasAllVariants()) {
+          table.hasLocks = true;
+          table.describe(draws);
+        }
       }
     }
     return created;
@@ -82,7 +88,7 @@ final class Administrator {
 
   /// Callers continue to query a dropped index, which must be rejected.
   private void changeIndex() {
-    if (!table.indexes.isEmpty() && new Variants(table, draws).chance(0.5)) {
+    if (!table.indexes.isEmpty() && variants.chance(0.5)) {
       run(Verb.DROP_INDEX, Map.of("name", draws.pick(table.indexes)));
     } else {
       createIndex("local");
@@ -90,6 +96,7 @@ final class Administrator {
   }
 
   void drop() {
+    table.witnesses.drop(draws);
     if (!mayOwnTable) {
       return;
     }
@@ -105,7 +112,7 @@ final class Administrator {
     }
     Verb verb = backup == null ? draws.pick(verbs) : Verb.RESTORE;
     switch (verb) {
-      case ALTER -> change(verb, alteration());
+      case ALTER -> change(verb, variants.chance(0.35) ? variants.restriction() : alteration());
       case MIGRATE -> change(verb, migration());
       case RENAME -> rename();
       case DROP -> recreate();
@@ -116,6 +123,18 @@ final class Administrator {
       default -> throw new IllegalStateException("not a command of the load: " + verb);
     }
     table.target.runAll(callers.stream().<Runnable>map(each -> each::runChain).toList());
+    if (table.current.degrades("scans=off") && !verbs.isEmpty() && backup == null) {
+      resumeScans();
+    }
+  }
+
+  /// Scans are off only briefly, because most checks of other keys depend on them.
+  private void resumeScans() {
+    Request scan =
+        new Request.Read(table.names.getLast(), Request.Path.SCAN, List.of(), "", "", 0, null);
+    table.callAny(scan, draws);
+    change(Verb.ALTER, Map.of("whenOverloaded", "none"));
+    table.callAny(scan, draws);
   }
 
   /// No other command runs between the two, so the restore does not change the settings.
@@ -136,7 +155,10 @@ final class Administrator {
           table
               .call(
                   table.driverOf(taken),
-                  new Request.Command(name, Verb.RESTORE, Map.of("backup", taken.result().token())),
+                  new Request.Command(
+                      name,
+                      Verb.RESTORE,
+                      variants.sometimesForced(Map.of("backup", taken.result().token()))),
                   0,
                   taken)
               .result());
@@ -148,7 +170,7 @@ final class Administrator {
       return Map.of("ttl", table.current.ttlMillis() > 0 ? "never" : "3s");
     }
     if (!table.current.policy().equals("ordered") && draws.chance(0.8)) {
-      return TableDraw.quorums(table.current.replicas(), draws);
+      return variants.sometimesForced(TableDraw.quorums(table.current.replicas(), draws));
     }
     if (table.current.strategy().equals("consensus")
         && table.target.sites().size() >= 5
@@ -165,16 +187,14 @@ final class Administrator {
             ? TableDraw.migration(
                 table.settings.policy().equals("counter"), table.target.sites(), draws)
             : new TreeMap<>();
-    if (!Collections.disjoint(table.verbs, DISCARDING_LOSSES)) {
-      options.replace("acknowledge", "async", "semi-sync");
-    }
+
     if (draws.chance(table.current.isRangePartitioned() ? 0.6 : 0.15)) {
       options.putAll(TableDraw.ranges(2, table.settings.policy().equals("counter"), draws));
     } else {
       options.put("partitionBy", "hash");
       options.put("partitions", "2".equals(table.current.options().get("partitions")) ? "1" : "2");
     }
-    if (new Variants(table, draws).chance(0.2)) {
+    if (variants.chance(0.2)) {
       options.put(Request.CANCEL_AFTER, "" + draws.below(4_000));
     }
     return options;
@@ -188,14 +208,14 @@ final class Administrator {
 
   private void rename() {
     String name = table.names.getFirst() + "-" + table.nextNumber();
-    Status status = run(Verb.RENAME, Map.of("to", name)).status();
+    Status status = run(Verb.RENAME, variants.sometimesForced(Map.of("to", name))).status();
     if (status == Status.OK || status == Status.UNKNOWN) {
       table.names.add(name);
     }
   }
 
   private void recreate() {
-    if (run(Verb.DROP, Map.of()).isOk()) {
+    if (run(Verb.DROP, variants.sometimesForced(Map.of())).isOk()) {
       table.indexes.clear();
       run(Verb.CREATE, table.current.options());
     }

@@ -199,7 +199,10 @@ final class Caller {
               ? mutation(slot, guard, version)
               : new Request.Mutation(slot.key(), Action.CHECK, "", guard, version, 0));
     }
-    callInSession(new Request.Write(name(), Form.TRANSACTION, parts, 0, token, null), read);
+    callInSession(
+        new Request.Write(
+            name(), Form.TRANSACTION, parts, 0, token, null, table.witnesses.draw(draws)),
+        read);
     slots.forEach(this::read);
   }
 
@@ -239,7 +242,8 @@ final class Caller {
   }
 
   private Exchange callInSession(Request request, @Nullable Exchange basis) {
-    Exchange call = table.call(driver, request, session, basis);
+    Exchange call =
+        table.witnesses.observe(request, () -> table.call(driver, request, session, basis), draws);
     if (token != null && call.result().session() != null) {
       token = call.result().session();
     }
@@ -395,7 +399,7 @@ final class Caller {
       return new Request.Mutation(
           slot.key(), Action.INCREMENT, "" + (1L << (2 * number)), guard, argument, 0);
     }
-    String document = Text.format("{\"%s\":1,\"v\":%d}", Request.INDEXED_FIELD, table.nextNumber());
+    String document = Text.format("{\"%s\":1,\"v\":%d}", Request.INDEXED_FIELD, variants.number());
     return new Request.Mutation(
         slot.key(),
         variants.put(guard),
@@ -410,7 +414,13 @@ final class Caller {
       Request.Mutation second = mutation(previous, Guard.NONE, "");
       if (draws.chance(table.current.hasTransactions() ? 0.8 : 0.02)) {
         return new Request.Write(
-            name(), Form.TRANSACTION, List.of(first, second), 0, token, attempt());
+            name(),
+            Form.TRANSACTION,
+            List.of(first, second),
+            0,
+            token,
+            attempt(),
+            table.witnesses.draw(draws));
       }
       if (first.action() == Action.PUT && second.action() == Action.PUT) {
         return new Request.Write(name(), Form.BATCH, List.of(first, second), quorum(), token, null);
@@ -451,15 +461,32 @@ final class Caller {
         new Request.Write(
             write.table(),
             write.form(),
-            write.mutations(),
+            first.result().isOk() && variants.chance(0.25)
+                ? withAnotherValue(write.mutations(), sent.slot())
+                : write.mutations(),
             write.quorum(),
             write.session(),
-            new Request.Attempt(attempt.client(), attempt.sequence(), age));
+            new Request.Attempt(attempt.client(), attempt.sequence(), age),
+            write.witness());
     Exchange call =
         first.item(sent.slot().key()).status() == Status.UNKNOWN
             ? callInSession(again, first.basis())
             : table.call(driver, again, 0, first.basis());
     read(sent.slot());
     return call.item(sent.slot().key()).status() == Status.OK ? Status.OK : Status.UNKNOWN;
+  }
+
+  /// Returns the mutations of a different request, which reuses an operation ID.
+  private List<Request.Mutation> withAnotherValue(List<Request.Mutation> original, Slot slot) {
+    List<Request.Mutation> changed = new ArrayList<>(original);
+    Request.Mutation first = original.getFirst();
+    String value = newValue(slot, Guard.NONE, "").value();
+    if (!first.value().isEmpty() && !value.isEmpty()) {
+      changed.set(
+          0,
+          new Request.Mutation(
+              first.key(), first.action(), value, first.guard(), first.token(), first.ttlMillis()));
+    }
+    return changed;
   }
 }

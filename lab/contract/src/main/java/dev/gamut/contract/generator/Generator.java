@@ -129,6 +129,7 @@ public final class Generator {
         });
     if (draws.chance(plan.tables() / 4.0)) {
       ScratchTable first = tables.keySet().iterator().next();
+      first.hasLocks = true;
       int permits = new Variants(first, draws).chance(0.4) ? 2 : 1;
       for (int i = 0; i < LOCK_USERS * permits; i++) {
         lockUsers.add(new LockUser(first, plan.prefix() + "lock", permits, draws.split()));
@@ -171,6 +172,7 @@ public final class Generator {
                 own);
             probe(table, own);
             table.names.forEach(name -> readAll(table, name, own));
+            table.witnesses.readAll(own);
           });
     }
     lockUsers.stream().findFirst().ifPresent(user -> tasks.add(user::hold));
@@ -185,7 +187,10 @@ public final class Generator {
         .values()
         .forEach(drivers -> new Caller(table, drivers, own).probe());
     List<String> keys =
-        table.history().calls().stream().flatMap(call -> call.keys().stream()).distinct().toList();
+        table.history().withoutAuxiliary().calls().stream()
+            .flatMap(call -> call.keys().stream())
+            .distinct()
+            .toList();
     for (int from = 0; from < keys.size(); from += BATCH_KEYS) {
       List<String> batch = keys.subList(from, Math.min(keys.size(), from + BATCH_KEYS));
       table.callAny(

@@ -5,6 +5,7 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.driver.Target;
+import dev.gamut.contract.history.Auxiliary;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import dev.gamut.contract.history.TableHistory;
@@ -49,6 +50,8 @@ final class ScratchTable {
   final List<String> names = new CopyOnWriteArrayList<>();
 
   final List<String> indexes = new CopyOnWriteArrayList<>();
+  final Witnesses witnesses = new Witnesses(this);
+  volatile boolean hasLocks;
 
   private final List<Exchange> calls = new ArrayList<>();
   private final AtomicLong numbers = new AtomicLong();
@@ -134,8 +137,20 @@ final class ScratchTable {
 
   /// Records where the replicas are, and returns their sets.
   List<Result.Item> describe(Draws draws) {
-    return callAny(new Request.Command(names.getLast(), Request.Verb.DESCRIBE, Map.of()), draws)
-        .items();
+    if (witnesses.exist()) {
+      describe(witnesses.name(), draws);
+    }
+    if (target.hasAllVariants() && hasLocks) {
+      describe(Auxiliary.LOCKS.nameFor(""), draws);
+    }
+    if (target.hasAllVariants() && indexes.contains(TableHistory.GLOBAL_INDEX)) {
+      describe(Auxiliary.GLOBAL_INDEX.nameFor(names.getLast()), draws);
+    }
+    return describe(names.getLast(), draws);
+  }
+
+  private List<Result.Item> describe(String name, Draws draws) {
+    return callAny(new Request.Command(name, Request.Verb.DESCRIBE, Map.of()), draws).items();
   }
 
   /// Sends a request through a random driver that supports it.

@@ -3,10 +3,18 @@ package dev.gamut.contract.generator;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Guard;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Draws the variants of requests that only the Java driver can send. For other targets, every
 /// method returns the basic form.
 record Variants(ScratchTable table, Draws draws) {
+  /// Only a document with a large number exceeds this size.
+  private static final String SIZE_LIMIT = "24";
+
+  private static final long LARGE_NUMBER = 100_000_000_000_000L;
+
   boolean chance(double probability) {
     return table.target.hasAllVariants() && draws.chance(probability);
   }
@@ -43,5 +51,31 @@ record Variants(ScratchTable table, Draws draws) {
 
   String feedStart() {
     return chance(0.3) ? Request.NOW : "";
+  }
+
+  /// Returns the unique number of a document.
+  long number() {
+    return table.nextNumber()
+        + (table.verbs.contains(Request.Verb.ALTER) && chance(0.15) ? LARGE_NUMBER : 0);
+  }
+
+  /// Returns an alteration that sets or removes a size limit or a degradation.
+  Map<String, String> restriction() {
+    if (draws.chance(0.5)) {
+      boolean isLimited = SIZE_LIMIT.equals(table.current.options().get("maxValueSize"));
+      return Map.of("maxValueSize", isLimited ? "1MiB" : SIZE_LIMIT);
+    }
+    String degradation = draws.pick(List.of("level=eventual", "scans=off"));
+    return Map.of(
+        "whenOverloaded",
+        table.current.degrades("level=eventual") ? "none" : degradation + ", flag=" + Request.FLAG);
+  }
+
+  Map<String, String> sometimesForced(Map<String, String> options) {
+    Map<String, String> all = new TreeMap<>(options);
+    if (chance(0.5)) {
+      all.put(Request.FORCE, "true");
+    }
+    return all;
   }
 }

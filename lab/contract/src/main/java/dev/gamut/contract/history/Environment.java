@@ -39,6 +39,12 @@ public record Environment(SortedMap<String, String> sites, List<Fault> faults, l
         .toList();
   }
 
+  /// Returns whether a fault was in effect at some time in an interval.
+  public boolean hasFault(long start, long end) {
+    return faults.stream()
+        .anyMatch(fault -> fault.kind() != Fault.Kind.MAINTENANCE && fault.overlaps(start, end));
+  }
+
   /// Returns the largest number of nodes that lost a disk without time to recover in between.
   public long lostDisks() {
     List<Fault> losses = faults(Fault.Kind.DISK_LOSS);

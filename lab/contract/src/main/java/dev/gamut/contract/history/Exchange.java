@@ -100,4 +100,28 @@ public record Exchange(
       default -> List.of();
     };
   }
+
+  /// Returns the part of a transaction that writes another table, if there is one.
+  public Request.@Nullable Witness witness() {
+    return request instanceof Request.Write write ? write.witness() : null;
+  }
+
+  /// Returns whether this is a forced command that may have proceeded without some nodes.
+  public boolean mayHaveUsedForce() {
+    return !option(Request.FORCE).isEmpty()
+        && (result.status() == Status.UNKNOWN || !result.items().isEmpty());
+  }
+
+  /// Returns whether this acquires, releases or inspects a lock.
+  public boolean usesLock() {
+    return request instanceof Request.Acquire
+        || request instanceof Request.Release
+        || !option("lock").isEmpty();
+  }
+
+  /// Returns whether this is a query of the global index.
+  public boolean queriesGlobalIndex() {
+    return request instanceof Request.Read read
+        && read.argument().equals(TableHistory.GLOBAL_INDEX);
+  }
 }

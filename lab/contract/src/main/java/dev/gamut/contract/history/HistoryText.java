@@ -76,6 +76,7 @@ public final class HistoryText {
                   .filter(each -> each.key().equals(key))
                   .map(HistoryText::mutation)
                   .collect(Collectors.joining()),
+              write.witness() == null ? "" : write.witness().toString(),
               write.quorum() == 0 ? "" : "W=" + write.quorum(),
               write.attempt() instanceof Request.Attempt(_, long sequence, long age)
                   ? "id=" + sequence + (age < 0 ? "" : " age=" + age + "ms")

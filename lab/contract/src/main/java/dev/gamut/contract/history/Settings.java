@@ -32,7 +32,7 @@ public record Settings(Map<String, String> options) {
       all.keySet().removeAll(List.of("partitions", "splitAt"));
     }
     all.putAll(changes);
-    all.remove(Request.CANCEL_AFTER);
+    all.keySet().removeAll(List.of(Request.CANCEL_AFTER, Request.FORCE));
     all.values().removeIf("false"::equals);
     return new Settings(all);
   }
@@ -124,7 +124,20 @@ public record Settings(Map<String, String> options) {
 
   /// Returns the level of a get that specifies none.
   public String defaultLevel() {
-    String level = options.getOrDefault("defaultLevel", "table");
+    String level =
+        degrades("level=eventual") ? "eventual" : options.getOrDefault("defaultLevel", "table");
     return level.equals("table") ? strategyLevel() : level;
+  }
+
+  /// Returns whether [Request#FLAG] activates a setting of `whenOverloaded`.
+  public boolean degrades(String setting) {
+    String settings = options.getOrDefault("whenOverloaded", "");
+    return settings.contains(setting) && settings.contains("flag=" + Request.FLAG);
+  }
+
+  /// Returns whether a value exceeds `maxValueSize`. A limit with a unit is never reached.
+  public boolean isTooLarge(String value) {
+    String limit = options.get("maxValueSize");
+    return limit != null && limit.matches("\\d+") && value.length() > Integer.parseInt(limit);
   }
 }

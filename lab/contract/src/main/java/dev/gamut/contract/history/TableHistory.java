@@ -2,6 +2,7 @@ package dev.gamut.contract.history;
 
 import dev.gamut.contract.driver.Request;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// All calls on one table, under any of its names, in the order in which they started.
 public record TableHistory(String name, Settings settings, List<Exchange> calls) {
@@ -19,5 +20,15 @@ public record TableHistory(String name, Settings settings, List<Exchange> calls)
                 call ->
                     call.mayHaveRun(Request.Verb.MIGRATE)
                         && call.option("acknowledge").equals("async"));
+  }
+
+  /// Returns this history without the calls on [Auxiliary] tables.
+  public TableHistory withoutAuxiliary() {
+    return new TableHistory(
+        name,
+        settings,
+        calls.stream()
+            .filter(call -> Stream.of(Auxiliary.values()).noneMatch(each -> each.receives(call)))
+            .toList());
   }
 }

@@ -75,6 +75,12 @@ final class Script {
         basis);
   }
 
+  /// Sends later calls to a node that serves them at a level.
+  void use(String server, String level) {
+    node = server;
+    receipt = new Result.Receipt(level, server, 1);
+  }
+
   void put(String value) {
     write(key.equals("c") ? Action.INCREMENT : Action.PUT, value, Guard.NONE, "", null);
   }

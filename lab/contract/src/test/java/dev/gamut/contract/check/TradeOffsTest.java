@@ -423,4 +423,23 @@ final class TradeOffsTest {
     siblings.status = Status.UNAVAILABLE;
     siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.get("session"));
   }
+
+  @Test
+  void replacedReplicasDoNotEndAConvergentFeed() {
+    List.of("n1", "n2", "n3").forEach(node -> siblings.command(Verb.REBUILD, Map.of("node", node)));
+    siblings.status = Status.GONE;
+    siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.readAll(Path.FEED, ""));
+  }
+
+  @Test
+  void aRestoreMayInterruptASnapshotButNotAScan() {
+    siblings.duration = 100;
+    siblings.command(Verb.RESTORE, Map.of());
+    siblings.duration = 1;
+    siblings.time = 10;
+    siblings.status = Status.REJECTED;
+    siblings.readAll(Path.SNAPSHOT, "");
+    siblings.status = Status.REJECTED;
+    siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.readAll(Path.SCAN, ""));
+  }
 }

@@ -88,6 +88,15 @@ final class FaultSchedule {
     }
   }
 
+  /// Isolates another node, because force matters only while some nodes are unreachable.
+  void beforeForce(String node) {
+    if ((mode == FaultMode.SHORT || mode == FaultMode.LONG) && active.isEmpty()) {
+      List<Place> order = shuffled();
+      order.sort(Comparator.comparing(place -> place.node().name().equals(node)));
+      later(0, () -> cut(order.subList(0, 1), order.subList(1, order.size()), seconds(10, 30)));
+    }
+  }
+
   private static boolean isResendable(Request request) {
     return request instanceof Request.Write write
         && write.attempt() != null

@@ -42,6 +42,8 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
 
   Result run(Request.Command command) {
     String table = command.table();
+    Map<String, String> options = new TreeMap<>(command.options());
+    boolean isForced = options.remove(Request.FORCE) != null;
     return switch (command.verb()) {
       case CREATE ->
           change(
@@ -49,10 +51,10 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
                   TableOptions.create(table, command.options())
                       .forMembers(gamut.catalog().members())));
       case ALTER ->
-          change(new CatalogChange.AlterTable(table, TableAlteration.parse(command.options())));
-      case MIGRATE -> migrate(table, new TreeMap<>(command.options()));
-      case DROP -> change(new CatalogChange.DropTable(table));
-      case RENAME -> change(new CatalogChange.RenameTable(table, option(command, "to")));
+          change(new CatalogChange.AlterTable(table, TableAlteration.parse(options)), isForced);
+      case MIGRATE -> migrate(table, options);
+      case DROP -> change(new CatalogChange.DropTable(table), isForced);
+      case RENAME -> change(new CatalogChange.RenameTable(table, option(command, "to")), isForced);
       case CREATE_INDEX ->
           change(
               new CatalogChange.CreateIndex(
@@ -139,7 +141,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
     if (cancelAfter != null) {
       sleep.accept(Duration.ofMillis(Long.parseLong(cancelAfter)).toNanos());
       if (cancel(before)) {
-        return Result.of(Status.REJECTED, "the migration was canceled");
+        return Result.CANCELED;
       }
     }
     for (long polls = MIGRATION_TIME.plus(deadline.multipliedBy(4)).dividedBy(POLL_TIME);
@@ -230,9 +232,13 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
   }
 
   Result change(CatalogChange change) {
+    return change(change, false);
+  }
+
+  Result change(CatalogChange change, boolean isForced) {
     Reply reply =
         gamut.call(
-            new AdminCall(change, false, Math.max(deadline.toNanos(), COMMAND_TIME.toNanos())));
+            new AdminCall(change, isForced, Math.max(deadline.toNanos(), COMMAND_TIME.toNanos())));
     if (reply instanceof Reply.Confirmed(_, var unreachable, boolean isInForce)) {
       return isInForce
           ? Result.confirmed(unreachable.stream().map(NodeId::toString).toList())

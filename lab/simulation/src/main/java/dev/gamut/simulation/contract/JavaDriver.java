@@ -24,6 +24,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.Value;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -115,21 +116,7 @@ public final class JavaDriver implements Driver {
                               new Call.Entry(Keys.parse(each.key()), value(each), condition(each)))
                       .toList(),
                   terms);
-          case TRANSACTION ->
-              new Call.Transact(
-                  mutations.stream()
-                      .map(
-                          each ->
-                              each.action() == Request.Action.CHECK
-                                  ? new Call.Part(
-                                      table, Keys.parse(each.key()), condition(each), null)
-                                  : new Call.Part(
-                                      table,
-                                      Keys.parse(each.key()),
-                                      new Condition.Always(),
-                                      single(table, each, plain)))
-                      .toList(),
-                  terms);
+          case TRANSACTION -> new Call.Transact(parts(write, plain), terms);
         };
     Request.Attempt attempt = write.attempt();
     Reply reply = gamut.call(attempt == null ? call : named(call, attempt));
@@ -139,6 +126,24 @@ public final class JavaDriver implements Driver {
           : Replies.failure(reply);
     }
     return Replies.ofKeys(mutations.stream().map(Request.Mutation::key).toList(), reply);
+  }
+
+  private static List<Call.Part> parts(Request.Write write, WriteTerms terms) {
+    List<Call.Part> parts = new ArrayList<>();
+    write.mutations().forEach(each -> parts.add(part(write.table(), each, terms)));
+    if (write.witness() instanceof Request.Witness(String table, String key, boolean isFirst)) {
+      Request.Mutation increment =
+          new Request.Mutation(key, Request.Action.INCREMENT, "1", Request.Guard.NONE, "", 0);
+      parts.add(isFirst ? 0 : parts.size(), part(table, increment, terms));
+    }
+    return parts;
+  }
+
+  private static Call.Part part(String table, Request.Mutation mutation, WriteTerms terms) {
+    Key key = Keys.parse(mutation.key());
+    return mutation.action() == Request.Action.CHECK
+        ? new Call.Part(table, key, condition(mutation), null)
+        : new Call.Part(table, key, new Condition.Always(), single(table, mutation, terms));
   }
 
   private static Call.ItemWrite single(String table, Request.Mutation mutation, WriteTerms terms) {

@@ -31,14 +31,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 
 /// A snapshot in memory, which is restored with the same requests as `gamut restore --replace`
 /// sends. That command itself needs real threads and clocks.
 record MemoryBackup(String name, List<Row> rows) {
   private static final int ENTRY_BYTES = 64 << 10;
 
-  /// Replaces the table. `id` must differ between restores.
-  Result restore(JavaCommands commands, String id) {
+  /// Replaces the table, by sending the last step with `swap`. `id` must differ between restores.
+  Result restore(JavaCommands commands, String id, Function<CatalogChange, Result> swap) {
     Gamut gamut = commands.gamut();
     // Unlike GetCatalog, this never returns an isolated node's outdated settings.
     Reply latest = gamut.call(new Call.GetUsers(commands.deadline().toNanos()));
@@ -74,7 +75,7 @@ record MemoryBackup(String name, List<Row> rows) {
             : result;
     result =
         result.isOk()
-            ? take(commands, new RestoreStep.Swap(List.of(staged.id())))
+            ? swap.apply(new CatalogChange.OfRestore(new RestoreStep.Swap(List.of(staged.id()))))
             : unpublished(result);
     take(commands, new RestoreStep.End(List.of(staged.id())));
     return result;

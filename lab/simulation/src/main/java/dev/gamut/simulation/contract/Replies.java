@@ -80,6 +80,7 @@ final class Replies {
   /// Only the text distinguishes an exceeded limit from an unmet condition.
   private static boolean exceedsLimit(Outcome.Aborted aborted) {
     return aborted.why().contains("bytes in one partition")
+        || aborted.why().contains("bytes long")
         || aborted.why().contains("too many unfinished writes");
   }
 

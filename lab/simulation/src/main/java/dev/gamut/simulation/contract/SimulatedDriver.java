@@ -127,7 +127,11 @@ final class SimulatedDriver implements Driver {
       }
       if (request instanceof Request.Command command && command.verb() == Request.Verb.RESTORE) {
         String id = Objects.requireNonNull(command.options().get("backup"));
-        return Objects.requireNonNull(backups.get(id)).restore(client().commands(), id);
+        return Objects.requireNonNull(backups.get(id))
+            .restore(
+                client().commands(),
+                id,
+                swap -> client().commands().change(swap, announceForce(command)));
       }
       if (request instanceof Request.Write write && isRestore(write)) {
         return new JavaLostValues(client().commands().gamut(), options.deadline())
@@ -139,6 +143,9 @@ final class SimulatedDriver implements Driver {
     } catch (GamutException e) {
       return Replies.failure(e);
     }
+    if (request instanceof Request.Command command) {
+      announceForce(command);
+    }
     JavaDriver sender =
         request instanceof Request.Release release
             ? Objects.requireNonNull(holders.get(release))
@@ -148,6 +155,15 @@ final class SimulatedDriver implements Driver {
       holders.put(new Request.Release(acquire.lock(), result.token()), sender);
     }
     return result;
+  }
+
+  /// Returns whether a command is forced, and if so, lets a fault start.
+  private boolean announceForce(Request.Command command) {
+    boolean isForced = command.options().containsKey(Request.FORCE);
+    if (isForced) {
+      target.beforeForce(node);
+    }
+    return isForced;
   }
 
   private Client client() {

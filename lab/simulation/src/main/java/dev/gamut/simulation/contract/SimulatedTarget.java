@@ -9,6 +9,7 @@ import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.contract.Contract;
 import dev.gamut.contract.Plan;
 import dev.gamut.contract.check.Report;
+import dev.gamut.contract.check.Situation;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
@@ -16,6 +17,7 @@ import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.jobs.TableWorkers;
 import dev.gamut.jobs.turn.Surroundings;
+import dev.gamut.model.Flag;
 import dev.gamut.model.User;
 import dev.gamut.node.Node;
 import dev.gamut.node.environment.Bootstrap;
@@ -137,7 +139,7 @@ final class SimulatedTarget implements Target {
     }
   }
 
-  /// Creates the user, and runs the contract test.
+  /// Creates the user and the flag, and runs the contract test.
   Report run(Plan plan) {
     Result created =
         change(
@@ -145,7 +147,14 @@ final class SimulatedTarget implements Target {
                 new User(Request.USER, SimulatedDriver.USER_DIGEST, Map.of()),
                 CatalogChange.SetUser.Part.NEW));
     Invariant.check(created.isOk(), "cannot create the user: %s", created);
-    return Contract.run(plan, this);
+    Result flagged = change(new CatalogChange.SetFlag(Flag.on(Request.FLAG)));
+    Invariant.check(flagged.isOk(), "cannot set the flag: %s", flagged);
+    Report report = Contract.run(plan, this);
+    return switch (topology.clients()) {
+      case NEAR_ONE_NODE -> report;
+      case NEAR_ALL_NODES -> report.covering(Situation.NEARBY_CLIENTS);
+      case FAR_FROM_ALL_NODES -> report.covering(Situation.DISTANT_CLIENTS);
+    };
   }
 
   /// Describes the calls that have not returned.
@@ -167,6 +176,11 @@ final class SimulatedTarget implements Target {
     faults.beforeCall(node, request);
     maintenance.beforeCall(request);
     return !maintenance.defers(request);
+  }
+
+  /// Announces the step of a command that uses force.
+  void beforeForce(String node) {
+    faults.beforeForce(node);
   }
 
   /// Runs blocking work in another process, and suspends the calling task until it returns.

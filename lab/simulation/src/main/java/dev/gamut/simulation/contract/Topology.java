@@ -10,7 +10,14 @@ import java.util.List;
 ///
 /// @param special the distant or lagging node
 /// @param delayNanos the longest one-way delay
-record Topology(Shape shape, int nodes, int sites, int special, long delayNanos) {
+record Topology(Shape shape, int nodes, int sites, int special, long delayNanos, Clients clients) {
+  /// Where the clients are. Those near all nodes can act faster than nodes replicate.
+  enum Clients {
+    NEAR_ONE_NODE,
+    NEAR_ALL_NODES,
+    FAR_FROM_ALL_NODES
+  }
+
   enum Shape {
     UNIFORM,
     DISTANT_NODE,
@@ -29,7 +36,10 @@ record Topology(Shape shape, int nodes, int sites, int special, long delayNanos)
         nodes,
         nodes == 4 || (nodes == 5 && random.chance(0.5)) ? 2 : 3,
         random.below(nodes),
-        DELAYS_MILLIS.get(random.below(DELAYS_MILLIS.size())) * 1_000_000L);
+        DELAYS_MILLIS.get(random.below(DELAYS_MILLIS.size())) * 1_000_000L,
+        random.chance(0.5)
+            ? Clients.NEAR_ONE_NODE
+            : Clients.values()[random.below(Clients.values().length)]);
   }
 
   String site(int node) {
@@ -38,6 +48,9 @@ record Topology(Shape shape, int nodes, int sites, int special, long delayNanos)
 
   /// Returns the link between two nodes, or between a node and the client next to another one.
   LinkProfile link(int from, int to, boolean isClient) {
+    if (isClient && clients != Clients.NEAR_ONE_NODE) {
+      return LinkProfile.remote(LOCAL_NANOS + (clients == Clients.NEAR_ALL_NODES ? 0 : delayNanos));
+    }
     if (from == to) {
       return LinkProfile.local();
     }
@@ -60,7 +73,7 @@ record Topology(Shape shape, int nodes, int sites, int special, long delayNanos)
   @Override
   public String toString() {
     return Text.format(
-        "%d nodes in %d sites, %s (n%d), up to %d ms one way",
-        nodes, sites, Text.label(shape), special + 1, delayNanos / 1_000_000);
+        "%d nodes in %d sites, %s (n%d), up to %d ms one way, clients %s",
+        nodes, sites, Text.label(shape), special + 1, delayNanos / 1_000_000, Text.label(clients));
   }
 }

@@ -27,7 +27,8 @@ final class SimulatedDriverTest {
   private final SimulatedTarget target =
       new SimulatedTarget(
           world,
-          new Topology(Topology.Shape.UNIFORM, 3, 3, 0, SECOND / 500),
+          new Topology(
+              Topology.Shape.UNIFORM, 3, 3, 0, SECOND / 500, Topology.Clients.NEAR_ONE_NODE),
           FaultMode.NONE,
           Maintenance.Kind.NONE);
 

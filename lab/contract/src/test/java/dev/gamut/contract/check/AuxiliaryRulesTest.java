@@ -1,0 +1,100 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Auxiliary;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Calls that need a second table: transactions, locks and global queries.
+final class AuxiliaryRulesTest {
+  private static final String WITNESSES = Auxiliary.WITNESSES.nameFor("t");
+
+  private final Script script = new Script();
+
+  @Test
+  void aVisibleTransactionHasItsWitness() {
+    transact(Status.UNKNOWN);
+    readWitness();
+    script.get("", "a");
+    script.assertViolatedBy(Guarantee.TRANSACTIONS, this::readWitness);
+  }
+
+  @Test
+  void aWitnessMakesItsTransactionVisible() {
+    transact(Status.UNKNOWN);
+    script.get("");
+    readWitness("1");
+    script.assertViolatedBy(Guarantee.TRANSACTIONS, () -> script.get(""));
+  }
+
+  @Test
+  void aRejectedTransactionHasNoWitness() {
+    transact(Status.UNAVAILABLE);
+    script.assertViolatedBy(Guarantee.TRANSACTIONS, () -> readWitness("1"));
+  }
+
+  @Test
+  void aWitnessCountsOnce() {
+    transact(Status.OK);
+    script.assertViolatedBy(Guarantee.TRANSACTIONS, () -> readWitness("2"));
+  }
+
+  @Test
+  void aLockIsAvailableWithItsMajority() {
+    assertOnlyTheMinorityMayFail(Auxiliary.LOCKS, new Request.Acquire("lock", 5_000, 0));
+  }
+
+  @Test
+  void aGlobalIndexIsAvailableWithItsMajority() {
+    script.command(Request.Verb.CREATE_INDEX, Map.of("name", "global"));
+    assertOnlyTheMinorityMayFail(
+        Auxiliary.GLOBAL_INDEX,
+        new Request.Read("t", Request.Path.QUERY, List.of(), "global", "", 0, null));
+  }
+
+  private void assertOnlyTheMinorityMayFail(Auxiliary table, Request request) {
+    Result failed = Result.of(Status.UNAVAILABLE, "");
+    script.describe("n1", "n2", "n3");
+    script.add(
+        new Request.Command(table.nameFor("t"), Request.Verb.DESCRIBE, Map.of()),
+        Result.ok(List.of(script.item("n1", "n2", "n3")), ""),
+        null);
+    script.cutFrom("n2", "n3");
+    script.time += 11_000;
+    script.add(request, failed, null);
+    script.node = "n2";
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> script.add(request, failed, null));
+  }
+
+  private void transact(Status outcome) {
+    List<Request.Mutation> puts =
+        Stream.of("k", "k2")
+            .map(
+                key ->
+                    new Request.Mutation(key, Request.Action.PUT, "a", Request.Guard.NONE, "", 0))
+            .toList();
+    script.restart();
+    script.add(
+        new Request.Write(
+            "t",
+            Request.Form.TRANSACTION,
+            puts,
+            0,
+            null,
+            null,
+            new Request.Witness(WITNESSES, "k", true)),
+        Result.of(outcome, ""),
+        null);
+  }
+
+  private void readWitness(String... sum) {
+    script.add(
+        new Request.Read(WITNESSES, Request.Path.GET, List.of("k"), "", "", 0, null),
+        Result.ok(List.of(script.item(sum)), ""),
+        null);
+  }
+}

@@ -1,0 +1,123 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Request.Path;
+import dev.gamut.contract.driver.Request.Verb;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/// Forced commands, restrictions, reused IDs, and the reports of asynchronous tables.
+final class CommandRulesTest {
+  private final Script script = new Script();
+
+  @Test
+  void aForcedDropExemptsOnlyTheListedNodes() {
+    Script local = new Script("strategy=local", "replicas=1");
+    local.put("a");
+    forceWithoutN1(local, Verb.DROP, Map.of());
+    local.command(Verb.CREATE, Map.of());
+    local.put("b");
+    local.use("n1", "linearizable");
+    local.get("", "a");
+    local.use("n2", "linearizable");
+    local.assertViolatedBy(Guarantee.NAMES, () -> local.get("", "a"));
+  }
+
+  @Test
+  void aForcedRenameExemptsNodesOnlyUntilTheyReconnect() {
+    forceWithoutN1(script, Verb.RENAME, Map.of("to", "u"));
+    script.use("n1", "linearizable");
+    script.get("");
+    script.time += 3_611_000;
+    script.assertViolatedBy(Guarantee.NAMES, () -> script.get(""));
+  }
+
+  @Test
+  void aForcedLowerQuorumHidesOnlyLaterWrites() {
+    Script table = new Script("strategy=leaderless", "readQuorum=1", "writeQuorum=3");
+    table.put("a");
+    forceWithoutN1(table, Verb.ALTER, Map.of("readQuorum", "2", "writeQuorum", "2"));
+    table.put("b");
+    table.use("n1", "regular");
+    table.get("", "a");
+    table.assertViolatedBy(Guarantee.STRONG_READS, () -> table.get(""));
+  }
+
+  private static void forceWithoutN1(Script script, Verb verb, Map<String, String> options) {
+    Map<String, String> forced = new TreeMap<>(options);
+    forced.put(Request.FORCE, "true");
+    script.cutFrom("n2", "n3");
+    script.node = "n2";
+    script.add(new Request.Command("t", verb, forced), Result.confirmed(List.of("n1")), null);
+  }
+
+  @Test
+  void aSizeLimitGovernsOnlyLaterWrites() {
+    script.put("large");
+    script.command(Verb.ALTER, Map.of("maxValueSize", "4"));
+    script.status = Status.REJECTED;
+    script.put("larger");
+    script.get("", "large");
+    script.assertViolatedBy(Guarantee.SETTINGS, () -> script.put("largest"));
+  }
+
+  @Test
+  void degradationSparesExplicitLevels() {
+    script.command(Verb.ALTER, Map.of("whenOverloaded", "level=eventual, flag=" + Request.FLAG));
+    script.put("a");
+    script.get("");
+    script.assertViolatedBy(Guarantee.STRONG_READS, () -> script.get("linearizable"));
+  }
+
+  @Test
+  void noScanIsServedWhileScansAreOff() {
+    script.command(Verb.ALTER, Map.of("whenOverloaded", "scans=off, flag=" + Request.FLAG));
+    script.assertViolatedBy(Guarantee.SETTINGS, () -> script.readAll(Path.SCAN, ""));
+  }
+
+  @Test
+  void anOrderedTableRejectsAReusedId() {
+    putWithId(script, "a");
+    script.status = Status.REJECTED;
+    putWithId(script, "b");
+    script.assertViolatedBy(Guarantee.HONEST_SUCCESS, () -> putWithId(script, "c"));
+  }
+
+  @Test
+  void aConvergentTableAppliesOneOfTheRequestsWithAnId() {
+    Script table = new Script("strategy=leaderless");
+    putWithId(table, "a");
+    putWithId(table, "b");
+    table.get("", "b");
+    table.assertViolatedBy(Guarantee.EXACTLY_ONCE, () -> table.get("", "a", "b"));
+  }
+
+  private static void putWithId(Script script, String value) {
+    script.attempt = new Request.Attempt("x", 1, script.time);
+    script.put(value);
+  }
+
+  @Test
+  void aDestroyedLossReportExcusesOnlyUnreadWrites() {
+    for (boolean isDropped : List.of(false, true)) {
+      Script async = new Script("strategy=single-leader", "acknowledge=async");
+      async.time = 1_000;
+      if (isDropped) {
+        async.command(Verb.DROP, Map.of());
+      } else {
+        async.loseDisk();
+      }
+      async.time = 0;
+      async.put("a");
+      async.get("", "a");
+      async.put("b");
+      async.restart();
+      async.get("", "a");
+      async.assertViolatedBy(Guarantee.NO_GOING_BACK, () -> async.get(""));
+    }
+  }
+}
