@@ -38,7 +38,13 @@ final class RejectionRules {
                 each -> each.status() == Status.OK || each.status() == Status.CONDITION_FAILED);
     String key =
         item.key().isEmpty() && !call.keys().isEmpty() ? call.keys().getFirst() : item.key();
-    if (is(call, Support.UNSUPPORTED)) {
+    // An application's transaction function can end after its first read, before it writes.
+    boolean onlyRead =
+        item.status() == Status.CONDITION_FAILED
+            && call.request() instanceof Request.Write write
+            && write.form() == Request.Form.TRANSACTION
+            && write.attempt() == null;
+    if (is(call, Support.UNSUPPORTED) && !onlyRead) {
       findings.require(
           !isServed,
           Guarantee.HONEST_SUCCESS,
@@ -48,7 +54,8 @@ final class RejectionRules {
     }
     checkRestrictions(call);
     if (isOfUser(call)
-        && (call.witness() != null || isLatest(call, Request.Verb.REVOKE, Request.Verb.GRANT))) {
+        && ((call.witness() != null && !onlyRead)
+            || isLatest(call, Request.Verb.REVOKE, Request.Verb.GRANT))) {
       findings.require(
           !isServed, Guarantee.SETTINGS, "a user without the privilege was served", key, call);
     }
@@ -107,7 +114,11 @@ final class RejectionRules {
               || (isOfUser(call)
                   && call.keys().isEmpty()
                   && timeline.ranDuring(call.start(), call.end(), Request.Verb.RENAME));
-      case REJECTED -> !isValid(call);
+      // A restore writes every key (24), and thus contends with a read of several pages (30).
+      case REJECTED ->
+          !isValid(call)
+              || (call.keys().isEmpty()
+                  && timeline.ranDuring(call.start(), call.end(), Request.Verb.RESTORE));
       case CONFLICT ->
           call.request() instanceof Request.Write write && write.form() == Request.Form.TRANSACTION;
       case CONDITION_FAILED ->

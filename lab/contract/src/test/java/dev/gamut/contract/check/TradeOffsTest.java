@@ -432,14 +432,14 @@ final class TradeOffsTest {
   }
 
   @Test
-  void aRestoreMayInterruptASnapshotButNotAScan() {
+  void aRestoreMayInvalidateAScanButNotMakeItUnavailable() {
     siblings.duration = 100;
     siblings.command(Verb.RESTORE, Map.of());
     siblings.duration = 1;
     siblings.time = 10;
     siblings.status = Status.REJECTED;
-    siblings.readAll(Path.SNAPSHOT, "");
-    siblings.status = Status.REJECTED;
+    siblings.readAll(Path.SCAN, "");
+    siblings.status = Status.UNAVAILABLE;
     siblings.assertViolatedBy(Guarantee.AVAILABILITY, () -> siblings.readAll(Path.SCAN, ""));
   }
 }

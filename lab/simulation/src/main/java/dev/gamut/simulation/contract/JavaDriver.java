@@ -39,8 +39,8 @@ public final class JavaDriver implements Driver {
 
   private final String name;
   private final String node;
-  private final Gamut gamut;
-  private final Duration deadline;
+  final Gamut gamut;
+  final Duration deadline;
   private final Map<Request.Release, HeldLock> locks = new HashMap<>();
 
   private final JavaCommands commands;
@@ -107,15 +107,7 @@ public final class JavaDriver implements Driver {
     Call call =
         switch (write.form()) {
           case SINGLE -> single(table, mutations.getFirst(), terms);
-          case BATCH ->
-              new Call.PutMany(
-                  table,
-                  mutations.stream()
-                      .map(
-                          each ->
-                              new Call.Entry(Keys.parse(each.key()), value(each), condition(each)))
-                      .toList(),
-                  terms);
+          case BATCH -> new Call.PutMany(table, entries(mutations), terms);
           case TRANSACTION -> new Call.Transact(parts(write, plain), terms);
         };
     Request.Attempt attempt = write.attempt();
@@ -126,6 +118,12 @@ public final class JavaDriver implements Driver {
           : Replies.failure(reply);
     }
     return Replies.ofKeys(mutations.stream().map(Request.Mutation::key).toList(), reply);
+  }
+
+  static List<Call.Entry> entries(List<Request.Mutation> puts) {
+    return puts.stream()
+        .map(each -> new Call.Entry(Keys.parse(each.key()), value(each), condition(each)))
+        .toList();
   }
 
   private static List<Call.Part> parts(Request.Write write, WriteTerms terms) {
@@ -159,7 +157,7 @@ public final class JavaDriver implements Driver {
     };
   }
 
-  private static DocumentChange fieldChange(Request.Mutation mutation) {
+  static DocumentChange fieldChange(Request.Mutation mutation) {
     DocumentChange change =
         Change.set("v", Long.parseLong(mutation.value().replaceAll(".*:|}", "")));
     return mutation.ttlMillis() == 0
@@ -167,11 +165,11 @@ public final class JavaDriver implements Driver {
         : change.expiringAfter(Duration.ofMillis(mutation.ttlMillis()));
   }
 
-  private static Value value(Request.Mutation mutation) {
+  static Value value(Request.Mutation mutation) {
     return Value.document(mutation.value()).withTtl(mutation.ttlMillis());
   }
 
-  private static Condition condition(Request.Mutation mutation) {
+  static Condition condition(Request.Mutation mutation) {
     try {
       return switch (mutation.guard()) {
         case NONE -> new Condition.Always();

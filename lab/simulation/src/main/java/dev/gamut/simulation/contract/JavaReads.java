@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The read paths of the Java client.
 record JavaReads(Gamut gamut, Duration deadline) {
-  private static final int PAGE_ROWS = 16;
+  static final int PAGE_ROWS = 16;
 
   Result read(Request.Read read, @Nullable SessionMarks session) {
     ReadTerms plain =

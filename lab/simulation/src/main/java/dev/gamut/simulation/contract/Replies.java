@@ -39,6 +39,8 @@ final class Replies {
               GamutException.InterruptedCallException _ ->
               Status.UNKNOWN;
           case GamutException.ChangesGoneException _ -> Status.GONE;
+          case GamutException.FencedException _ -> Status.FENCED;
+          case GamutException.TransactionConflictException _ -> Status.CONFLICT;
           case GamutException.ForbiddenException _ -> Status.FORBIDDEN;
           case GamutException.OverloadedException _ -> Status.OVERLOADED;
           case GamutException.UnavailableException _, GamutException.ReadOnlyException _ ->
@@ -144,13 +146,13 @@ final class Replies {
         values(change.siblingsBefore()));
   }
 
-  private static List<Result.Value> values(List<Item.Sibling> siblings) {
+  static List<Result.Value> values(List<Item.Sibling> siblings) {
     return siblings.stream()
         .map(each -> new Result.Value(each.value().bytes().toUtf8(), each.version().token()))
         .toList();
   }
 
-  private static Result.@Nullable Receipt receipt(@Nullable Receipt receipt) {
+  static Result.@Nullable Receipt receipt(@Nullable Receipt receipt) {
     return receipt == null
         ? null
         : new Result.Receipt(

@@ -46,11 +46,11 @@ final class SimulatedDriver implements Driver {
   private final ClientOptions options;
   private final SimulatedProcess process;
   private final SimulatedTarget target;
-  private final Map<Request.Release, JavaDriver> holders = new HashMap<>();
+  private final Map<Request.Release, Driver> holders = new HashMap<>();
   private final Map<String, MemoryBackup> backups = new HashMap<>();
   private @Nullable Client client;
 
-  private record Client(JavaDriver driver, JavaCommands commands) {}
+  private record Client(Driver driver, JavaCommands commands) {}
 
   SimulatedDriver(
       SimulatedTarget target,
@@ -146,7 +146,7 @@ final class SimulatedDriver implements Driver {
     if (request instanceof Request.Command command) {
       announceForce(command);
     }
-    JavaDriver sender =
+    Driver sender =
         request instanceof Request.Release release
             ? Objects.requireNonNull(holders.get(release))
             : client().driver();
@@ -179,7 +179,8 @@ final class SimulatedDriver implements Driver {
       Gamut gamut = Gamut.simulated(options, world, process.steps());
       client =
           new Client(
-              new JavaDriver(name(), node, gamut, options.deadline(), this::sleep),
+              new PublicApiDriver(
+                  new JavaDriver(name(), node, gamut, options.deadline(), this::sleep)),
               new JavaCommands(gamut, options.deadline(), this::sleep));
     }
     return client;

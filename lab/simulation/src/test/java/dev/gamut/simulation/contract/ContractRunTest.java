@@ -17,8 +17,7 @@ final class ContractRunTest {
   void everyGuaranteeIsExercisedAndHolds() {
     List<Report> reports = new ArrayList<>();
     StringBuilder violations = new StringBuilder();
-    for (int seed = 1; seed <= SEEDS; seed++) {
-      ContractRun run = new ContractRun(seed, Map.of(), true);
+    for (ContractRun run : runs()) {
       reports.add(run.run());
       reports.getLast().violations().forEach(each -> violations.append(run.describe(each)));
     }
@@ -31,5 +30,19 @@ final class ContractRunTest {
   void aSeedDeterminesTheRun() {
     assertEquals(
         new ContractRun(2, Map.of(), true).run(), new ContractRun(2, Map.of(), true).run());
+  }
+
+  /// Adds tables that so few random seeds may not exercise.
+  private static List<ContractRun> runs() {
+    List<ContractRun> runs = new ArrayList<>();
+    for (int seed = 1; seed <= SEEDS; seed++) {
+      runs.add(new ContractRun(seed, Map.of(), true));
+    }
+    for (int seed = 1; seed <= 3; seed++) {
+      runs.add(
+          new ContractRun(seed, Map.of("strategy", "single-leader", "acknowledge", "async"), true));
+      runs.add(new ContractRun(seed, Map.of("conflict", "last-writer-wins"), true));
+    }
+    return runs;
   }
 }

@@ -9,6 +9,7 @@ import dev.gamut.lab.faults.client.GrpcStubs;
 import dev.gamut.lab.faults.client.Login;
 import dev.gamut.model.Member;
 import dev.gamut.simulation.contract.JavaDriver;
+import dev.gamut.simulation.contract.PublicApiDriver;
 import dev.gamut.world.Credentials;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -64,8 +65,9 @@ public final class Drivers implements AutoCloseable {
     String token = login == null ? "" : login.token();
     return switch (name) {
       case "java" ->
-          new JavaDriver(
-              "java@" + node, node, clients.computeIfAbsent(member, this::connect), deadline);
+          new PublicApiDriver(
+              new JavaDriver(
+                  "java@" + node, node, clients.computeIfAbsent(member, this::connect), deadline));
       case "http" -> new HttpDriver(node, () -> new HttpExchange(http, url, token, deadline));
       case "grpc" -> new GrpcDriver(node, () -> new GrpcExchange(grpc, url, deadline));
       case "cli" -> new CliDriver(open(member, "java"), arguments(member), backups);

@@ -1,0 +1,245 @@
+package dev.gamut.simulation.contract;
+
+import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.client.KeyRange;
+import dev.gamut.client.PerItem;
+import dev.gamut.client.ReadOptions;
+import dev.gamut.client.ReadResult;
+import dev.gamut.client.Row;
+import dev.gamut.client.Scan;
+import dev.gamut.client.Session;
+import dev.gamut.client.Table;
+import dev.gamut.client.TransactionTable;
+import dev.gamut.client.WriteOptions;
+import dev.gamut.client.WriteResult;
+import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Request.Guard;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import dev.gamut.model.Change;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Sends every second request through the classes that applications use, such as [Table] and
+/// [Session], if they can express it. A [JavaDriver] sends the others. Thread-safe.
+public final class PublicApiDriver implements Driver {
+  private final JavaDriver core;
+  private final Gamut gamut;
+  private final Duration deadline;
+  private final AtomicLong calls = new AtomicLong();
+
+  /// Creates a driver that shares the client of another one.
+  public PublicApiDriver(JavaDriver core) {
+    this.core = core;
+    gamut = core.gamut;
+    deadline = core.deadline;
+  }
+
+  @Override
+  public String name() {
+    return core.name();
+  }
+
+  @Override
+  public String node() {
+    return core.node();
+  }
+
+  @Override
+  public Result call(Request request) {
+    Result result = calls.incrementAndGet() % 2 == 0 ? send(request) : Result.UNSUPPORTED;
+    return result.status() == Status.UNSUPPORTED ? core.call(request) : result;
+  }
+
+  private Result send(Request request) {
+    return switch (request) {
+      case Request.Read read ->
+          inSession(read.session(), tables -> read(read, tables.apply(read.table())));
+      case Request.Write write when write.attempt() == null ->
+          inSession(write.session(), tables -> write(write, tables));
+      default -> Result.UNSUPPORTED;
+    };
+  }
+
+  private Result inSession(@Nullable String token, Function<Function<String, Table>, Result> call) {
+    Session session = token == null || token.isEmpty() ? gamut.session() : gamut.session(token);
+    Result result;
+    try {
+      result =
+          call.apply(
+              name -> (token == null ? gamut.table(name) : session.table(name)).within(deadline));
+    } catch (GamutException e) {
+      result = Replies.failure(e);
+    }
+    return token == null ? result : result.inSession(session.token());
+  }
+
+  private static Result read(Request.Read read, Table table) {
+    ReadOptions options =
+        ReadOptions.DEFAULT
+            .at(read.level().isEmpty() ? Level.OF_TABLE : Level.parse(read.level()))
+            .quorum(read.quorum())
+            .withReceipt();
+    List<Key> keys = read.keys().stream().map(Keys::parse).toList();
+    return switch (read.path()) {
+      case GET -> single(readItem(read.keys().getFirst(), table.get(keys.getFirst(), options)));
+      case BATCH -> batch(read.keys(), table.getAll(keys, options), PublicApiDriver::readItem);
+      case SCAN ->
+          read.argument().contains("-")
+              ? Result.UNSUPPORTED
+              : pages(table.scan(prefix(read.argument())).with(options));
+      case COUNT -> Result.ok(List.of(), "" + table.scan().with(options).stream().count());
+      case QUERY ->
+          Result.ok(
+              JavaReads.items(
+                  table.query(read.argument()).equalTo(1).with(options).stream().toList()),
+              "");
+      default -> Result.UNSUPPORTED;
+    };
+  }
+
+  private static KeyRange prefix(String text) {
+    if (text.isEmpty()) {
+      return KeyRange.all();
+    }
+    String[] parts = text.split("/", 2);
+    return parts.length == 1 ? KeyRange.prefix(text) : KeyRange.within(parts[0], parts[1]);
+  }
+
+  private static Result pages(Scan<Row> scan) {
+    Scan.Page<Row> page = scan.page(JavaReads.PAGE_ROWS);
+    List<Row> rows = new ArrayList<>(page.items());
+    while (page.next().isPresent()) {
+      page = scan.page(JavaReads.PAGE_ROWS, page.next().orElseThrow());
+      rows.addAll(page.items());
+    }
+    return Result.ok(JavaReads.items(rows), "");
+  }
+
+  private Result write(Request.Write write, Function<String, Table> tables) {
+    Table table = tables.apply(write.table());
+    WriteOptions options = WriteOptions.DEFAULT.quorum(write.quorum()).withReceipt();
+    List<Request.Mutation> mutations = write.mutations();
+    return switch (write.form()) {
+      case SINGLE -> write(mutations.getFirst(), table, options);
+      case BATCH ->
+          batch(
+              mutations.stream().map(Request.Mutation::key).toList(),
+              table.putAll(JavaDriver.entries(mutations), options),
+              PublicApiDriver::writtenItem);
+      case TRANSACTION -> transact(write, tables);
+    };
+  }
+
+  /// The results of changes and increments have no receipt, which the checker needs.
+  private static Result write(Request.Mutation mutation, Table table, WriteOptions plain) {
+    Key key = Keys.parse(mutation.key());
+    WriteOptions options = plain.when(JavaDriver.condition(mutation));
+    return switch (mutation.action()) {
+      case PUT ->
+          single(writtenItem(mutation.key(), table.put(key, JavaDriver.value(mutation), options)));
+      case DELETE -> single(writtenItem(mutation.key(), table.delete(key, options)));
+      default -> Result.UNSUPPORTED;
+    };
+  }
+
+  private Result transact(Request.Write write, Function<String, Table> tables) {
+    if (write.mutations().stream()
+        .anyMatch(
+            each -> EnumSet.of(Guard.CONTEXT, Guard.VERSION, Guard.FENCE).contains(each.guard()))) {
+      return Result.UNSUPPORTED;
+    }
+    return gamut.inTransaction(
+        deadline,
+        transaction -> {
+          TransactionTable<Value> table = transaction.in(tables.apply(write.table()));
+          if (!write.mutations().stream().allMatch(each -> isSatisfied(each, table))) {
+            return Result.of(Status.CONDITION_FAILED, "");
+          }
+          List<Runnable> steps = new ArrayList<>();
+          write.mutations().forEach(each -> steps.add(() -> apply(each, table)));
+          if (write.witness()
+              instanceof Request.Witness(String name, String key, boolean isFirst)) {
+            steps.add(
+                isFirst ? 0 : steps.size(),
+                () -> transaction.in(tables.apply(name)).change(key, Change.add(1)));
+          }
+          steps.forEach(Runnable::run);
+          return Result.of(Status.OK, "");
+        });
+  }
+
+  private static boolean isSatisfied(Request.Mutation mutation, TransactionTable<Value> table) {
+    if (mutation.guard() == Guard.NONE) {
+      return true;
+    }
+    Optional<String> found =
+        table.get(Keys.parse(mutation.key())).map(value -> value.bytes().toUtf8());
+    return mutation.guard() == Guard.VALUE
+        ? found.equals(Optional.of(mutation.token()))
+        : found.isPresent() == (mutation.guard() == Guard.PRESENT);
+  }
+
+  private static void apply(Request.Mutation mutation, TransactionTable<Value> table) {
+    Key key = Keys.parse(mutation.key());
+    switch (mutation.action()) {
+      case PUT, RESTORE -> table.put(key, JavaDriver.value(mutation));
+      case CHANGE -> table.change(key, JavaDriver.fieldChange(mutation));
+      case DELETE -> table.delete(key);
+      case INCREMENT -> table.change(key, Change.add(Long.parseLong(mutation.value())));
+      case CHECK -> {}
+    }
+  }
+
+  private static Result single(Result.Item item) {
+    return new Result(item.status(), "", List.of(item), null, "");
+  }
+
+  private static <T> Result batch(
+      List<String> keys, List<PerItem<T>> results, BiFunction<String, T, Result.Item> convert) {
+    List<Result.Item> items = new ArrayList<>();
+    String message = "";
+    for (int i = 0; i < keys.size(); i++) {
+      try {
+        items.add(convert.apply(keys.get(i), results.get(i).get()));
+      } catch (GamutException e) {
+        Result failure = Replies.failure(e);
+        items.add(new Result.Item(keys.get(i), failure.status(), List.of(), "", null));
+        message = failure.message();
+      }
+    }
+    return new Result(Status.OK, message, items, null, "");
+  }
+
+  private static Result.Item readItem(String key, ReadResult read) {
+    return new Result.Item(
+        key,
+        Status.OK,
+        Replies.values(read.siblings()),
+        read.isPresent() ? read.context().token() : "",
+        Replies.receipt(read.receipt().orElse(null)));
+  }
+
+  private static Result.Item writtenItem(String key, WriteResult write) {
+    Result.Receipt receipt = Replies.receipt(write.receipt().orElse(null));
+    if (write instanceof WriteResult.Applied applied) {
+      return new Result.Item(
+          key, Status.OK, List.of(new Result.Value("", applied.version().token())), "", receipt);
+    }
+    Status status =
+        write instanceof WriteResult.Rejected ? Status.CONDITION_FAILED : Status.UNKNOWN;
+    return new Result.Item(key, status, List.of(), "", receipt);
+  }
+}
