@@ -168,9 +168,6 @@ public final class ChangeEvent {
 
   /// Returns the position from which to resume after this change. It is valid in any client and on
   /// any node.
-  ///
-  /// The changes that a transaction made in one partition share a position, which advances only
-  /// with the last of them. Resuming from an earlier one delivers all of them again.
   public ChangePosition position() {
     return change.position();
   }

@@ -1,6 +1,5 @@
 package dev.gamut.client;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.model.ChangePosition;
@@ -94,8 +93,7 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
       return Optional.empty();
     }
     position = next.position();
-    isPositionExact =
-        !next.next().equals(next.read().partitions().getOrDefault(next.partition(), Bytes.EMPTY));
+    isPositionExact = next.endsRecord();
     return Optional.of(new ChangeEvent(next));
   }
 
@@ -107,18 +105,13 @@ public final class Changes implements Iterable<ChangeEvent>, AutoCloseable {
   }
 
   /// Returns the position after the last delivered change, from which another reader can resume.
-  /// See [#isPositionExact].
   public ChangePosition position() {
     return position;
   }
 
-  /// Returns whether a reader can resume from [#position] without receiving an already delivered
-  /// change again.
-  ///
-  /// Changes that were committed together, by a transaction or in one batch, have no positions
-  /// between them. This method returns false until the last of them has been delivered. They are
-  /// already buffered, so [#poll] returns them without waiting. To stop without redelivery,
-  /// continue polling until this method returns true.
+  /// Returns false between changes that were committed together and are already buffered, so that
+  /// [#poll] returns the next one without waiting. From such a [#position], only readers of release
+  /// 0.5.0 or of a convergent table receive the earlier ones again.
   public boolean isPositionExact() {
     return isPositionExact;
   }

@@ -9,6 +9,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -142,8 +143,9 @@ public record ChangePosition(
   /// Returns this position restricted to one partition.
   public ChangePosition of(PartitionId partition) {
     Bytes position = partitions.get(partition);
-    ChangePosition none =
-        new ChangePosition(Kind.OF_TABLE, table, new TreeMap<>(), UndoMark.of(this));
+    SortedMap<PartitionId, ChangeWitness> marks = marks();
+    marks.tailMap(PartialRecord.FIRST).keySet().retainAll(List.of(PartialRecord.key(partition)));
+    ChangePosition none = new ChangePosition(Kind.OF_TABLE, table, new TreeMap<>(), marks);
     return position == null ? none : none.with(partition, position, witnesses.get(partition));
   }
 
@@ -154,11 +156,18 @@ public record ChangePosition(
     }
     Bytes body = encode(witnesses);
     if (body.length() > WITNESSED_SIZE_MAX) {
-      body = encode(UndoMark.of(this));
+      body = encode(marks());
     }
     byte[] all =
         new ByteWriter(4 + body.length()).i32(Crc32c.of(body)).raw(body).take().toByteArray();
     return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
+  }
+
+  /// Returns the witnesses that stand for an [UndoMark] or a [PartialRecord].
+  private SortedMap<PartitionId, ChangeWitness> marks() {
+    SortedMap<PartitionId, ChangeWitness> marks = new TreeMap<>(UndoMark.of(this));
+    marks.putAll(witnesses.tailMap(PartialRecord.FIRST));
+    return marks;
   }
 
   private Bytes encode(SortedMap<PartitionId, ChangeWitness> included) {

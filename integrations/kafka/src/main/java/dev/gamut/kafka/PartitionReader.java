@@ -255,7 +255,7 @@ final class PartitionReader {
     }
   }
 
-  /// Publishes changes that were committed together. Only the last record has the new offset.
+  /// Publishes changes that were committed together.
   private void publish(List<ChangeEvent> group, Offset next) throws InterruptedException {
     List<ChangeEvent> wanted =
         group.stream()
@@ -265,9 +265,9 @@ final class PartitionReader {
     long bytes = 0;
     for (int i = 0; i < wanted.size(); i++) {
       ChangeEvent change = wanted.get(i);
-      records.addAll(
-          events.change(
-              change, isAheadOfSnapshot(change), offset, i == wanted.size() - 1 ? next : offset));
+      Offset after = i == wanted.size() - 1 ? next : offset.at(change.position());
+      records.addAll(events.change(change, isAheadOfSnapshot(change), offset, after));
+      offset = after;
       bytes += size(change.siblingsBefore()) + size(change.siblings());
     }
     offset = next;

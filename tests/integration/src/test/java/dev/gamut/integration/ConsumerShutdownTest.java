@@ -136,7 +136,6 @@ final class ConsumerShutdownTest {
     released.complete(null);
   }
 
-  /// The changes of one log entry have no positions between them.
   @Test
   void aStopWithinATransactionHandlesTheRestOfIt() throws Exception {
     Table table = table("together");

@@ -8,6 +8,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeWitness;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.PartialRecord;
 import org.jspecify.annotations.Nullable;
 
 /// A change of a key of a table.
@@ -19,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param read up to where the other partitions had been read; the key's too, if `next` is not
 ///   behind this change
 /// @param partition the key's
-/// @param next behind this change there. Of those that a transaction makes together only the last
-///   is behind them, so that whoever goes on from another gets all of them again
+/// @param next the partition's position after this change. Within a record, it is a
+///   [PartialRecord], or in a convergent table the position before the record
 public record TableChange(
     Key key,
     HybridTime time,
@@ -32,7 +33,18 @@ public record TableChange(
     Bytes next) {
   /// Who goes on from here gets what comes next.
   public ChangePosition position() {
-    boolean isBeforeAll = next.equals(read.partitions().get(partition));
-    return isBeforeAll ? read : read.with(partition, next, ChangeWitness.of(next, time));
+    PartialRecord part = PartialRecord.decode(next);
+    Bytes reached = part == null ? next : read.partitions().getOrDefault(partition, Bytes.EMPTY);
+    boolean isBeforeAll = reached.equals(read.partitions().get(partition));
+    return PartialRecord.set(
+        isBeforeAll ? read : read.with(partition, reached, ChangeWitness.of(reached, time)),
+        partition,
+        part);
+  }
+
+  /// Returns whether this is the last of the changes that were stored together.
+  public boolean endsRecord() {
+    return PartialRecord.decode(next) == null
+        && !next.equals(read.partitions().getOrDefault(partition, Bytes.EMPTY));
   }
 }

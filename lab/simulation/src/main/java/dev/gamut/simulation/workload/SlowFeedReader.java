@@ -1,10 +1,8 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
-import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
@@ -16,10 +14,8 @@ import dev.gamut.model.Key;
 import dev.gamut.simulation.workload.ItemLog.ItemId;
 import dev.gamut.simulation.workload.ItemLog.State;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Consumes the change feed of [MixedItems] in small pages. It pauses with changes buffered, saves
@@ -38,14 +34,9 @@ final class SlowFeedReader extends SlowReader {
   /// The last write of an item that was delivered, and whether its removal was delivered since.
   private record Cursor(State state, boolean isRemoved) {}
 
-  private record Event(Key key, Version version, boolean isRemoval) {}
-
   /// The consumer's state. Its collections are only looked up.
   private static final class Progress {
     final Map<Key, Cursor> cursors = new HashMap<>();
-
-    /// Delivered changes that have no position behind them, and so may be delivered again.
-    final Set<Event> repeatable = new HashSet<>();
 
     ChangePosition position;
 
@@ -59,7 +50,6 @@ final class SlowFeedReader extends SlowReader {
     Progress copy() {
       Progress copy = new Progress(ChangePosition.parse(position.toString()));
       copy.cursors.putAll(cursors);
-      copy.repeatable.addAll(repeatable);
       copy.hasGap = hasGap;
       return copy;
     }
@@ -170,14 +160,7 @@ final class SlowFeedReader extends SlowReader {
   }
 
   private void consume(TableChange change) {
-    Event event = new Event(change.key(), change.version(), change.after() == null);
-    if (!progress.repeatable.contains(event)) {
-      advance(new ItemId(MixedItems.ORDERS, change.key()), change.before(), change.after());
-    }
-    Bytes before = change.read().partitions().getOrDefault(change.partition(), Bytes.EMPTY);
-    if (change.next().equals(before)) {
-      progress.repeatable.add(event);
-    }
+    advance(new ItemId(MixedItems.ORDERS, change.key()), change.before(), change.after());
     progress.position = change.position();
   }
 

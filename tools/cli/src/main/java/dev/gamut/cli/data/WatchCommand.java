@@ -88,11 +88,7 @@ public final class WatchCommand extends DataCommand.OfTable {
       Progress progress = new Progress(changes.position());
       try (Interruption _ = new Interruption(progress::stop)) {
         ExitCode code = print(changes, progress, waitNanos);
-        if (!changes.isPositionExact()) {
-          output.progress(
-              "warning: --limit ended within a transaction or batch,"
-                  + " which is repeated when you resume");
-        }
+
         progress.report();
         return code;
       }

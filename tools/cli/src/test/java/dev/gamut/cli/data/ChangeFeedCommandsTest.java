@@ -1,6 +1,7 @@
 package dev.gamut.cli.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.cli.Main;
@@ -64,7 +65,10 @@ final class ChangeFeedCommandsTest {
             });
     table.put("last", "1");
     String limited = NODE.run("watch", "watched", "--from", "start", "--limit", "1").err();
-    assertTrue(limited.contains("repeated when you resume"), limited);
+    String within = limited.strip().replaceAll("(?s).*\\s", "");
+    assertNotEquals(
+        NODE.run("watch", "watched", "--from", "start", "--limit", "1").out(),
+        NODE.run("watch", "watched", "--from", within, "--limit", "1").out());
     Path errors = folder.resolve("errors");
     Process watch =
         new ProcessBuilder(

@@ -11,6 +11,7 @@ import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.ChangeRecord.ItemChange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.PartialRecord;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.wire.Result;
@@ -84,10 +85,18 @@ final class ChangePage {
       FollowedPartition partition, ChangeRecord record, ChangePosition before, Bytes behind)
       throws MalformedException {
     List<ItemChange> all = record.changes();
-    Dot dot = new Dot(partition.origin, PartitionPosition.read(behind).lastRead());
-    for (int i = 0; i < all.size(); i++) {
+    PartitionPosition end = PartitionPosition.read(behind);
+    Dot dot = new Dot(partition.origin, end.lastRead());
+    PartialRecord delivered = PartialRecord.in(before, partition.id, end, record.time());
+    for (int i = Math.clamp(delivered.count(), 0, all.size()); i < all.size(); i++) {
       ItemChange change = all.get(i);
-      boolean isLast = i == all.size() - 1;
+      Bytes next = behind;
+      if (i < all.size() - 1) {
+        next =
+            partition.isOrdered
+                ? delivered.withCount(i + 1L).encode()
+                : before.partitions().getOrDefault(partition.id, Bytes.EMPTY);
+      }
       changes.add(
           new TableChange(
               Key.atPlace(partitionBy, change.encodedKey()),
@@ -97,7 +106,7 @@ final class ChangePage {
               version(record, i, dot),
               before,
               partition.id,
-              isLast ? behind : before.partitions().getOrDefault(partition.id, Bytes.EMPTY)));
+              next));
     }
   }
 
