@@ -1,6 +1,9 @@
 package dev.gamut.client;
 
 import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionDescriptor;
@@ -10,6 +13,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.UndoMark;
 import dev.gamut.model.Value;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -71,7 +75,18 @@ final class ConsumerPositions {
     return all;
   }
 
-  private TableLineage lineage() {
+  /// An outdated catalog lacks the table of a later position, so only the leader's can show that a
+  /// position is gone.
+  private TableLineage lineage(ChangePosition wanted, Collection<ChangePosition> saved) {
+    TableLineage known = gamut.table(table).lineage();
+    if (known.at(wanted) != null && saved.stream().allMatch(each -> known.at(each) != null)) {
+      return known;
+    }
+    Reply reply = gamut.call(TableBoundCall.confirmingCatalog(table, gamut.deadline().toNanos()));
+    if (reply instanceof Reply.Failed(Failure why)
+        && why.reason() != Failure.Reason.NO_SUCH_TABLE) {
+      throw GamutException.of(why);
+    }
     return gamut.table(table).lineage();
   }
 
@@ -79,8 +94,8 @@ final class ConsumerPositions {
   ///
   /// @param from where it begins when it runs for the first time
   Stage stage(ChangePosition from) {
-    TableLineage lineage = lineage();
     Map<Key, ChangePosition> saved = all();
+    TableLineage lineage = lineage(from, saved.values());
     ChangePosition noted = saved.get(stageKey());
     ChangePosition resumed = lineage.resumeAt(noted, saved.values());
     if ((resumed != null && lineage.at(resumed) == null)
@@ -161,7 +176,8 @@ final class ConsumerPositions {
 
   /// See [ChangeConsumer#restart].
   void restart(ChangePosition position) {
-    TableLineage lineage = lineage();
+    Map<Key, ChangePosition> before = all();
+    TableLineage lineage = lineage(position, before.values());
     dev.gamut.model.Table described = lineage.at(position);
     if (described == null) {
       throw new IllegalArgumentException(
@@ -170,7 +186,7 @@ final class ConsumerPositions {
               + "; it is from another table, or from an earlier table with the same name");
     }
     Documents<String> saved = positions.as(Codec.text());
-    Map<Key, ChangePosition> before = all();
+
     if (TableLineage.hasPredecessor(lineage.newest().spec())
         || before.values().stream().anyMatch(each -> lineage.at(each) == null)) {
       before.forEach(

@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNullElse;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.connector.Upserts;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Table;
@@ -35,6 +38,7 @@ import org.slf4j.LoggerFactory;
 /// table, so the owner of partition 0 selects it, and the others wait for a committed offset.
 final class TableFollower {
   static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final Duration CONFIRMATION = Duration.ofSeconds(30);
   private static final Logger LOG = LoggerFactory.getLogger(TableFollower.class);
 
   private final Gamut gamut;
@@ -112,7 +116,8 @@ final class TableFollower {
     };
   }
 
-  /// Returns null while another task selects the table at which the connector starts.
+  /// Returns null while another task selects the table at which the connector starts, or while the
+  /// catalog may be outdated.
   private @Nullable Stage stage(TableLineage lineage) {
     Map<Integer, Offset> saved = committed(lineage);
     UUID cluster = gamut.catalog().cluster();
@@ -128,8 +133,8 @@ final class TableFollower {
     }
     saved.values().removeIf(each -> !each.table().equals(latest.table()));
     if (saved.values().stream().filter(Offset::isFinal).count() < latest.partitions()) {
-      return new Stage(
-          cluster, require(lineage.at(ChangePosition.of(latest.table()))), latest.start(), saved);
+      Table table = require(lineage.at(ChangePosition.of(latest.table())), lineage);
+      return table == null ? null : new Stage(cluster, table, latest.start(), saved);
     }
     Table next =
         lineage.tables().stream()
@@ -138,11 +143,11 @@ final class TableFollower {
             .orElse(null);
     boolean isComplete =
         saved.values().stream().allMatch(each -> each.phase() == Offset.Phase.ENDED);
-    return new Stage(
-        cluster,
-        require(next),
-        isComplete ? Offset.Start.CHANGES : Offset.Start.RESNAPSHOT,
-        Map.of());
+    next = require(next, lineage);
+    return next == null
+        ? null
+        : new Stage(
+            cluster, next, isComplete ? Offset.Start.CHANGES : Offset.Start.RESNAPSHOT, Map.of());
   }
 
   private @Nullable Stage firstStage(UUID cluster, TableLineage lineage) {
@@ -158,8 +163,16 @@ final class TableFollower {
     return new Stage(cluster, initial, Offset.Start.SNAPSHOT, Map.of());
   }
 
-  private Table require(@Nullable Table table) {
-    if (table == null) {
+  /// Returns whether the catalog leader confirms a lineage.
+  private boolean isCurrent(TableLineage lineage) {
+    Reply reply = gamut.call(TableBoundCall.confirmingCatalog(name, CONFIRMATION.toNanos()));
+    return reply instanceof Reply.Failed(Failure why)
+        && why.reason() == Failure.Reason.NO_SUCH_TABLE
+        && gamut.table(name).lineage().equals(lineage);
+  }
+
+  private @Nullable Table require(@Nullable Table table, TableLineage lineage) {
+    if (table == null && isCurrent(lineage)) {
       throw changesMissed(
           name, "it was dropped, renamed, restored or replaced, and its earlier changes are gone");
     }

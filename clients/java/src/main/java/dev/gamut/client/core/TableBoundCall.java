@@ -24,4 +24,10 @@ public record TableBoundCall(TableId id, Call.OfTable call) implements Call {
   public long timeoutNanos() {
     return call.timeoutNanos();
   }
+
+  /// Returns a call that fetches the catalog from its leader. It then fails with
+  /// [Failure.Reason#NO_SUCH_TABLE], because no table has the ID that it specifies.
+  public static Call confirmingCatalog(String table, long timeoutNanos) {
+    return new TableBoundCall(TableId.CATALOG, new Call.GetTable(table, timeoutNanos));
+  }
 }

@@ -76,7 +76,11 @@ public final class CatalogRefresh {
   /// Only the leader can confirm that a table is missing, so a slow one gets more time for that.
   private void heard(ClientCore.Asked asked, boolean isLeaderSlow, Consumer<Knowledge> found) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
-    if (!isLeaderSlow || ClientCore.tableOf(asked.call()) == null || asked.in(view) != null) {
+    boolean lacksTable =
+        (ClientCore.tableOf(asked.call()) != null && asked.in(view) == null)
+            || ClientCore.otherTablesOf(asked.call()).stream()
+                .anyMatch(name -> view.table(name) == null);
+    if (!isLeaderSlow || !lacksTable) {
       found.accept(Knowledge.HEARD);
       return;
     }

@@ -450,7 +450,7 @@ public final class ClientCore {
   }
 
   /// Those of a transaction besides [#tableOf].
-  private static List<String> otherTablesOf(Call call) {
+  static List<String> otherTablesOf(Call call) {
     return switch (call) {
       case Call.Named(Call write, var unused, var unused2) -> otherTablesOf(write);
       case Call.Transact transact -> transact.parts().stream().map(Call.Part::table).toList();

@@ -8,12 +8,18 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Who may say that a table is not there.
 final class CatalogRefreshTest {
@@ -60,8 +66,10 @@ final class CatalogRefreshTest {
     assertTrue(failure.message().contains("no leader"), failure.message());
   }
 
-  @Test
-  void aSlowLeaderIsAwaitedToConfirmThatATableIsMissing() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSlowLeaderIsAwaitedToConfirmThatATableIsMissing(boolean isInTransaction) {
+    cluster.add(ToyCluster.spec("new", PartitionBy.HASH, 1, List.of()), 90);
     cluster.warm();
     ToyNode leader = cluster.node(1);
     leader.script =
@@ -70,7 +78,15 @@ final class CatalogRefreshTest {
             cluster.aboutCatalog(leader, received);
           }
         };
-    cluster.submit(new Call.GetTable("none", 5 * ToyCluster.SECOND));
+    long timeoutNanos = 5 * ToyCluster.SECOND;
+    List<Call.Part> parts =
+        Stream.of("new", "none")
+            .map(table -> new Call.Part(table, Key.of("k"), new Condition.Absent(), null))
+            .toList();
+    cluster.submit(
+        isInTransaction
+            ? new Call.Transact(parts, WriteTerms.within(timeoutNanos))
+            : new Call.GetTable("none", timeoutNanos));
     cluster.world.runMillis(3_000);
     List.copyOf(leader.unanswered).forEach(held -> cluster.aboutCatalog(leader, held));
     leader.script = received -> cluster.aboutCatalog(leader, received);
