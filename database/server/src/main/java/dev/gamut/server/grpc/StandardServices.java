@@ -58,9 +58,9 @@ public final class StandardServices {
         .build();
   }
 
-  /// The standard health service, for load balancers and orchestrators: SERVING when `/health`
-  /// answers 200. It knows the whole node, named by the empty text, and `gamut.v1.Gamut`, which are
-  /// one.
+  /// The standard health service, for load balancers and orchestrators: SERVING when `/health` or
+  /// `/readyz` answers 200. It knows the whole node, named by the empty text, and `gamut.v1.Gamut`,
+  /// which are one.
   private static final class HealthService extends HealthGrpc.HealthImplBase {
     private static final long LOOK_MILLIS = 1_000;
 

@@ -121,7 +121,12 @@ final class Probes {
   }
 
   CompletableFuture<Boolean> isServing() {
-    return mode().thenApply(Probes::serves);
+    return mode()
+        .thenCompose(
+            mode ->
+                mode.equals(Mode.CATCHING_UP.label())
+                    ? isReadyInIsolation()
+                    : CompletableFuture.completedFuture(serves(mode)));
   }
 
   private CompletableFuture<String> mode() {

@@ -196,9 +196,15 @@ final class Startup {
       return of(node.member(), LocalTls.sockets(node)) == SERVING;
     }
 
+    /// An isolated node cannot finish catching up, so it counts as serving once it is ready.
     static Health of(MemberAddress member, NodeSockets port) {
+      Health health = probe(member, port, "/health");
+      return health == CATCHING_UP && probe(member, port, "/readyz") == SERVING ? SERVING : health;
+    }
+
+    private static Health probe(MemberAddress member, NodeSockets port, String path) {
       try {
-        HttpURLConnection connection = port.http(member.httpAddress(), "/health");
+        HttpURLConnection connection = port.http(member.httpAddress(), path);
         try {
           if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
             return SERVING;

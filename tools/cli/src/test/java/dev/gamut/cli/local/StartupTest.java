@@ -8,10 +8,19 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.cli.certificate.NodeSockets;
 import dev.gamut.cli.local.Startup.Health;
+import dev.gamut.client.EmbeddedCluster;
+import dev.gamut.client.EmbeddedConfig;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.core.Call;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableSpec;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.testing.FreePorts;
 import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 final class StartupTest {
   @Test
@@ -46,5 +55,41 @@ final class StartupTest {
     assertEquals(
         "n1, which is not serving yet; it last logged: mode-changed mode=recovering",
         Startup.waitedFor("n1", Health.NOT_SERVING, "mode-changed mode=recovering"));
+  }
+
+  @Test
+  @Tag("slow")
+  @Timeout(60)
+  void anIsolatedNodeHasStartedAlthoughItCannotFinishARebuild() throws IOException {
+    try (EmbeddedCluster cluster =
+        Gamut.embedded(EmbeddedConfig.inMemory().withNodes(3).withHttp())) {
+      var _ = cluster.client().createTable(TableSpec.local("t").withPartitions(3));
+      var table = cluster.client().createTable(TableSpec.leaderless("r").withPartitions(1));
+      PartitionDescriptor partition = table.lineage().newest().partitions().getFirst();
+      NodeId node = new NodeId(1);
+      int port = Integer.parseInt(cluster.httpAddresses().getFirst().replaceAll(".*:", ""));
+      MemberAddress member = new MemberAddress(node, "127.0.0.1", FreePorts.next(), port);
+      cluster.stop(3);
+      long timeoutNanos = TimeUnit.SECONDS.toNanos(30);
+      var _ =
+          cluster
+              .client()
+              .call(
+                  new Call.RebuildReplica(
+                      partition.id(), node, partition.originOf(node), true, timeoutNanos));
+      assertReaches(Health.CATCHING_UP, member, cluster.client());
+
+      cluster.stop(2);
+
+      assertReaches(Health.SERVING, member, cluster.client());
+    }
+  }
+
+  private static void assertReaches(Health expected, MemberAddress member, Gamut client) {
+    long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+    while (Health.of(member, NodeSockets.PLAIN) != expected && System.nanoTime() < deadlineNanos) {
+      var _ = client.catalog();
+    }
+    assertEquals(expected, Health.of(member, NodeSockets.PLAIN));
   }
 }
