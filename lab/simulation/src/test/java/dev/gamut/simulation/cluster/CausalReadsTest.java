@@ -424,26 +424,6 @@ final class CausalReadsTest {
     assertEquals("found", reader.readCause());
   }
 
-  @Test
-  void anIncrementWithoutAQuorumPassesNothingOnWhileItIsRetried() {
-    cluster.create(leaderless("sums", 1).with(new Quorums(1, 3, false, ConflictPolicy.COUNTER)));
-    writeCause(ordered());
-    var one = Change.add(BigDecimal.ONE);
-    author.write(
-        ISOLATED, new Call.Update("sums", Key.of("other"), one, ALWAYS, author.writing(1)));
-    world.network().between(nodes.get(1), nodes.get(2), LinkProfile.remote(SECOND / 20));
-
-    clients
-        .get(MAJORITY)
-        .submit(new Call.Update("sums", KEY, one, ALWAYS, author.writing(0)), _ -> {});
-    for (int i = 0; i < 100; i++) {
-      world.runFor(SECOND / 20);
-      assertEquals("missing", reader.get(MAJORITY, "sums", KEY, Level.session()));
-    }
-
-    assertEquals("missing", reader.readCause());
-  }
-
   /// Lets the reader observe a key while a write of it is in flight.
   private Reply observeDuring(Call write, Runnable meanwhile) {
     world.network().between(nodes.get(1), nodes.get(2), LinkProfile.remote(SECOND / 5));
@@ -486,18 +466,20 @@ final class CausalReadsTest {
     }
   }
 
-  @Test
-  void aResetWithAnUnreachablePastPassesNothingOn() {
-    cluster.create(leaderless("sums", 1).with(new Quorums(2, 2, false, ConflictPolicy.COUNTER)));
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRejectedResetOrIncrementPassesNothingOnWhileItIsRetried(boolean isReset) {
+    cluster.create(
+        leaderless("sums", 1).with(new Quorums(2, isReset ? 2 : 3, false, ConflictPolicy.COUNTER)));
     writeCause(ordered());
     var one = Change.add(BigDecimal.ONE);
     author.write(ISOLATED, new Call.Update("sums", KEY, one, ALWAYS, author.writing(1)));
     world.network().between(nodes.get(1), nodes.get(2), LinkProfile.remote(SECOND / 20));
 
     List<Reply> replies = new ArrayList<>();
-    clients
-        .get(MAJORITY)
-        .submit(new Call.Delete("sums", KEY, ALWAYS, author.writing(0)), replies::add);
+    Call reset = new Call.Delete("sums", KEY, ALWAYS, author.writing(0));
+    Call increment = new Call.Update("sums", KEY, one, ALWAYS, author.writing(0));
+    clients.get(MAJORITY).submit(isReset ? reset : increment, replies::add);
     while (replies.isEmpty()) {
       world.runFor(SECOND / 20);
       assertEquals("missing", reader.get(MAJORITY, "sums", KEY, Level.session()));
