@@ -93,5 +93,8 @@ public interface Connection {
     default long clusterRoundTripNanos() {
       return 0;
     }
+
+    /// Replaces the [#clusterRoundTripNanos] of a handshake with a later report.
+    default void setClusterRoundTrip(long nanos) {}
   }
 }

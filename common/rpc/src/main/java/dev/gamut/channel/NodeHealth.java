@@ -82,10 +82,6 @@ final class NodeHealth {
     return failures == 0 ? roundTrip.nanos() : 0;
   }
 
-  boolean isRoundTripKnown() {
-    return roundTrip.isKnown();
-  }
-
   /// Records that a connection has opened.
   void connected(long elapsedNanos) {
     if (!roundTrip.isKnown()) {

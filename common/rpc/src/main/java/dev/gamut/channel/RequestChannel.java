@@ -221,11 +221,6 @@ public final class RequestChannel {
     return health.roundTripNanos();
   }
 
-  /// Returns the measured round trip or, before the first connection, that between the nodes.
-  long expectedRoundTripNanos() {
-    return health.isRoundTripKnown() ? roundTripNanos() : channels.dialer().clusterRoundTripNanos();
-  }
-
   /// Returns whether no request is queued or in flight.
   public boolean isIdle() {
     return waiting.isEmpty() && slots.count() == 0;

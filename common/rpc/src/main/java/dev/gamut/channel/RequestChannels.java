@@ -75,11 +75,16 @@ public final class RequestChannels {
     roundTripNanosMin = nanos;
   }
 
-  /// Extends a timeout by a number of round trips to the most distant node.
+  /// Records the round trip that a node has reported to its most distant peer.
+  public void setClusterRoundTrip(long nanos) {
+    dialer().setClusterRoundTrip(nanos);
+  }
+
+  /// Extends a timeout by a number of the longest round trips to or between the nodes.
   public long withRoundTrips(long nanos, int count) {
-    long longest = roundTripNanosMin.getAsLong();
+    long longest = Math.max(roundTripNanosMin.getAsLong(), dialer().clusterRoundTripNanos());
     for (RequestChannel channel : byAddress.values()) {
-      longest = Math.max(longest, channel.expectedRoundTripNanos());
+      longest = Math.max(longest, channel.roundTripNanos());
     }
     return nanos + count * longest;
   }

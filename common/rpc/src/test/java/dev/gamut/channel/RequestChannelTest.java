@@ -50,12 +50,18 @@ final class RequestChannelTest {
     private final List<Long> unanswered = new ArrayList<>();
     private boolean isAccepting = true;
     private boolean isSilent;
+    private long clusterRoundTripNanos;
 
     /// What the frame that came last says.
     private long sentNanos = SendTime.UNKNOWN;
 
     /// What this node's clock is ahead of the client's; [SendTime#UNKNOWN] if it tells no time.
     private long aheadNanos = SendTime.UNKNOWN;
+
+    @Override
+    public long clusterRoundTripNanos() {
+      return clusterRoundTripNanos;
+    }
 
     @Override
     public long acceptedAtNanos() {
@@ -387,6 +393,14 @@ final class RequestChannelTest {
     node.answer();
     channels.expectRoundTrip(() -> 800 * MILLI);
     assertTrue(isAwaitedFor(4_000 * MILLI));
+  }
+
+  @Test
+  void aNearbyNodeGetsTimeToReachItsDistantPeers() {
+    ask(CARTS, 1);
+    node.answer();
+    node.clusterRoundTripNanos = 800 * MILLI;
+    assertEquals(1_600 * MILLI, channels.withRoundTrips(0, 2));
   }
 
   private boolean isAwaitedFor(long nanos) {

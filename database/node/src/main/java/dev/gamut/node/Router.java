@@ -17,7 +17,6 @@ import dev.gamut.node.forwarding.ForwardedCall;
 import dev.gamut.node.forwarding.RequestForwarder;
 import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.metrics.StatusBuilder;
-import dev.gamut.node.request.Access;
 import dev.gamut.node.request.DegradedCall;
 import dev.gamut.node.request.GenerationCheck;
 import dev.gamut.node.request.RestoreCheck;
@@ -66,6 +65,7 @@ final class Router {
   private final ReplicaLimit replicaLimit;
   private final NameChangeProbe probe;
   private final RebuildGate rebuilds;
+  private final CatalogResponder catalogReads;
 
   /// @param metrics answers with how the node is
   Router(
@@ -78,6 +78,7 @@ final class Router {
     this.registry = registry;
     this.forwarder = forwarder;
     this.metrics = metrics;
+    this.catalogReads = new CatalogResponder(node, registry.memory());
     this.probe =
         new NameChangeProbe(
             shards.first(), catalog, registry.liveness(), call -> hand(call, shards.first()));
@@ -147,13 +148,7 @@ final class Router {
 
   private void answerHere(NodeCall call, Operation.NodeRead read) {
     switch (read) {
-      case Operation.GetCatalog(long knownVersion) -> {
-        if (!registry.memory().isCurrent()) {
-          call.refuse(Result.Reason.RECOVERING, "this node has not recovered the catalog yet");
-          return;
-        }
-        call.answer(Access.answer(catalog.get(), call.request(), knownVersion), null);
-      }
+      case Operation.GetCatalog(long knownVersion) -> catalogReads.answer(call, knownVersion);
       case Operation.GetStatus() ->
           metrics.accept(
               now ->

@@ -70,6 +70,11 @@ public final class NettyDialer implements Connection.Dialer {
     return clusterRoundTripNanos;
   }
 
+  @Override
+  public void setClusterRoundTrip(long nanos) {
+    clusterRoundTripNanos = nanos;
+  }
+
   /// Blocks until a connection has opened or failed, for at most three seconds.
   public void awaitFirstAttempt() {
     firstAttempt.completeOnTimeout(false, FIRST_ATTEMPT_SECONDS, TimeUnit.SECONDS).join();
