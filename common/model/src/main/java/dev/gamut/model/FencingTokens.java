@@ -2,6 +2,7 @@ package dev.gamut.model;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,6 +22,11 @@ public record FencingTokens(long floor, SortedMap<String, Long> tokens) {
 
   public FencingTokens {
     tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
+  }
+
+  /// Returns whether a migration, a restore or its undo can have passed tokens to a table.
+  public static boolean mayBeInheritedBy(TableSpec table) {
+    return TableLineage.hasPredecessor(table) || TableRestore.restoredMillis(table) != 0;
   }
 
   /// Returns tokens that reject every write that either of the two rejects.
@@ -52,6 +58,13 @@ public record FencingTokens(long floor, SortedMap<String, Long> tokens) {
   public void write(ByteWriter out) {
     out.varint(floor)
         .list(tokens.entrySet(), each -> out.text(each.getKey()).varint(each.getValue()));
+  }
+
+  /// Returns the output of [#write].
+  public Bytes encode() {
+    ByteWriter out = new ByteWriter();
+    write(out);
+    return out.take();
   }
 
   public static FencingTokens read(ByteReader in) throws MalformedException {

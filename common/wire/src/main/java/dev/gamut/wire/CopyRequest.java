@@ -5,6 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
 import java.util.List;
@@ -58,6 +59,14 @@ public sealed interface CopyRequest {
   /// Asks for the partition's [LossSummary], which a [Result.CopyState] carries. It changes
   /// nothing, so it also serves to check that a partition or replica responds.
   record ReadLosses() implements CopyRequest {}
+
+  /// Adds fencing tokens to a partition or convergent replica. Without any, it returns the present
+  /// ones in a [Result.CopyState]. Backups and restores send it. Requires cluster version 1.
+  record MergeFences(FencingTokens tokens) implements CopyRequest {
+    public boolean isRead() {
+      return tokens.equals(FencingTokens.NONE);
+    }
+  }
 
   /// The loss reports of a partition.
   ///
@@ -188,6 +197,7 @@ public sealed interface CopyRequest {
       case Announce(var unused, List<Bytes> keys) -> keys.stream().mapToInt(Bytes::length).sum();
       case ReadOutcomes unused -> 0;
       case ReadLosses unused -> 0;
+      case MergeFences(FencingTokens tokens) -> tokens.encode().length();
       case LockAll unused -> 0;
       case Converge unused -> 0;
       case UnlockAll unused -> 0;
@@ -209,6 +219,7 @@ public sealed interface CopyRequest {
       case ReadOutcomes(long afterIndex, int sizeMax, WriteName from) ->
           from.write(out.u8(10).varint(afterIndex).varint(sizeMax));
       case ReadLosses() -> out.u8(11);
+      case MergeFences(FencingTokens tokens) -> tokens.write(out.u8(14));
       case Announce(Copier copier, List<Bytes> keys) -> {
         copier.writeTo(out.u8(12));
         out.list(keys, out::bytes);
@@ -258,6 +269,7 @@ public sealed interface CopyRequest {
       case 11 -> new ReadLosses();
       case 12 -> new Announce(Copier.read(in), in.list(1, ByteReader::bytes));
       case 13 -> new Open(Copier.read(in), in.varint(), in.varint());
+      case 14 -> new MergeFences(FencingTokens.read(in));
       default -> throw new MalformedException("unknown request of a copy: " + kind);
     };
   }

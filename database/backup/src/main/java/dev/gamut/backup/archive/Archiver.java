@@ -6,6 +6,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.Calls;
 import dev.gamut.backup.read.Captured;
 import dev.gamut.backup.read.ChangeCapture;
+import dev.gamut.backup.read.InheritedFences;
 import dev.gamut.backup.read.Snapshots;
 import dev.gamut.backup.repository.ChangeWriter;
 import dev.gamut.backup.repository.Lineage;
@@ -21,6 +22,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ReplicaScans;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import java.io.IOException;
@@ -198,14 +200,22 @@ public final class Archiver {
         lacking.add(id);
       }
       saved.add(
-          Snapshots.table(
-                  catalog.withGlobalIndexes(table),
-                  reasons(table, snapshot, result),
-                  Snapshots.fences(table, snapshot.views()))
+          describe(table, snapshot, result)
               .with(
                   List.of(), List.of(), new Tracking(id, result.positions(), 0, writer.of(table))));
     }
     return stamped.with(saved);
+  }
+
+  private TableBackup describe(Table table, Reply.Views snapshot, Captured result)
+      throws InterruptedException {
+    Catalog catalog = snapshot.catalog();
+    List<String> reasons = new ArrayList<>(reasons(table, snapshot, result));
+    FencingTokens inherited = InheritedFences.read(calls, catalog, table, reasons);
+    return Snapshots.table(
+        catalog.withGlobalIndexes(table),
+        reasons,
+        Snapshots.fences(table, snapshot.views()).merge(inherited));
   }
 
   private List<Reply.MemberStatus> members(List<Table> tables) throws InterruptedException {

@@ -200,14 +200,12 @@ public final class BackupRun {
         IncrementalReads.Outcome tracked = incremental.read(reader, table, items::incrementAndGet);
         TableBackup base = tracked.base();
         if (base != null) {
+          List<String> reasons = new ArrayList<>();
+          FencingTokens fences = fences(reader, table, reasons);
           finish(
               table,
               new TableContents(
-                  base.regions(),
-                  base.partitions(),
-                  List.of(),
-                  Snapshots.fences(table, reader.viewsOf(table)),
-                  tracked.tracking()),
+                  base.regions(), base.partitions(), reasons, fences, tracked.tracking()),
               openedMillis);
           continue;
         }
@@ -257,20 +255,23 @@ public final class BackupRun {
       }
       if (reasons.isEmpty() || isLast) {
         reasons.addAll(reader.missing(table.name()));
+        FencingTokens fences = fences(reader, table, reasons);
         finish(
             table,
             new TableContents(
-                regions,
-                partitions,
-                reasons,
-                Snapshots.fences(table, reader.viewsOf(table)),
-                requireNonNull(trackings.get(table))),
+                regions, partitions, reasons, fences, requireNonNull(trackings.get(table))),
             openedMillis);
       } else if (firstLoss == null) {
         firstLoss = reasons.getFirst();
       }
     }
     return firstLoss;
+  }
+
+  private FencingTokens fences(ClusterSnapshot reader, Table table, List<String> reasons)
+      throws InterruptedException {
+    return Snapshots.fences(table, reader.viewsOf(table))
+        .merge(InheritedFences.read(client, reader.catalog(), table, reasons));
   }
 
   /// A table without a snapshot may contain any write made while it was read.

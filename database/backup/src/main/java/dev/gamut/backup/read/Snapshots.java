@@ -114,15 +114,20 @@ public final class Snapshots {
     try (ClusterSnapshot reader = ClusterSnapshot.forBackup(client)) {
       reader.openNamed(List.of(name));
       Table table = reader.table(name);
-      if (table == null || table.spec().strategy().hasQuorums()) {
+      if (table == null) {
         return FencingTokens.NONE;
       }
-      if (reader.viewsOf(table).size() < table.partitions().size()) {
+      boolean lacksViews =
+          !table.spec().strategy().hasQuorums()
+              && reader.viewsOf(table).size() < table.partitions().size();
+      List<String> missing = new ArrayList<>(lacksViews ? reader.missing() : List.of());
+      FencingTokens inherited = InheritedFences.read(client, reader.catalog(), table, missing);
+      if (lacksViews || !missing.isEmpty()) {
         throw BackupException.unavailable(
-            "the fencing tokens cannot be read: " + String.join("; ", reader.missing()),
+            "the fencing tokens cannot be read: " + String.join("; ", missing),
             "Start the nodes that are down, and try again.");
       }
-      return fences(table, reader.viewsOf(table));
+      return fences(table, reader.viewsOf(table)).merge(inherited);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ProgressListener;
+import dev.gamut.backup.read.InheritedFences;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.repository.Manifest.TableBackup;
@@ -396,6 +397,9 @@ public final class RestoreRun {
         name,
         table -> {
           var _ = calls.askAll(staged(table).fence(tokens));
+          var _ =
+              calls.askAll(
+                  InheritedFences.write(calls.catalog(), table, tokens, calls.timeoutNanos()));
         },
         () -> {});
   }

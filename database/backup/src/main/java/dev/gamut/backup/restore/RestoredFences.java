@@ -1,6 +1,7 @@
 package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.read.InheritedFences;
 import dev.gamut.backup.read.Snapshots;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Lineage;
@@ -129,10 +130,15 @@ public final class RestoredFences {
   /// token of a write even if its condition fails, so this sends deletes that can never apply.
   public static void transfer(RestoreCalls calls, String from, Table to)
       throws InterruptedException {
-    if (!to.spec().strategy().ordersWrites() || !to.isCut()) {
+    if (!to.isCut()) {
       return;
     }
     FencingTokens fences = Snapshots.fences(calls.client(), from);
+    if (!to.spec().strategy().ordersWrites()) {
+      var _ =
+          calls.askAll(InheritedFences.write(calls.catalog(), to, fences, calls.timeoutNanos()));
+      return;
+    }
     List<Key> keys = keyOfEachPartition(to);
     Condition never = new Condition.VersionIs(new Version(HybridTime.ofMillis(1), new Dot(1, 1)));
     for (Map.Entry<String, Long> lock : fences.tokens().entrySet()) {

@@ -409,9 +409,8 @@ public final class Access {
   /// Users may load restored tables, which [RestoreCheck] limits to those that are still staged.
   private Result.@Nullable Refused ofLoad(User user, PartitionId partition, CopyRequest step) {
     TableId table = tableOf(partition);
-    return RestoreCheck.isLoad(step) && (table == null || restored.contains(table))
-        ? of(user, Right.ADMINISTER, partition)
-        : NODES_ONLY;
+    Right needed = RestoreCheck.rightFor(step, table == null || restored.contains(table));
+    return needed == null ? NODES_ONLY : of(user, needed, partition);
   }
 
   private Result.@Nullable Refused ofLocks(User user, LockRequest request) {

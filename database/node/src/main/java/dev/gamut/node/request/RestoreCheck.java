@@ -12,6 +12,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Right;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
@@ -92,6 +93,14 @@ public final class RestoreCheck {
   /// unlike the same request in a conversion, so replicas must not receive it unchecked.
   static boolean isLoad(CopyRequest request) {
     return request instanceof CopyRequest.OfCopy && !(request instanceof CopyRequest.Announce);
+  }
+
+  /// Returns the privilege with which a user may send a request, or null if only nodes may.
+  static @Nullable Right rightFor(CopyRequest request, boolean mayBeRestored) {
+    if (request instanceof CopyRequest.MergeFences merge) {
+      return merge.isRead() ? Right.READ : Right.ADMINISTER;
+    }
+    return isLoad(request) && mayBeRestored ? Right.ADMINISTER : null;
   }
 
   private static @Nullable String fault(

@@ -66,6 +66,7 @@ public final class ConflictLedger {
   private long next = 1;
 
   private final ConflictWatches watches;
+  private final ConflictWriteAhead writeAhead;
 
   /// The number of the first value that was not loaded from the store.
   private long firstAdded = 1;
@@ -115,6 +116,11 @@ public final class ConflictLedger {
     this.bounds = bounds;
     this.witness = witness;
     this.watches = new ConflictWatches(store, descriptor, bounds.filterBytes());
+    this.writeAhead = new ConflictWriteAhead(store, descriptor, this::save);
+  }
+
+  public ConflictWriteAhead writeAhead() {
+    return writeAhead;
   }
 
   private boolean isReplicated() {
@@ -133,7 +139,7 @@ public final class ConflictLedger {
     for (LostValue value : lost) {
       Bytes key = StoreKeys.conflict(descriptor, next);
       Bytes record = encode(millis, value);
-      batch.put(key, record);
+      writeAhead.batchFor(batch).put(key, record);
       watches.add(next, value);
       note(key.length() + record.length(), millis);
       if (isNew) {
@@ -146,9 +152,9 @@ public final class ConflictLedger {
   /// Records a change of a leaderless item.
   public void changed(Bytes encodedKey, Item before, Item after, Store.Batch batch) {
     if (watches.isWatched(encodedKey)) {
-      watches.writes().changed(encodedKey, before, after, batch);
+      watches.writes().changed(encodedKey, before, after, writeAhead.batchFor(batch));
       // A rebuild retains this log, and discards the items without recording their removal.
-      watches.writes().addIfTransient(encodedKey, before, after, batch);
+      watches.writes().addIfTransient(encodedKey, before, after, writeAhead.batchFor(batch));
     }
   }
 

@@ -168,6 +168,10 @@ public final class CopySteps {
               (place, item) -> writer.announce(keys.get(place), item),
               () -> done.result(new Result.CopyState(Bytes.EMPTY, version)));
       case CopyRequest.ReadOutcomes asked -> done.result(read(asked, version));
+      case CopyRequest.MergeFences merge -> {
+        fences.adopt(merge.tokens().encode(), batch);
+        done.result(new Result.CopyState(fences.toBytes(), version));
+      }
       case CopyRequest.ReadLosses() ->
           done.result(new Result.CopyState(losses.apply(entry.time()).encode(), version));
       case CopyRequest.NoteProgress noted ->

@@ -44,6 +44,7 @@ final class CopyParticipant {
 
   private long pagedFor;
   private boolean isClosed;
+  private PartitionDescriptor partition;
 
   /// What it shares with its replica.
   ///
@@ -61,11 +62,13 @@ final class CopyParticipant {
     this.host = host;
     this.replica = replica;
     this.gate = gate;
+    this.partition = descriptor;
     this.orphans = new OrphanedProposals(host, descriptor, replica.machine(), replica.paxos());
   }
 
   /// The catalog's next epoch has begun.
   void reconfigure(PartitionDescriptor next) {
+    partition = next;
     orphans.reconfigure(next);
   }
 
@@ -93,6 +96,7 @@ final class CopyParticipant {
         call.answer(new Result.CopyState(seen.take(), latest()), null);
       }
       case CopyRequest.OfCopy of -> fill(call, of);
+      case CopyRequest.MergeFences merge -> mergeFences(call, merge);
       case CopyRequest.ReadLosses _ -> {
         LossSummary losses = new LossSummary(List.of(), replica.machine().ledger().keepMillis());
         call.answer(new Result.CopyState(losses.encode(), latest()), null);
@@ -103,6 +107,19 @@ final class CopyParticipant {
       case CopyRequest.UnlockAll _, CopyRequest.DropItems _ ->
           call.refuse(
               Result.Reason.BAD_REQUEST, "a leaderless replica takes this step from the catalog");
+    }
+  }
+
+  private void mergeFences(NodeCall call, CopyRequest.MergeFences merge) {
+    if (!merge.isRead()) {
+      replica
+          .log()
+          .ask(CopyRecords.encode(merge), HybridTime.ZERO, result -> call.answer(result, null));
+    } else if (!partition.replicas().contains(host.self()) || partition.isRebuilding(host.self())) {
+      call.refuseForNow(Result.Reason.RECOVERING, "this node has no complete replica");
+    } else {
+      Bytes tokens = replica.machine().copyRecords().fences().toBytes();
+      call.answer(new Result.CopyState(tokens, latest()), null);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.AppliedPosition;
+import dev.gamut.node.statemachine.ConflictWriteAhead;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
@@ -110,7 +111,7 @@ public final class LeaderlessStarter {
       Runnable restart = () -> machine.load(() -> startOwn(done));
       host.store()
           .get(
-              RebuildHandover.flushedKey(descriptor),
+              ConflictWriteAhead.flushedKey(descriptor),
               flushed ->
                   ReplicaDataRemoval.remove(
                       host.store(), descriptor, flushed != null, () -> true, restart));

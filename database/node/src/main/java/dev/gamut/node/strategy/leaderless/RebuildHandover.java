@@ -4,7 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.statemachine.ConflictWriteAhead;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.storage.Store;
@@ -42,12 +42,11 @@ final class RebuildHandover {
     this.host = host;
     this.replica = replica;
     this.incarnation = incarnation;
-  }
-
-  /// Returns the key of the empty record that lets the next replica inherit the conflict log after
-  /// a restart.
-  static Bytes flushedKey(PartitionDescriptor partition) {
-    return StoreKeys.state(partition, "rebuild");
+    replica
+        .machine()
+        .ledger()
+        .writeAhead()
+        .enable(this::isDiscarding, replica.log().applier()::isClosed);
   }
 
   boolean isPaused() {
@@ -98,7 +97,8 @@ final class RebuildHandover {
   /// Returns whether the store has been flushed, and starts that if not.
   private boolean flush(PartitionDescriptor partition) {
     if (!isFlushRequested
-        && host.store().write(new Store.Batch().put(flushedKey(partition), Bytes.EMPTY))
+        && host.store()
+                .write(new Store.Batch().put(ConflictWriteAhead.flushedKey(partition), Bytes.EMPTY))
             != Store.STALLED) {
       isFlushRequested = true;
       host.store().flush(() -> isFlushed = true);

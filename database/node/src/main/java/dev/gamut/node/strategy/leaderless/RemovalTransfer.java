@@ -37,7 +37,7 @@ final class RemovalTransfer {
 
   void begin(List<NodeId> sources) {
     boolean isNeeded =
-        replica.machine().isMigrated() && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+        replica.machine().isSuccessor() && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
     retention.begin(isNeeded ? sources : List.of());
     records.begin(isNeeded ? sources : List.of());
   }

@@ -8,6 +8,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
+import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Token;
@@ -140,6 +141,7 @@ public final class CopyRecords {
           EarlierWrites.adopt(page, Rule.OVERWRITE_WITHOUT_FINGERPRINTS, inherited, adoptFences);
       case CopyRequest.MergeOutcomes(_, List<Bytes> pages) ->
           pages.forEach(page -> EarlierWrites.adopt(page, Rule.MERGE, inherited, adoptFences));
+      case CopyRequest.MergeFences(FencingTokens tokens) -> adoptFences.accept(tokens.encode());
       case CopyRequest.NoteProgress noted -> {
         return marks.note(noted);
       }
@@ -188,11 +190,11 @@ public final class CopyRecords {
     inherited.save(batch);
   }
 
-  void load(boolean isMigrated, Runnable done) {
+  void load(boolean isSuccessor, Runnable done) {
     inherited.clear();
     Runnable last =
         () -> {
-          if (!marks.hasBeenFilled() && !isMigrated) {
+          if (!marks.hasBeenFilled() && !isSuccessor) {
             done.run();
           } else {
             fences.load(store, () -> watch.load(done));

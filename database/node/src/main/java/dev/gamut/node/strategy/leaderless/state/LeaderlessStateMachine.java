@@ -6,12 +6,12 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ConflictLedger;
@@ -154,9 +154,9 @@ public final class LeaderlessStateMachine implements StateMachine {
     return migration;
   }
 
-  /// Returns whether the table had replaced another one when this replica started.
-  public boolean isMigrated() {
-    return TableCopy.replaced(table) != null;
+  /// Returns whether the table could have inherited state when this replica started.
+  public boolean isSuccessor() {
+    return FencingTokens.mayBeInheritedBy(table);
   }
 
   /// Hashes of what the store holds; a handoff node's stays empty.
@@ -317,7 +317,7 @@ public final class LeaderlessStateMachine implements StateMachine {
       sequences.copiedItems();
     }
     notes.note(entry.index(), record, before, applied.items());
-    done.result(new Result.Missing());
+    ledger.writeAhead().flush(() -> done.result(new Result.Missing()));
   }
 
   @Override
@@ -448,7 +448,7 @@ public final class LeaderlessStateMachine implements StateMachine {
           Runnable last = () -> identity.load(() -> indexes.load(store, () -> feed.load(done)));
           Runnable others = () -> given.load(() -> ledger.load(() -> sequences.load(last)));
           refused.load(
-              () -> acceptor.load(() -> copying.load(isMigrated(), () -> loadSync(others))));
+              () -> acceptor.load(() -> copying.load(isSuccessor(), () -> loadSync(others))));
         });
   }
 

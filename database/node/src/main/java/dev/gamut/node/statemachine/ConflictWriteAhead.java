@@ -1,0 +1,65 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.storage.Store;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/// Makes the changes to a [ConflictLedger] durable before those to the items, while a rebuild may
+/// discard the journal from which a restart would otherwise recover them. A replay can then add an
+/// entry twice, and readers merge the copies.
+public final class ConflictWriteAhead {
+  private final Store store;
+  private final PartitionDescriptor partition;
+  private final Consumer<Store.Batch> saveState;
+  private BooleanSupplier isNeeded = () -> false;
+  private BooleanSupplier isClosed = () -> false;
+  private Store.Batch pending = new Store.Batch();
+
+  ConflictWriteAhead(Store store, PartitionDescriptor partition, Consumer<Store.Batch> saveState) {
+    this.store = store;
+    this.partition = partition;
+    this.saveState = saveState;
+  }
+
+  /// Returns the key of the empty record that lets the next replica inherit the conflict log after
+  /// a restart.
+  public static Bytes flushedKey(PartitionDescriptor partition) {
+    return StoreKeys.state(partition, "rebuild");
+  }
+
+  /// Writes ahead whenever a condition holds, until the replica is closed.
+  public void enable(BooleanSupplier condition, BooleanSupplier closed) {
+    isNeeded = condition;
+    isClosed = closed;
+  }
+
+  /// Returns the batch for the ledger's changes, given that of the items.
+  public Store.Batch batchFor(Store.Batch items) {
+    return isNeeded.getAsBoolean() ? pending : items;
+  }
+
+  /// Runs a task once the changes that must be written ahead are durable.
+  public void flush(Runnable done) {
+    if (pending.isEmpty()) {
+      done.run();
+      return;
+    }
+    Store.Batch batch = pending.put(flushedKey(partition), Bytes.EMPTY);
+    pending = new Store.Batch();
+    saveState.accept(batch);
+    write(batch, done);
+  }
+
+  private void write(Store.Batch batch, Runnable done) {
+    if (isClosed.getAsBoolean()) {
+      return;
+    }
+    if (store.write(batch) == Store.STALLED) {
+      store.onWritable(() -> write(batch, done));
+    } else {
+      store.flush(done);
+    }
+  }
+}

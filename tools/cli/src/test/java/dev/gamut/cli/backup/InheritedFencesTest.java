@@ -1,0 +1,62 @@
+package dev.gamut.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.client.EmbeddedConfig;
+import dev.gamut.client.HeldLock;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A convergent table retains the fencing tokens of its name for a later migration.
+@Tag("slow")
+final class InheritedFencesTest {
+  private final RestoreFixture on = new RestoreFixture(EmbeddedConfig.inMemory().withNodes(3));
+
+  @AfterEach
+  void close() {
+    on.close();
+  }
+
+  private String token() {
+    try (HeldLock lock = on.client().lock("job").acquire(Duration.ofSeconds(30))) {
+      return "job:" + lock.fencingToken();
+    }
+  }
+
+  /// Makes the table reject a token, which it returns, and leaves the table leaderless.
+  private String fence() {
+    String outdated = token();
+    on.run("table", "alter", "t", "--strategy", "consensus");
+    on.run("put", "t", "k", "v", "--fenced-by", token());
+    on.run("table", "alter", "t", "--strategy", "leaderless", "--force");
+    return outdated;
+  }
+
+  private void assertRejects(String table, String token) {
+    on.run("table", "alter", table, "--strategy", "consensus");
+    String error = on.attempt("put", table, "k", "w", "--fenced-by", token).err();
+    assertTrue(error.contains("newer holder"), table + ": " + error);
+  }
+
+  @Test
+  void tokensSurviveAReplacementABackupAndAnUndo(@TempDir Path folder) {
+    String backups = folder.toString();
+    on.run("table", "create", "t", "--strategy", "leaderless", "--partitions", "1");
+    on.run("backup", backups, "t");
+    String first = fence();
+    on.run("restore", backups, "t", "--replace");
+    on.cluster.stop(1);
+    on.run("backup", backups, "t");
+    on.cluster.start(1);
+    on.run("restore", backups, "t", "--as", "copy");
+    assertRejects("copy", first);
+
+    String second = fence();
+    on.run("restore", "--undo", "t");
+    assertRejects("t", second);
+  }
+}
