@@ -8,6 +8,7 @@ import dev.gamut.resilience.SharedCapacity;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.RoundTripReport;
 import dev.gamut.wire.SendTime;
 import dev.gamut.world.Connection;
 import java.util.List;
@@ -303,6 +304,10 @@ public final class RequestChannel {
         ChannelRequest request = slots.remove(answer.requestId());
         if (request != null) {
           ended(request);
+          long reported = RoundTripReport.nanos(answer);
+          if (reported >= 0) {
+            channels.dialer().setClusterRoundTrip(reported);
+          }
           health.answered(request, nowNanos);
           request.answered(answer);
         }

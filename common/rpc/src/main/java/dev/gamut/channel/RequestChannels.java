@@ -75,11 +75,6 @@ public final class RequestChannels {
     roundTripNanosMin = nanos;
   }
 
-  /// Records the round trip that a node has reported to its most distant peer.
-  public void setClusterRoundTrip(long nanos) {
-    dialer().setClusterRoundTrip(nanos);
-  }
-
   /// Extends a timeout by a number of the longest round trips to or between the nodes.
   public long withRoundTrips(long nanos, int count) {
     long longest = Math.max(roundTripNanosMin.getAsLong(), dialer().clusterRoundTripNanos());

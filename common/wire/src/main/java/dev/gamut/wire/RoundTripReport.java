@@ -16,9 +16,9 @@ public final class RoundTripReport {
 
   private RoundTripReport() {}
 
-  /// Returns the receipt, or null for a negligible round trip or a client of release 0.5.0.
+  /// Returns the receipt, or null for a client of release 0.5.0.
   public static @Nullable Receipt of(Request request, NodeId node, long nanos) {
-    return nanos == 0 || request.envelope().use() < FIRST_CATALOG_FORMAT
+    return request.envelope().use() < FIRST_CATALOG_FORMAT
         ? null
         : new Receipt(
             Level.Kind.EVENTUAL,
@@ -32,8 +32,11 @@ public final class RoundTripReport {
             Version.NONE);
   }
 
-  /// Returns the reported round trip in nanoseconds, or 0.
-  public static long nanos(@Nullable Receipt receipt) {
-    return receipt == null ? 0 : Math.clamp(receipt.position(), 0, NANOS_MAX);
+  /// Returns the reported round trip in nanoseconds, or -1 for another response.
+  public static long nanos(Response response) {
+    Receipt receipt = response.receipt();
+    return receipt != null && response.result() instanceof Result.CatalogResult
+        ? Math.clamp(receipt.position(), 0, NANOS_MAX)
+        : -1;
   }
 }
