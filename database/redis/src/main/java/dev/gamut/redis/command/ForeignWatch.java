@@ -6,30 +6,34 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
-import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
-import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.redis.data.ItemWrite;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// A watched key of another database. It becomes a condition of the commit.
 ///
 /// @param version [Version#NONE] if the key is missing
-/// @param streamDigest see [ItemFormat#streamDigest]
+/// @param streamDigest see [dev.gamut.redis.data.ItemFormat#streamDigest]
 public record ForeignWatch(String table, Bytes key, Version version, Bytes streamDigest) {
   /// Returns whether the key is a stream, whose version also changes when a consumer group reads.
   private boolean isStream() {
     return !streamDigest.isEmpty();
   }
 
-  /// Returns whether the key is unchanged, given its current item or null.
-  public boolean matches(Item.@Nullable Sibling item) {
-    return isStream()
-        ? streamDigest.equals(ItemFormat.streamDigest(item))
-        : version.equals(item == null ? Version.NONE : item.version());
+  /// Returns whether the key existed when it was watched.
+  public boolean existed() {
+    return !version.equals(Version.NONE);
+  }
+
+  /// Returns whether a transaction was aborted by a watched key, which follows its own keys.
+  public static boolean hasChanged(Reply reply, int ownCount) {
+    return reply instanceof Reply.Written(Outcome.Aborted aborted, _)
+        && aborted.isCollision()
+        && aborted.step() >= ownCount;
   }
 
   /// Returns an upper bound for the bytes of its condition in a commit.
@@ -48,8 +52,7 @@ public record ForeignWatch(String table, Bytes key, Version version, Bytes strea
 
   /// Returns the part of a transaction that checks the key.
   public Call.Part toPart() {
-    Condition read =
-        version.equals(Version.NONE) ? new Condition.Absent() : new Condition.VersionIs(version);
+    Condition read = existed() ? new Condition.VersionIs(version) : new Condition.Absent();
     return new Call.Part(
         table,
         Key.of(key),

@@ -352,17 +352,14 @@ final class TableAccess {
     foreign.forEach(watch -> parts.add(watch.toPart()));
     WriteTerms terms = WriteTerms.within(host.withRoundTrips(TIMEOUT_NANOS, 20)).withIntent(intent);
     Reply reply = await(new Call.Transact(parts, terms));
-    if (reply instanceof Reply.Written(Outcome.Aborted aborted, _)
-        && aborted.isCollision()
-        && aborted.step() >= own.size()) {
+    if (ForeignWatch.hasChanged(reply, own.size())) {
       return new Commit.WatchChanged();
     }
     if (isFailed(reply, Failure.Reason.NO_SUCH_TABLE)) {
       List<String> missing =
           foreign.stream().map(ForeignWatch::table).distinct().filter(this::isMissing).toList();
       if (!missing.isEmpty()) {
-        return foreign.stream()
-                .anyMatch(each -> missing.contains(each.table()) && !each.matches(null))
+        return foreign.stream().anyMatch(each -> missing.contains(each.table()) && each.existed())
             ? new Commit.WatchChanged()
             : commitParts(
                 own,

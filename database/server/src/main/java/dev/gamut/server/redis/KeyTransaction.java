@@ -1,6 +1,5 @@
 package dev.gamut.server.redis;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -11,10 +10,8 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.Value;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.ForeignWatch;
-import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.KeySlot;
@@ -83,7 +80,7 @@ final class KeyTransaction {
     missingTables.clear();
     release();
     if (first.reads() || first.names().isEmpty()) {
-      read(List.copyOf(first.names()), this::run);
+      read(namesToRead(), this::run);
     } else {
       run(null);
     }
@@ -101,14 +98,14 @@ final class KeyTransaction {
       for (KeyJob job : jobs) {
         keys.beginJob();
         answers.add(
-            read != null && !matchesForeign(job, read)
+            watchesDroppedKey(job)
                 ? Resp.NIL_ARRAY
                 : new Execution(keys, tables.commands(), Execution.Environment.NONE, null)
                     .run(job.job()));
       }
       next = commit(keys);
     } catch (ItemSource.NotRead _) {
-      next = () -> read(List.copyOf(first.names()), this::run);
+      next = () -> read(namesToRead(), this::run);
     } catch (AttemptAborted aborted) {
       next = () -> refuse(aborted.answer());
     } catch (RuntimeException e) {
@@ -118,13 +115,25 @@ final class KeyTransaction {
     next.run();
   }
 
-  private static boolean matchesForeign(KeyJob job, Map<KeyName, Item.Sibling> read) {
-    for (ForeignWatch watch : job.job().foreign()) {
-      if (!watch.matches(read.get(KeyName.of(watch)))) {
-        return false;
-      }
-    }
-    return true;
+  /// Includes one key of each other watched database, which shows whether its table exists.
+  private List<KeyName> namesToRead() {
+    List<KeyName> names = new ArrayList<>(first.names());
+    Set<String> others = new HashSet<>();
+    names.removeIf(name -> !name.table().equals(first.table()) && !others.add(name.table()));
+    return names;
+  }
+
+  private boolean watchesDroppedKey(KeyJob job) {
+    return !missingTables.isEmpty()
+        && job.job().foreign().stream()
+            .anyMatch(each -> each.existed() && missingTables.contains(each.table()));
+  }
+
+  private List<ForeignWatch> watches() {
+    List<ForeignWatch> all = first.job().foreign();
+    return missingTables.isEmpty()
+        ? all
+        : all.stream().filter(each -> !missingTables.contains(each.table())).toList();
   }
 
   private void read(List<KeyName> names, Consumer<Map<KeyName, Item.Sibling>> done) {
@@ -180,7 +189,7 @@ final class KeyTransaction {
     for (int i = 0; i < names.size(); i++) {
       if (replies.get(i) instanceof Reply.Read(Item item, _)) {
         if (item != null) {
-          found.put(names.get(i), retained(names.get(i), item.latest().single()));
+          found.put(names.get(i), item.latest().single());
         }
       } else if (Tables.isFailed(replies.get(i), Failure.Reason.NO_SUCH_TABLE)) {
         missingTables.add(names.get(i).table());
@@ -198,34 +207,41 @@ final class KeyTransaction {
             "ERR the values of one command are limited to 16 MiB in Gamut: use fewer keys");
   }
 
-  /// A watched key of another database needs its value only if it is a stream.
-  private Item.Sibling retained(KeyName name, Item.Sibling item) {
-    return name.table().equals(first.table()) || !ItemFormat.streamDigest(item).isEmpty()
-        ? item
-        : new Item.Sibling(item.version(), Value.bytes(Bytes.EMPTY));
-  }
-
   /// Returns what makes the attempt count.
   private Runnable commit(Keyspace keys) {
     List<KeySlot> slots = new ArrayList<>(keys.slots());
     slots.removeIf(slot -> !slot.isUsed() && !slot.needsWrite());
     List<KeySlot> written = new ArrayList<>(slots);
     written.removeIf(slot -> !slot.needsWrite());
-    List<ForeignWatch> foreign = first.job().foreign();
+    List<ForeignWatch> foreign = watches();
     if (written.isEmpty()) {
       return slots.size() <= (foreign.isEmpty() ? 1 : 0) ? this::answer : () -> confirm(slots);
     }
     WriteTerms terms = WriteTerms.within(leftNanos());
     Function<KeySlot, Call.ItemWrite> plain = slot -> slot.toCall(new Condition.Always(), terms);
-    List<ForeignWatch> watches = foreign.isEmpty() ? foreign : watchesToCommit(slots);
+    // A table rejects more keys than this in any case.
+    if (!foreign.isEmpty()
+        && slots.size()
+            <= (tables.hasTransactions(first.table()) ? Limits.TRANSACTION_KEY_COUNT_MAX : 1)) {
+      List<Call.Part> own = slots.stream().map(slot -> part(slot, plain)).toList();
+      long size =
+          sizeOf(written)
+              + own.stream()
+                  .filter(each -> each.write() == null)
+                  .mapToLong(each -> ItemWrite.sizeOf(each.key()))
+                  .sum();
+      List<ForeignWatch> included =
+          ForeignWatch.within(foreign, Limits.TRANSACTION_SIZE_MAX - size);
+      if (!included.isEmpty()) {
+        return () ->
+            check(
+                slots.getFirst(),
+                foreign.subList(included.size(), foreign.size()),
+                () -> commitWatching(own, included, this::answer));
+      }
+    }
     List<Call> calls;
-    if (!watches.isEmpty()) {
-      Intent intent = slots.size() == 1 ? Intent.BATCH : Intent.TRANSACTIONAL_BATCH;
-      List<Call.Part> parts = new ArrayList<>();
-      slots.forEach(slot -> parts.add(part(slot, plain)));
-      watches.forEach(watch -> parts.add(watch.toPart()));
-      calls = List.of(new Call.Transact(parts, terms.withIntent(intent)));
-    } else if (slots.size() == 1) {
+    if (slots.size() == 1) {
       KeySlot only = slots.getFirst();
       calls = List.of(only.toCall(only.condition(), terms));
     } else if (first.isDivisible()
@@ -242,22 +258,37 @@ final class KeyTransaction {
     return () -> tables.askAll(first.principal(), calls, this::written);
   }
 
-  /// Returns the watched keys of other databases that fit into the commit. There are none if the
-  /// table rejects so many keys of its own.
-  private List<ForeignWatch> watchesToCommit(List<KeySlot> slots) {
-    if (slots.size()
-        > (tables.hasTransactions(first.table()) ? Limits.TRANSACTION_KEY_COUNT_MAX : 1)) {
-      return List.of();
+  /// Checks watched keys of other databases a slice at a time, at the partition of an own key.
+  private void check(KeySlot home, List<ForeignWatch> watches, Runnable next) {
+    if (watches.isEmpty()) {
+      next.run();
+      return;
     }
-    long spare = Limits.TRANSACTION_SIZE_MAX;
-    for (KeySlot slot : slots) {
-      spare -= slot.needsWrite() ? slot.toWrite().size() : ItemWrite.sizeOf(name(slot).key());
-    }
-    return ForeignWatch.within(
-        first.job().foreign().stream()
-            .filter(each -> !missingTables.contains(each.table()))
-            .toList(),
-        spare);
+    List<ForeignWatch> slice = ForeignWatch.within(watches, Limits.TRANSACTION_SIZE_MAX / 2);
+    commitWatching(
+        List.of(new Call.Part(first.table(), name(home).key(), new Condition.Always(), null)),
+        slice,
+        () -> check(home, watches.subList(slice.size(), watches.size()), next));
+  }
+
+  private void commitWatching(List<Call.Part> own, List<ForeignWatch> watches, Runnable next) {
+    List<Call.Part> parts =
+        Stream.concat(own.stream(), watches.stream().map(ForeignWatch::toPart)).toList();
+    Intent intent = own.size() == 1 ? Intent.BATCH : Intent.TRANSACTIONAL_BATCH;
+    tables.ask(
+        first.principal(),
+        new Call.Transact(parts, WriteTerms.within(leftNanos()).withIntent(intent)),
+        reply -> {
+          if (Tables.isDone(reply)) {
+            next.run();
+          } else if (ForeignWatch.hasChanged(reply, own.size())) {
+            fail(Resp.NIL_ARRAY);
+          } else if (Tables.isFailed(reply, Failure.Reason.UNAVAILABLE)) {
+            again();
+          } else {
+            written(List.of(reply));
+          }
+        });
   }
 
   private static long sizeOf(List<KeySlot> written) {
@@ -277,18 +308,14 @@ final class KeyTransaction {
   /// If a second read finds the same versions, all keys had them at one moment between the two.
   private void confirm(List<KeySlot> slots) {
     read(
-        Stream.concat(
-                slots.stream().map(this::name), first.job().foreign().stream().map(KeyName::of))
-            .toList(),
+        slots.stream().map(this::name).toList(),
         again -> {
-          boolean isSame =
-              matchesForeign(first, again)
-                  && slots.stream().allMatch(slot -> slot.isAsRead(again.get(name(slot))));
+          boolean isSame = slots.stream().allMatch(slot -> slot.isAsRead(again.get(name(slot))));
           if (isSame
               || (first.isDivisible()
                   && System.nanoTime() - begunNanos
                       > tables.withRoundTrips(SNAPSHOT_NANOS_MAX, 8))) {
-            answer();
+            check(slots.getFirst(), watches(), this::answer);
           } else {
             again();
           }

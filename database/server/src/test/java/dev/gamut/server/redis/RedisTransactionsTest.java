@@ -154,6 +154,9 @@ final class RedisTransactionsTest {
         client.pipeline(List.of("select 0", write, "watch w", "select 2", "multi", "set k 1"));
         if (round == 0) {
           assertEquals("[+OK]", client.ask("exec"));
+          List<String> reads =
+              List.of("select 0", "watch w", "select 2", "multi", "exists k a b c", "exec");
+          assertEquals("[:1]", client.pipeline(reads).getLast());
           continue;
         }
         rival.pipeline(List.of("select 2", "watch k", "select 0", "multi", write));

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
+import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -20,11 +21,13 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.model.lock.LocksTable;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Intent;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -169,6 +172,50 @@ final class RedisForeignWatchTest {
             it.restartWithoutRedis();
             it.write(putWatched("k" + round));
             it.startRedis();
+          }
+        });
+  }
+
+  @Test
+  void aLocalCoordinatorLeavesNoSnapshotInDoubt() {
+    RedisScenario.run(
+        it -> {
+          var _ = it.leader();
+          create(it, otherTable("local"));
+          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(Intent.BATCH);
+          Call.Part watch = new Call.Part(TABLE, Key.of("w"), new Condition.Absent(), null);
+          List<Reply> opened = new ArrayList<>();
+          for (int i = 0; opened.isEmpty(); i++) {
+            it.admin.submit(
+                new Call.Transact(List.of(Call.Part.of(putWatched("k" + i)), watch), terms),
+                _ -> {});
+            it.world.runFor(SECOND / 500);
+            if (i == 20) {
+              it.admin.submit(new BackupCall.OpenViews(List.of(TABLE), 1, SECOND), opened::add);
+            }
+          }
+          assertEquals(List.of(), assertInstanceOf(Reply.Views.class, opened.getFirst()).gaps());
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "async", "consensus"})
+  void transactionsContinueWhileTheWatchedTableIsMigrated(String kind) {
+    RedisScenario.run(
+        it -> {
+          create(it, otherTable(kind));
+          var _ =
+              it.admin.await(new Call.CreateTable(LocksTable.spec().withReplicas(3), 10 * SECOND));
+          Gateway node = it.leader();
+          TableSpec wanted = TableSpec.consensus(OTHER_TABLE).withPartitions(2).withReplicas(3);
+          it.admin.submit(
+              new Call.Change(new CatalogChange.CopyTable(wanted), 10 * SECOND), _ -> {});
+          for (int i = 1;
+              requireNonNull(node.host.catalog().table(OTHER_TABLE)).partitions().size() != 2;
+              i++) {
+            assertTrue(i < 1_000, "the migration finishes");
+            assertEquals("[" + i + "]", exec(node, TABLE, 3, "incr", "n").received());
+            it.world.runFor(SECOND / 100);
           }
         });
   }
