@@ -29,6 +29,7 @@ final class CatalogProposals {
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE);
 
   private static final long PATIENCE_NANOS = 1_000_000_000L;
+  private static final long POLL_NANOS = 20_000_000L;
 
   private final NodeId self;
   private final Supplier<Catalog> catalog;
@@ -89,14 +90,28 @@ final class CatalogProposals {
     }
   }
 
-  /// Asks whoever leads the catalog whether the one that this node has is the newest. It may not
-  /// be, although the node hears of that leader: where only one way between them is open, it gets
-  /// no changes.
+  /// Waits until this node has applied the version that the catalog's leader confirms. Comparing it
+  /// with the version at the time of the call would always fail while the catalog changes once per
+  /// round trip.
   ///
-  /// @param answer hears whether it is; false also when nobody said so
+  /// @param answer receives whether the applied catalog was the newest at some time since this call
   void checkNewest(Consumer<Boolean> answer) {
-    long version = catalog.get().version();
-    askVersion(newest -> answer.accept(newest.equals(OptionalLong.of(version))));
+    long deadlineNanos = first.monotonicNanos() + first.time().withRoundTrips(PATIENCE_NANOS, 6);
+    askVersion(
+        newest ->
+            newest.ifPresentOrElse(
+                version -> awaitVersion(version, deadlineNanos, answer),
+                () -> answer.accept(false)));
+  }
+
+  private void awaitVersion(long version, long deadlineNanos, Consumer<Boolean> answer) {
+    boolean isApplied = catalog.get().version() >= version;
+    long now = first.monotonicNanos();
+    if (isApplied || now >= deadlineNanos) {
+      answer.accept(isApplied);
+    } else {
+      first.loop().schedule(now + POLL_NANOS, () -> awaitVersion(version, deadlineNanos, answer));
+    }
   }
 
   /// Reads the version of the catalog linearizably; the answer is empty if the read fails.

@@ -334,7 +334,7 @@ final class ReplicaRegistry {
           slowAnswers = isNewest && isSlow ? slowAnswers + 1 : 0;
           if (isNewest && (!isSlow || slowAnswers == SLOW_ANSWERS_MAX)) {
             slowAnswers = 0;
-            newestVersion = version;
+            newestVersion = node.catalog().get().version();
             follow(node.catalog().get());
           } else if (following == null) {
             long due = shards.first().monotonicNanos() + PAUSE_NANOS;
