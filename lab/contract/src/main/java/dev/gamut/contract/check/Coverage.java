@@ -39,6 +39,9 @@ record Coverage(Timeline timeline, Findings findings) {
         timeline.mustBe(call, each -> each.options().containsKey("whenTooFew")),
         Situation.WHEN_TOO_FEW);
     findings.coveredIf(
+        timeline.mustBe(call, each -> each.options().containsKey("syncReplicas")),
+        Situation.SYNC_REPLICAS);
+    findings.coveredIf(
         timeline.mustBe(call, each -> each.degrades("level=eventual")), Situation.DEGRADED_LEVEL);
   }
 
@@ -50,6 +53,7 @@ record Coverage(Timeline timeline, Findings findings) {
     findings.coveredIf(
         command.requests(Verb.DROP, Verb.RESTORE) && timeline.mustBe(command, Settings::isAsync),
         Situation.ASYNC_TABLE_REPLACED);
+    findings.coveredIf(command.requests(Verb.FAILOVER), Situation.PLANNED_FAILOVER);
     if (command.mayHaveUsedForce()) {
       findings.coveredIf(!command.option("writeQuorum").isEmpty(), Situation.FORCED_ALTER);
       findings.coveredIf(command.requests(Verb.DROP), Situation.FORCED_DROP);

@@ -181,6 +181,8 @@ public sealed interface Request {
     OVERFLOW_SESSION,
     /// Has the option `name`.
     DROP_INDEX,
+    /// Transfers the leadership of every partition to the `node`.
+    FAILOVER,
     /// Releases by force the holder of the `lock` that has the fencing `token`.
     REVOKE_LOCK,
     /// Returns one item per waiter of the `lock`, in order. Its key is the name of the driver.

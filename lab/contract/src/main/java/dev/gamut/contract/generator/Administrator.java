@@ -107,6 +107,10 @@ final class Administrator {
 
   /// Runs a command, and then immediately some calls that it must govern.
   void runCommand() {
+    if (table.current.isOrdered() && !table.current.isLocal() && variants.chance(0.2)) {
+      Map<String, String> leader = Map.of("node", draws.pick(table.target.drivers()).node());
+      table.callAny(new Request.Command(table.names.getLast(), Verb.FAILOVER, leader), draws);
+    }
     if (verbs.isEmpty()) {
       return;
     }

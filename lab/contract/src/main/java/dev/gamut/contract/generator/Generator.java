@@ -89,6 +89,14 @@ public final class Generator {
         settings = settings.with(Map.of("whenTooFew", "go-on"));
       }
       Set<Request.Verb> verbs = Administrator.drawVerbs(settings, plan.commands(), target, draws);
+      // Settings does not model which migrations retain this option.
+      if (target.hasAllVariants()
+          && "semi-sync".equals(settings.options().get("acknowledge"))
+          && !verbs.contains(Request.Verb.MIGRATE)
+          && settings.replicas() > 2
+          && draws.chance(0.7)) {
+        settings = settings.with(Map.of("syncReplicas", "" + settings.majority()));
+      }
       ScratchTable table =
           new ScratchTable(plan.prefix() + i, settings, verbs, target, originNanos);
       tables.put(table, new Administrator(table, draws.split()));

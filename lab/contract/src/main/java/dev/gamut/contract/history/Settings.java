@@ -98,6 +98,9 @@ public record Settings(Map<String, String> options) {
 
   /// Returns the number of replicas that a write must be able to reach.
   public int writeQuorum() {
+    if (options.containsKey("syncReplicas")) {
+      return 1 + quorum("syncReplicas");
+    }
     return "sync".equals(options.get("acknowledge")) && !"go-on".equals(options.get("whenTooFew"))
         ? replicas()
         : quorum("writeQuorum");

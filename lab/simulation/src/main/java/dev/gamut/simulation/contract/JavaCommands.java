@@ -63,6 +63,13 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
                       .with(IndexSpec.Scope.parse(option(command, "scope")))));
       case DROP_INDEX -> change(new CatalogChange.DropIndex(table, option(command, "name")));
       case REVOKE_LOCK -> revoke(option(command, "lock"), Long.parseLong(option(command, "token")));
+      case FAILOVER -> {
+        Reply reply =
+            gamut.call(
+                new Call.ChooseLeader(
+                    table, node(command, "node"), deadline.plus(COMMAND_TIME).toNanos()));
+        yield reply instanceof Reply.Changed ? Result.of(Status.OK, "") : Replies.failure(reply);
+      }
       case RESTORE -> Result.UNSUPPORTED;
       case GRANT ->
           change(
