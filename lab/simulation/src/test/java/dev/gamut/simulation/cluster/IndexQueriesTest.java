@@ -207,6 +207,30 @@ final class IndexQueriesTest {
     assertEquals(1, assertInstanceOf(Reply.Queried.class, replies.getFirst()).rows().size());
   }
 
+  @Test
+  void strongAndSessionQueriesDoNotWaitForAStoppedWorker() {
+    create(IndexSpec.Scope.GLOBAL);
+    put("kept", "2");
+    put("moved", "3");
+    put("removed", "4");
+    assertEquals(List.of("kept", "moved", "removed"), query(1, 8, 9, STRONG));
+    sites.copier.machine().pause(600 * SECOND);
+
+    put("moved", "5");
+    put("moved", "1");
+    put("removed", "9");
+    put("k", "6,7");
+    put("large", "0,".repeat(Limits.INDEX_ENTRY_COUNT_MAX) + "4");
+
+    for (int count : List.of(1, 9)) {
+      assertEquals(List.of("moved", "kept", "large", "k"), query(1, 8, count, STRONG));
+    }
+    ReadTerms session = inNewSession();
+    sites.world.runFor(SECOND);
+    assertNotNull(ThreeSites.expect(Reply.Read.class, sites.client, get(session)).item());
+    assertEquals(List.of("k"), query(6, 8, 9, session));
+  }
+
   private static ReadTerms inNewSession() {
     SessionToken empty = new SessionToken(HybridTime.ZERO, new LinkedHashMap<>(), false, false);
     return new ReadTerms(Level.session(), false, 10 * SECOND).in(new SessionMarks(empty));

@@ -10,6 +10,7 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Table;
@@ -53,13 +54,17 @@ record GlobalCursor(
 
   /// Returns whether a row is the one by which a query returns a document in its current state.
   boolean returnsBy(Key row, Reply.Row document, IndexRange range) {
-    Bytes stored =
-        index.entriesOf(document.item()).stream().filter(range::contains).findFirst().orElse(null);
-    Bytes entry =
-        stored == null ? IndexOverflow.firstOmitted(index, document.item(), range) : stored;
+    Bytes entry = firstEntry(document.item(), range);
     return entry != null
         && IndexRows.row(entry, document.key().place(table.spec().partitionBy())).equals(row)
         && !hasPassed(entry, document.key());
+  }
+
+  /// Returns the entry by which a query returns a document, or null if it does not match.
+  @Nullable Bytes firstEntry(Item document, IndexRange range) {
+    Bytes stored =
+        index.entriesOf(document).stream().filter(range::contains).findFirst().orElse(null);
+    return stored == null ? IndexOverflow.firstOmitted(index, document, range) : stored;
   }
 
   /// Returns whether an earlier page, in the other key order, covered an entry of a document.

@@ -28,14 +28,9 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
-import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Table;
-import dev.gamut.wire.Operation;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +39,8 @@ import org.jspecify.annotations.Nullable;
 /// partition that knows, and then the documents. One that has changed since is left out.
 ///
 /// While the index is built the query waits, and in a session until the index has all that the
-/// session has written. At a stronger level, it waits for every acknowledged write.
+/// session has written. At a stronger level, it waits for every acknowledged write. See
+/// [IndexBacklog].
 final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private static final long PAUSE_NANOS = 10_000_000;
 
@@ -77,6 +73,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private final long startNanos;
   private final List<Reply.Row> found = new ArrayList<>();
   private final OverflowRows overflow;
+  private final IndexBacklog backlog;
   private final boolean recordsHorizon;
   private IndexHeader before = new IndexHeader(null, null, 0);
 
@@ -86,9 +83,6 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private long sizeLeft;
   private long examined;
   private long knownMillis;
-
-  /// Up to where the index must be, by partition.
-  private Map<PartitionId, Long> needed = Map.of();
 
   private GlobalQuery(
       Calls calls,
@@ -110,6 +104,12 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     this.terms = query.terms();
     this.range = range;
     this.overflow = new OverflowRows(of, query.range(), this);
+    this.backlog =
+        new IndexBacklog(
+            this::askTable,
+            table.table(),
+            () -> within(Level.OF_TABLE).timeoutNanos(),
+            overflow::add);
     this.recordsHorizon =
         IndexObservation.isRecorded(terms, table.table(), dispatcher.catalog().view());
     this.startNanos = dispatcher.now();
@@ -195,9 +195,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private void start() {
     if (needsAllWrites()) {
-      askForEnds(
-          table.table().partitions().stream().map(PartitionDescriptor::id).toList(),
-          new HashMap<>());
+      askForNeed(null);
       return;
     }
     SessionView session = terms.session();
@@ -257,17 +255,23 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
             knownMillis = state.knownMillis();
             if (state.position() == null) {
               waitFor("is being built");
-            } else if (state.includes(needed)) {
-              overflow.load(header, () -> scan(cursor.resume()));
             } else {
-              waitFor(
-                  "has not yet indexed all "
-                      + (needsAllWrites() ? "acknowledged writes" : "writes of this session"));
+              backlog.cover(state, dispatcher.now(), isCovered -> proceed(header, isCovered));
             }
           } catch (MalformedException e) {
             answerUnreadable(e);
           }
         });
+  }
+
+  private void proceed(Reply.Page header, boolean hasRequiredWrites) {
+    if (hasRequiredWrites) {
+      overflow.load(header, () -> scan(cursor.resume()));
+    } else {
+      waitFor(
+          "has not yet indexed all "
+              + (needsAllWrites() ? "acknowledged writes" : "writes of this session"));
+    }
   }
 
   private void askHeader(ReadTerms how, Consumer<Reply> done) {
@@ -304,54 +308,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     asked.answer(Reply.Failed.of(Failure.Reason.CLOSED, "the client is closed"));
   }
 
-  /// Finds out up to where the index must be to have what the session has seen of the table.
-  private void askForNeed(SessionView session) {
-    Map<PartitionId, Long> found = new HashMap<>();
-    List<PartitionId> unknown = new ArrayList<>();
-    for (PartitionDescriptor partition : table.table().partitions()) {
-      Long seen = IndexObservation.needed(session, table.table(), partition);
-      if (seen == null) {
-        unknown.add(partition.id());
-      } else {
-        found.put(partition.id(), seen);
-      }
-    }
-    askForEnds(unknown, found);
-  }
-
-  /// Adds the last changes of some partitions, which only their leaders know, to those needed.
-  private void askForEnds(List<PartitionId> unknown, Map<PartitionId, Long> found) {
-    ResponseCollector<Reply> ends =
-        new ResponseCollector<>(unknown.size(), all -> takeEnds(unknown, all, found));
-    for (int i = 0; i < unknown.size(); i++) {
-      askTable(
-          new Call.ReadChanges(
-              table.table().name(),
-              unknown.get(i),
-              Operation.ReadChanges.FROM_NOW,
-              1,
-              0,
-              within(Level.OF_TABLE).timeoutNanos()),
-          ends.part(i));
-    }
-  }
-
-  private void takeEnds(
-      List<PartitionId> partitions, List<Reply> ends, Map<PartitionId, Long> found) {
-    for (int i = 0; i < partitions.size(); i++) {
-      if (!(ends.get(i) instanceof Reply.PartitionChanges end)) {
-        fail(ends.get(i));
-        return;
-      }
-      try {
-        found.put(partitions.get(i), PartitionPosition.read(end.next()).index());
-      } catch (MalformedException e) {
-        answerUnreadable(e);
-        return;
-      }
-    }
-    needed = found;
-    readState();
+  private void askForNeed(@Nullable SessionView session) {
+    backlog.require(session, this::readState, this::fail);
   }
 
   private void scan(@Nullable Bytes resume) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The rows that a global index omits, but a query needs. See [IndexOverflow].
+/// The rows that a global index omits, but a query needs. See [IndexOverflow] and [IndexBacklog].
 final class OverflowRows {
   /// Marked documents can be large, so few are read at a time.
   private static final int PAGE_COUNT = 16;
@@ -52,7 +52,7 @@ final class OverflowRows {
     reads.getDocuments(
         header.rows().stream().filter(row -> IndexOverflow.isMarker(row.key().sortKey())).toList(),
         documents -> {
-          documents.forEach(this::evaluate);
+          documents.forEach(this::add);
           if (header.resume() == null) {
             done.run();
           } else {
@@ -61,8 +61,9 @@ final class OverflowRows {
         });
   }
 
-  private void evaluate(Reply.Row document) {
-    Bytes entry = IndexOverflow.firstOmitted(cursor.index(), document.item(), range);
+  /// Adds the row by which the query returns a document, if it matches.
+  void add(Reply.Row document) {
+    Bytes entry = cursor.firstEntry(document.item(), range);
     if (entry != null) {
       Bytes encodedKey = document.key().place(cursor.table().spec().partitionBy());
       Key row = IndexRows.row(entry, encodedKey);

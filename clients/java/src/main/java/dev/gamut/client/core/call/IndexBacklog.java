@@ -1,0 +1,166 @@
+package dev.gamut.client.core.call;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.index.IndexState;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.ChangeRecord;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PartitionPosition;
+import dev.gamut.model.Table;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// The changes of a table that a query requires its global index to include.
+///
+/// Another node replaces a failed index worker only when its lease has expired. If the index makes
+/// no progress, the query therefore reads the missing changes from the table's feed.
+final class IndexBacklog {
+  private static final long STALL_NANOS = 500_000_000;
+  private static final int WAIT_MILLIS = 500;
+  private static final int PAGE_BYTES = 256 << 10;
+
+  /// The query leaves a longer backlog of a partition to the worker.
+  private static final int PAGE_COUNT_MAX = 64;
+
+  private final BiConsumer<Call.OfTable, Consumer<Reply>> client;
+  private final Table table;
+  private final LongSupplier timeoutNanos;
+  private final Consumer<Reply.Row> changed;
+
+  /// The required log index of each partition.
+  private final Map<PartitionId, Long> needed = new TreeMap<>();
+
+  private @Nullable ChangePosition indexed;
+  private long readAtNanos;
+
+  /// @param changed receives each new state of a document that is read from the feed
+  IndexBacklog(
+      BiConsumer<Call.OfTable, Consumer<Reply>> client,
+      Table table,
+      LongSupplier timeoutNanos,
+      Consumer<Reply.Row> changed) {
+    this.client = client;
+    this.table = table;
+    this.timeoutNanos = timeoutNanos;
+    this.changed = changed;
+  }
+
+  /// Requires what a session has observed or, without one, all acknowledged writes.
+  void require(@Nullable SessionView session, Runnable done, Consumer<Reply> failed) {
+    List<PartitionId> unknown = new ArrayList<>();
+    for (PartitionDescriptor partition : table.partitions()) {
+      Long seen = session == null ? null : IndexObservation.needed(session, table, partition);
+      if (seen == null) {
+        unknown.add(partition.id());
+      } else {
+        needed.put(partition.id(), seen);
+      }
+    }
+    ResponseCollector<Reply> ends =
+        new ResponseCollector<>(unknown.size(), all -> takeEnds(unknown, all, done, failed));
+    for (int i = 0; i < unknown.size(); i++) {
+      client.accept(page(unknown.get(i), Operation.ReadChanges.FROM_NOW, 1, 0), ends.part(i));
+    }
+  }
+
+  private void takeEnds(
+      List<PartitionId> partitions, List<Reply> ends, Runnable done, Consumer<Reply> failed) {
+    for (int i = 0; i < partitions.size(); i++) {
+      if (!(ends.get(i) instanceof Reply.PartitionChanges end)) {
+        failed.accept(ends.get(i));
+        return;
+      }
+      try {
+        needed.put(partitions.get(i), PartitionPosition.read(end.next()).index());
+      } catch (MalformedException e) {
+        failed.accept(
+            Reply.Failed.of(
+                Failure.Reason.UNAVAILABLE, "a node sent an invalid position: " + e.getMessage()));
+        return;
+      }
+    }
+    done.run();
+  }
+
+  /// Reports whether the query has all required changes, from a built index or from the feed.
+  void cover(IndexState state, long nowNanos, Consumer<Boolean> done) throws MalformedException {
+    ChangePosition position = requireNonNull(state.position());
+    if (!position.equals(indexed)) {
+      indexed = position;
+      readAtNanos = nowNanos + STALL_NANOS;
+    }
+    boolean isIncluded = state.includes(needed);
+    if (isIncluded || nowNanos < readAtNanos) {
+      done.accept(isIncluded);
+      return;
+    }
+    readAtNanos = Long.MAX_VALUE;
+    List<PartitionId> partitions = List.copyOf(needed.keySet());
+    ResponseCollector<Boolean> results =
+        new ResponseCollector<>(partitions.size(), all -> done.accept(!all.contains(false)));
+    for (int i = 0; i < partitions.size(); i++) {
+      Bytes after = position.partitions().getOrDefault(partitions.get(i), Bytes.EMPTY);
+      read(partitions.get(i), after, PAGE_COUNT_MAX, results.part(i));
+    }
+  }
+
+  private void read(PartitionId partition, Bytes after, int pagesLeft, Consumer<Boolean> done)
+      throws MalformedException {
+    long index = after.isEmpty() ? 0 : PartitionPosition.read(after).index();
+    boolean isComplete = index >= requireNonNull(needed.get(partition));
+    // A read without a position would skip the changes that are no longer retained.
+    if (isComplete || after.isEmpty() || pagesLeft == 0) {
+      done.accept(isComplete);
+      return;
+    }
+    client.accept(
+        page(partition, after, PAGE_BYTES, WAIT_MILLIS),
+        reply -> {
+          try {
+            if (reply instanceof Reply.PartitionChanges page && !page.isGone()) {
+              take(page);
+              read(partition, page.next(), pagesLeft - 1, done);
+            } else {
+              done.accept(false);
+            }
+          } catch (MalformedException e) {
+            done.accept(false);
+          }
+        });
+  }
+
+  private void take(Reply.PartitionChanges page) throws MalformedException {
+    for (Result.EncodedChange encoded : page.records()) {
+      for (ChangeRecord.ItemChange change : ChangeRecord.decode(encoded.record()).changes()) {
+        Item after = change.after();
+        if (after != null) {
+          Key key = Key.atPlace(table.spec().partitionBy(), change.encodedKey());
+          changed.accept(new Reply.Row(key, after));
+        }
+      }
+    }
+  }
+
+  private Call.ReadChanges page(PartitionId partition, Bytes after, int sizeMax, int waitMillis) {
+    return new Call.ReadChanges(
+        table.name(), partition, after, sizeMax, waitMillis, timeoutNanos.getAsLong());
+  }
+}
