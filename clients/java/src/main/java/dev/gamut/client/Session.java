@@ -12,6 +12,8 @@ import dev.gamut.client.core.SessionView;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableId;
+import dev.gamut.model.WriteName;
 import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -109,6 +111,16 @@ public final class Session {
     @Override
     public void sawGaps(Receipt receipt, Frontier unseen) {
       update(() -> marks.sawGaps(receipt, unseen));
+    }
+
+    @Override
+    public Frontier putsOf(TableId table, Bytes encodedKey) {
+      return locked(() -> marks.putsOf(table, encodedKey));
+    }
+
+    @Override
+    public void sawPut(TableId table, Bytes encodedKey, WriteName name) {
+      update(() -> marks.sawPut(table, encodedKey, name));
     }
 
     @Override

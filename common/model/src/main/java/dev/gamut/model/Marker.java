@@ -35,6 +35,11 @@ public sealed interface Marker {
       return time.value() > 0 ? Frontier.ofRange(TIME_ORIGIN, 1, time.value()) : Frontier.EMPTY;
     }
 
+    /// Returns the [NameDots] in a session's past.
+    public static Frontier names(Frontier past) {
+      return NameDots.among(past.minus(until(new HybridTime(past.last(TIME_ORIGIN)))));
+    }
+
     boolean supersedes(Item.Sibling sibling) {
       return dots.covers(sibling.dot()) && !spares(sibling);
     }

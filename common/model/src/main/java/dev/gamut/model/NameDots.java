@@ -12,6 +12,9 @@ public final class NameDots {
   /// Exceeds every client ID and every origin of a replica.
   private static final long FIRST_ORIGIN = 1L << 56;
 
+  /// Limits the markers that a context repeats, because it must fit into an HTTP header.
+  private static final int MARKER_BYTES_MAX = 256;
+
   private NameDots() {}
 
   /// Returns whether an origin represents a client.
@@ -19,12 +22,21 @@ public final class NameDots {
     return origin >= FIRST_ORIGIN;
   }
 
-  /// Returns the dots for the operation IDs of an item's values, except the values in `common`.
+  /// Returns the dots for the operation IDs of an item's values and of the puts that it has
+  /// replaced most recently, except those that every replica knows according to `common`.
   public static Frontier of(Item item, Frontier common) {
     Frontier names = Frontier.EMPTY;
-    for (Item.Sibling value : item.live()) {
-      if (!common.covers(value.dot())) {
-        names = names.join(of(value.name()));
+    int markerBytes = 0;
+    for (int i = item.siblings().size() - 1; i >= 0; i--) {
+      Item.Sibling sibling = item.siblings().get(i);
+      if (common.covers(sibling.dot())) {
+        continue;
+      }
+      if (!sibling.value().isTombstone()) {
+        names = names.join(of(sibling.name()));
+      } else if (Marker.isMarker(sibling)) {
+        markerBytes += sibling.value().bytes().length();
+        names = markerBytes > MARKER_BYTES_MAX ? names : names.join(replacedBy(sibling, item));
       }
     }
     return names;
@@ -37,6 +49,14 @@ public final class NameDots {
         : Frontier.EMPTY;
   }
 
+  private static Frontier replacedBy(Item.Sibling stored, Item item) {
+    Marker marker = Markers.decoded(stored);
+    if (marker instanceof Marker.Attempt attempt && attempt.isSupersededIn(item)) {
+      return of(attempt.name());
+    }
+    return marker instanceof Marker.Replaced puts ? puts.names() : Frontier.EMPTY;
+  }
+
   /// Returns those of the given dots that represent operation IDs.
   public static Frontier among(Frontier dots) {
     Frontier names = Frontier.EMPTY;
@@ -47,7 +67,8 @@ public final class NameDots {
     return names;
   }
 
-  static boolean covers(Frontier dots, WriteName name) {
+  /// Returns whether the dots include an operation ID.
+  public static boolean covers(Frontier dots, WriteName name) {
     return isRepresentable(name) && dots.covers(FIRST_ORIGIN + name.client(), name.sequence());
   }
 

@@ -42,6 +42,11 @@ public record SessionNeed(HybridTime stamp, @Nullable SessionMark mark) {
     return accepted(encoded).gaps();
   }
 
+  /// Returns the [NameDots] of the key's puts that the session has seen. They follow the gaps.
+  public static Frontier puts(Bytes encoded) {
+    return NameDots.among(gaps(encoded));
+  }
+
   private record Fields(
       SessionNeed need, List<NodeId> holders, @Nullable CausalPast past, Frontier gaps) {}
 

@@ -44,6 +44,13 @@ public record SessionToken(
   /// Of the marks: in Base64 all of it is shorter than 1 kB then.
   private static final int MARKS_SIZE_MAX = 720;
 
+  /// Returns by how many bytes the marks can grow before a token overflows; negative if it does.
+  public static int spareBytes(Map<PartitionId, SessionMark> marks) {
+    ByteWriter out = new ByteWriter(256);
+    marks.forEach((partition, mark) -> mark.write(out.varint(partition.value())));
+    return MARKS_SIZE_MAX - out.size();
+  }
+
   /// As text that fits into a header. When not all marks do, those seen longest ago are left out.
   public String text() {
     ByteWriter written = new ByteWriter(256);

@@ -7,6 +7,8 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.model.WriteName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -97,6 +99,20 @@ public interface DelegatingSessionView extends SessionView {
     SessionView session = session();
     if (session != null) {
       session.sawGaps(receipt, unseen);
+    }
+  }
+
+  @Override
+  default Frontier putsOf(TableId table, Bytes encodedKey) {
+    SessionView session = session();
+    return session != null ? session.putsOf(table, encodedKey) : Frontier.EMPTY;
+  }
+
+  @Override
+  default void sawPut(TableId table, Bytes encodedKey, WriteName name) {
+    SessionView session = session();
+    if (session != null) {
+      session.sawPut(table, encodedKey, name);
     }
   }
 

@@ -13,6 +13,8 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.model.WriteName;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -40,6 +42,7 @@ public final class SessionMarks implements SessionView {
   private OriginFilter holders = OriginFilter.EMPTY;
   private CausalPast past = CausalPast.EMPTY;
   private Frontier gaps = Frontier.EMPTY;
+  private final RecentPuts puts = new RecentPuts();
   private boolean isCut;
   private boolean hasTransacted;
   private HybridTime stamp;
@@ -58,7 +61,12 @@ public final class SessionMarks implements SessionView {
         gaps = SessionGaps.extract(ofCatalog, FIRST_GAPS_ORIGIN);
       }
 
-      past = CausalPastCodec.decode(ofCatalog, marks, token.isCut());
+      puts.load(ofCatalog);
+      past =
+          CausalPastCodec.decode(
+              ofCatalog.filter(dot -> dot.origin() < RecentPuts.FIRST_ORIGIN),
+              marks,
+              token.isCut());
       visited(new PartitionId(ofCatalog.sequenceOf(CATALOG_ORIGIN)));
     }
     PartitionId recorded = latest;
@@ -82,6 +90,7 @@ public final class SessionMarks implements SessionView {
     }
     if (cluster != 0 && cluster != entered) {
       marks.clear();
+      puts.load(SessionMark.NONE);
       gaps = Frontier.EMPTY;
       past = CausalPast.EMPTY;
       holders = OriginFilter.EMPTY;
@@ -143,6 +152,16 @@ public final class SessionMarks implements SessionView {
     Frontier all = gaps.minus(SessionGaps.upTo(receipt.seen()).minus(unseen)).join(added);
     boolean fits = !SessionGaps.embed(all, FIRST_GAPS_ORIGIN).isEmpty();
     gaps = fits ? all : all.meet(unseen);
+  }
+
+  @Override
+  public Frontier putsOf(TableId table, Bytes encodedKey) {
+    return puts.of(table, encodedKey);
+  }
+
+  @Override
+  public void sawPut(TableId table, Bytes encodedKey, WriteName name) {
+    puts.add(table, encodedKey, name);
   }
 
   @Override
@@ -220,6 +239,10 @@ public final class SessionMarks implements SessionView {
                           .and(holders.words())
                           .and(SessionGaps.embed(gaps, FIRST_GAPS_ORIGIN))
                           .and(CausalPastCodec.encode(past, marks))));
+    }
+    if (cluster != 0 && !puts.isEmpty()) {
+      int spareBytes = SessionToken.spareBytes(all);
+      all.computeIfPresent(PartitionId.CATALOG, (unused, mark) -> puts.appendTo(mark, spareBytes));
     }
     return new SessionToken(stamp, all, isCut, hasTransacted);
   }

@@ -10,6 +10,8 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.model.WriteName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,14 @@ public interface SessionView {
 
   /// Records the gaps in the mark of a receipt, even if there are none. Call it before [#saw].
   default void sawGaps(Receipt receipt, Frontier unseen) {}
+
+  /// Returns the operation IDs of a key's puts in [RecentPuts], as [dev.gamut.model.NameDots].
+  default Frontier putsOf(TableId table, Bytes encodedKey) {
+    return Frontier.EMPTY;
+  }
+
+  /// Records a put that the session has made or read, and that may be executed again.
+  default void sawPut(TableId table, Bytes encodedKey, WriteName name) {}
 
   /// What a request to a partition says of the session: a [dev.gamut.model.SessionNeed].
   Bytes needOf(PartitionId partition);

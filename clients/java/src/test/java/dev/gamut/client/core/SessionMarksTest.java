@@ -15,6 +15,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Level;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
@@ -23,6 +24,7 @@ import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.WriteName;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -178,5 +180,34 @@ final class SessionMarksTest {
     assertEquals(10, resumed.generationOf("t10"));
     assertEquals(0, resumed.generationOf("t2"));
     assertEquals(2, resumed.unlisted());
+  }
+
+  @Test
+  void aRecentPutMatchesItsGoldenSample() {
+    TableId table = new TableId(2);
+    Bytes key = Bytes.utf8("k");
+    WriteName name = new WriteName(9, 3);
+    session.enter(-1);
+    session.sawPut(table, key, name);
+
+    SessionToken token = SessionToken.parse(session.token().text());
+    SessionMarks resumed = new SessionMarks(token);
+
+    assertEquals(
+        new Dot(0x6000_0000_0000_0009L, 0xcb8),
+        token.marks().lastEntry().getValue().dots().getLast());
+    assertEquals(NameDots.of(name), resumed.putsOf(table, key));
+    assertTrue(resumed.putsOf(table, Bytes.utf8("other")).isEmpty());
+    assertTrue(resumed.causalPast().isEmpty());
+  }
+
+  @Test
+  void recentPutsDoNotMakeATokenOverflow() {
+    session.enter(-1);
+    for (int i = 1; i <= 110; i++) {
+      saw(new PartitionId(i), SessionMark.of(i + 1, 70_000));
+      session.sawPut(new TableId(2), Bytes.utf8("k"), new WriteName(9, (1L << 52) + i));
+      assertFalse(SessionToken.parse(session.token().text()).isCut());
+    }
   }
 }

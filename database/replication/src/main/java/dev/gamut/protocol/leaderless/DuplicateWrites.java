@@ -200,9 +200,11 @@ final class DuplicateWrites {
   }
 
   private void log(Bytes encodedKey, Item.Sibling marker, Continuation purpose) {
+    boolean isRetry = purpose instanceof Continuation.Write;
+    Marking marking = new Marking(isRetry, Frontier.EMPTY, Frontier.EMPTY, List.of());
     state.add(
         new LeaderlessEffect.Log(
-            new LogRecord.CoordinatedWrite(encodedKey, marker, null, Marking.PLAIN), purpose));
+            new LogRecord.CoordinatedWrite(encodedKey, marker, null, marking), purpose));
   }
 
   void answered(NodeId from, LeaderlessMessage.RetryLookupResponse answer) {

@@ -376,8 +376,13 @@ final class ConvergentWritesTest {
     create(ConflictPolicy.ADD_WINS);
     isolateDistantNode();
     SessionToken overflowed = new SessionToken(HybridTime.ZERO, new LinkedHashMap<>(), true, false);
-    WriteTerms session = PLAIN.in(new SessionMarks(overflowed));
-    write(DISTANT, put("first", session));
+    SessionMarks first = new SessionMarks(overflowed);
+    write(DISTANT, put("first", PLAIN.in(first)));
+    // A full token has no room for the put's ID.
+    WriteTerms session =
+        PLAIN.in(
+            new SessionMarks(
+                new SessionToken(first.token().stamp(), new LinkedHashMap<>(), true, false)));
     write(NEAR, put("second", session));
     write(NEAR, delete(PLAIN));
     assertConvergesTo(null);

@@ -161,6 +161,10 @@ final class PartitionedRetriesTest {
     write(other, numbered(put("other", "v", TERMS), 1, AttemptAge.UNKNOWN));
     long sentNanos = cluster.world.nowNanos();
     write(clients.get(0), numbered(put("k", "v", session), 2, hasAge ? FIRST : AttemptAge.UNKNOWN));
+    // These puts displace its ID from the session.
+    for (int i = 100; i < 116; i++) {
+      write(other, numbered(put("k" + i, "v", session), i, FIRST));
+    }
     write(other, replacing(replacement, session));
     cluster.world.runFor(5 * SECOND);
 

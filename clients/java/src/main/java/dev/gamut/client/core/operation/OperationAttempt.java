@@ -16,6 +16,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Level;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Receipt;
@@ -25,10 +26,12 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TentativeDots;
+import dev.gamut.model.WriteName;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
@@ -55,6 +58,9 @@ final class OperationAttempt extends ChannelRequest {
 
   /// Whether the node rejected it for a reason that may not apply to another replica.
   boolean wasUnableToServe;
+
+  /// The operation ID with which it was sent.
+  WriteName name = WriteName.NONE;
 
   /// Whether the request omits a mark that its session has; see [#need].
   private boolean omitsMark;
@@ -120,12 +126,14 @@ final class OperationAttempt extends ChannelRequest {
     boolean statesFormat =
         pending.operation.kind() == OperationKind.GET_CATALOG
             || (pending.operation instanceof CatalogChange change && change.removesName());
+    OperationId id = pending.operationId(this);
+    name = WriteName.of(id);
     return new Envelope(
         requestId,
         pending.dispatcher.config().principal(),
         pending.operation.isUrgent() ? Priority.CONTROL : pending.dispatcher.config().priority(),
         Math.max(0, pending.deadlineNanos - nowNanos),
-        pending.operationId(this),
+        id,
         statesFormat ? Catalog.LAST_FORMAT : pending.use().code(),
         pending.terms.level(),
         session == null ? Bytes.EMPTY : withCausalPast(need(session, partition), session),
@@ -175,7 +183,11 @@ final class OperationAttempt extends ChannelRequest {
           new CausalPast(SessionMark.NONE, TentativeDots.only(session.causalPast().inherited()));
     }
     sentGaps = session.gaps();
-    return SessionGaps.appendTo(sentPast.appendTo(need), sentGaps);
+    Frontier puts =
+        pending.operation instanceof Operation.Write write
+            ? session.putsOf(pending.table(), write.encodedKey())
+            : Frontier.EMPTY;
+    return SessionGaps.appendTo(sentPast.appendTo(need), sentGaps.join(puts));
   }
 
   /// Records a response in its session, and returns the receipt for the caller.

@@ -92,6 +92,7 @@ final class RetryHandler {
     Receipt receipt = answer.receipt();
     if (session != null && receipt != null) {
       receipt = attempt.record(receipt, session);
+      SessionPuts.record(attempt, answer.result(), session);
     }
     Receipt forCaller = pending.terms.receiptWanted() ? receipt : null;
     dispatcher.finish(pending, reply(new Response(answer.requestId(), answer.result(), forCaller)));

@@ -1,7 +1,9 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.Frontier;
 import dev.gamut.model.Context;
+import dev.gamut.model.Item;
 import dev.gamut.model.NameDots;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Origins;
@@ -36,14 +38,15 @@ final class Contexts {
     return true;
   }
 
-  /// Returns whether contexts must include [NameDots], which nodes of release 0.5.0 reject. A read
-  /// of fewer than W replicas can precede the detection of a network partition.
-  static boolean needNames(
-      MergeRules rules, LeaderlessCapabilities terms, int readers, ReplicaHost host) {
+  /// Adds the [NameDots] of a stored item to the result of a read. A network partition can precede
+  /// its detection, so every context needs them. Nodes of release 0.5.0 reject them.
+  static Item withNames(
+      Item shown, Item stored, Frontier common, MergeRules rules, ReplicaHost host) {
     return rules.keepsSiblings()
-        && !rules.counts()
-        && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        && (readers < terms.writeQuorum() || hasUnreachableNode(terms.descriptor(), host));
+            && !rules.counts()
+            && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        ? shown.fill(NameDots.of(stored, common))
+        : shown;
   }
 
   static boolean hasUnreachableNode(PartitionDescriptor partition, ReplicaHost host) {

@@ -9,7 +9,6 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
-import dev.gamut.model.NameDots;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
@@ -336,7 +335,7 @@ final class LeaderlessCalls {
         context,
         terms.writeQuorum(call),
         call.deadlineNanos(),
-        SessionRequests.past(call, machine.rules().conflict()),
+        SessionRequests.pastWithNames(call, machine.rules().conflict()),
         call instanceof DeleteViews.ViewedDelete viewed ? viewed.view() : Item.NOTHING,
         WriteAttempts.mayBeRetry(call));
   }
@@ -416,10 +415,7 @@ final class LeaderlessCalls {
       return;
     }
     reportRead(read.item(), done.copies());
-    Item shown = machine.rules().shown(read.item().at(expiry.now()));
-    if (Contexts.needNames(machine.rules(), terms, read.answered().size(), host)) {
-      shown = shown.fill(NameDots.of(read.item(), common.get()));
-    }
+    Item shown = scans.withNames(machine.rules().shown(read.item().at(expiry.now())), read.item());
     call.answer(
         shown.siblings().isEmpty() ? new Result.Missing() : new Result.Found(shown),
         receipts.ofRead(call, done.level(), read.asked(), read.answered(), read.item()));

@@ -60,8 +60,16 @@ final class LeaderlessScans {
             Expiry.byClock(host),
             indexes,
             null,
-            new AppliedStateReader.Applied(
-                () -> 0, state::isClosed, state.rules()::shown, this::copied));
+            new AppliedStateReader.Applied(() -> 0, state::isClosed, this::shown, this::copied));
+  }
+
+  /// Returns a stored item as a read reports it.
+  Item shown(Item stored) {
+    return withNames(state.rules().shown(stored), stored);
+  }
+
+  Item withNames(Item shown, Item stored) {
+    return Contexts.withNames(shown, stored, state.common().get(), state.rules(), host);
   }
 
   /// Includes the values that add-wins hides, unless a worker of release 0.5.0 may receive them.

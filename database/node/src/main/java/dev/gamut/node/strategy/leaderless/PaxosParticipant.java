@@ -438,7 +438,11 @@ final class PaxosParticipant implements PaxosHost {
   @Override
   public void answer(
       NodeCall call, Result result, List<NodeId> answered, PaxosOperation operation) {
-    call.answer(result, replica.calls().receipts().ofDecision(call, result, answered, operation));
+    Result named =
+        result instanceof Result.Found(Item item)
+            ? new Result.Found(replica.calls().scans().withNames(item, operation.view))
+            : result;
+    call.answer(named, replica.calls().receipts().ofDecision(call, result, answered, operation));
   }
 
   void close() {

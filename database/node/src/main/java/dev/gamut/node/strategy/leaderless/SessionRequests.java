@@ -114,6 +114,12 @@ record SessionRequests(
         : Frontier.EMPTY;
   }
 
+  /// Adds the operation IDs that the session lists to its [#past].
+  static Frontier pastWithNames(NodeCall call, ConflictPolicy policy) {
+    Frontier past = past(call, policy);
+    return past.isEmpty() ? past : past.join(SessionNeed.puts(call.request().envelope().session()));
+  }
+
   /// Redirects a delete that needs [SessionPastReads], which a handoff node cannot store.
   private boolean needsReplica(NodeCall call, SessionNeed need) {
     Operation operation = call.request().operation();

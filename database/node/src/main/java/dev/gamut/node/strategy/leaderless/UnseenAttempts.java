@@ -24,8 +24,8 @@ import java.util.List;
 
 /// Rejects a put with an application's ID if an earlier attempt may be unreachable and replaced.
 ///
-/// A session replaces writes by their dots. A node that has not received those writes lacks their
-/// operation IDs, so a retry would receive a new dot and restore the replaced value.
+/// A session replaces its past by dots, and lists the operation IDs of only its latest puts. The
+/// retry of another one would receive a new dot and restore the replaced value.
 record UnseenAttempts(
     ReplicaHost host,
     ReplicaMoveTask.Shared shared,
@@ -100,6 +100,7 @@ record UnseenAttempts(
     private final Runnable proceed;
     private final List<NodeId> unanswered;
     private Frontier replacedElsewhere = Frontier.EMPTY;
+    private Frontier seenElsewhere = Frontier.EMPTY;
     private boolean isKnownElsewhere;
 
     Check(NodeCall call, Bytes key, Runnable proceed) {
@@ -127,6 +128,7 @@ record UnseenAttempts(
     public void accept(LeaderlessMessage response) {
       if (response instanceof LeaderlessMessage.ItemResponse(_, Item item)) {
         replacedElsewhere = replacedElsewhere.join(sessionPasts(item));
+        seenElsewhere = seenElsewhere.join(item.seen());
         isKnownElsewhere |= identifiesPut(item);
       }
     }
@@ -160,9 +162,11 @@ record UnseenAttempts(
       Frontier unseen =
           replaced.minus(shared.machine().seen()).minus(shared.core().antiEntropy().collectable());
       // Just after a network partition, a node can respond before its writes have arrived.
-      return mayHaveAssigned(isKnownElsewhere ? coordinators(call) : unanswered, unseen)
-          && shared.core().known(key, name) == null
-          && !identifiesPut(local);
+      boolean mayBeUnseen =
+          isKnownElsewhere
+              ? mayHaveAssigned(coordinators(call), unseen)
+              : mayHaveAssigned(unanswered, unseen.minus(seenElsewhere));
+      return mayBeUnseen && shared.core().known(key, name) == null && !identifiesPut(local);
     }
 
     /// Returns the dots that sessions have replaced since the first attempt may have been sent.

@@ -419,7 +419,7 @@ public final class AppliedStateReader {
     List<Item.Sibling> siblings = new ArrayList<>(item.siblings().size());
     for (Item.Sibling each : item.siblings()) {
       Value empty = new Value(Value.Kind.BYTES, Bytes.EMPTY, each.value().ttlMillis());
-      siblings.add(new Item.Sibling(each.version(), empty));
+      siblings.add(new Item.Sibling(each.version(), empty, each.name()));
     }
     return new Item(siblings, item.context());
   }

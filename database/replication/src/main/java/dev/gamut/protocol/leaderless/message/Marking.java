@@ -18,7 +18,8 @@ import java.util.Set;
 ///
 /// @param isRetry whether another attempt of the write may have been executed
 /// @param isLeased whether another node may execute a retry without asking this one
-/// @param past the dots that the write replaces because its session has seen them
+/// @param past the dots that the write replaces because its session has seen them, and the
+///   [NameDots] of some of those puts
 /// @param common the dots that every replica has
 /// @param inherited markers for what the write's read found on other replicas, and for the write
 ///   itself if the lookup of a retry can miss it
@@ -36,7 +37,9 @@ public record Marking(
   /// puts that may be retries, or are under a lease.
   private static final int PRECAUTION_BYTES_MAX = 8 << 10;
 
-  private static final int MARKER_BYTES_MAX = 32 << 10;
+  /// Without a fault, markers last for seconds. To reach this size, a key would need over 15,000
+  /// puts per second, each of which rewrites its markers.
+  private static final int MARKER_BYTES_MAX = 256 << 10;
 
   /// Without a fault, only a key with hundreds of overwrites per second reaches this size.
   private static final int CROWDED_BYTES = 1_536;
@@ -112,12 +115,19 @@ public record Marking(
     Frontier context = write.context().join(past.meet(seen)).minus(copies);
     Set<Marker> markers = new LinkedHashSet<>(inherited);
     markers.addAll(replacing(held, context.join(past).minus(copies), isCounter));
-    if (!seen.coversAll(past)) {
+    Frontier unseenNames = seen.coversAll(write.context()) ? Frontier.EMPTY : names;
+    Frontier pastDots = past.minus(Marker.SessionPast.names(past));
+    if (!seen.coversAll(pastDots)) {
       markers.add(
-          isPut && isRetry ? new Marker.SessionPast(past, sibling.name()) : joinedPast(held));
+          isPut && isRetry
+              ? new Marker.SessionPast(pastDots, sibling.name())
+              : joinedPast(pastDots, held));
+      unseenNames = unseenNames.join(past.minus(pastDots));
     }
-    if (!names.isEmpty() && !seen.coversAll(write.context()) && takesPrecautions(held)) {
-      markers.add(new Marker.Replaced(names.minus(NameDots.of(sibling.name()))));
+    unseenNames =
+        unseenNames.isEmpty() ? unseenNames : unseenNames.minus(NameDots.of(sibling.name()));
+    if (!unseenNames.isEmpty() && takesPrecautions(held)) {
+      markers.add(new Marker.Replaced(unseenNames));
     }
     if (isPut && isRequired()) {
       markers.add(Marker.Attempt.of(sibling));
@@ -128,7 +138,7 @@ public record Marking(
   }
 
   /// Returns a marker that implies the item's earlier ones, so that they do not accumulate.
-  private Marker joinedPast(Item held) {
+  private static Marker joinedPast(Frontier past, Item held) {
     Frontier dots = past;
     for (Marker marker : Markers.of(held)) {
       if (marker instanceof Marker.SessionPast earlier && earlier.spared().isNone()) {

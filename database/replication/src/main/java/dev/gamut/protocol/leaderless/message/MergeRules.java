@@ -120,10 +120,9 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
   /// the key has too many siblings or markers to take it.
   public @Nullable Write coordinate(LogRecord.CoordinatedWrite mint, Item held) {
     if (Marker.isMarker(mint.sibling())) {
-      boolean isRejected =
-          Marking.isFull(held)
-              && Markers.of(new Item(List.of(mint.sibling()), Frontier.EMPTY)).getFirst()
-                  instanceof Marker.Attempt;
+      // Only a retry can be rejected. Any other marker is for a write that is already applied.
+      Marking facts = mint.marking();
+      boolean isRejected = facts != null && facts.isRetry() && Marking.isFull(held);
       return isRejected ? null : new Write(mint.encodedKey(), mint.sibling(), Frontier.EMPTY);
     }
     // A marker proves that all nodes read format 3, even if this node has not learned so yet.

@@ -15,9 +15,12 @@ import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +133,7 @@ final class MarkerGrowthTest {
 
   @Test
   void aFullItemRejectsRetriesAndAcceptsFirstAttemptsWithoutGrowing() {
+    addMarkers(255 << 10);
     long number = 1L << 50;
     long client = WriteName.OWN_CLIENT_MIN;
     while (overwrite(new WriteName(client, number), true)) {
@@ -142,7 +146,7 @@ final class MarkerGrowthTest {
     }
 
     assertFalse(survives(new WriteName(client - 1, number)));
-    assertTrue(item.encode().length() < 36_000, () -> item.encode().length() + " bytes");
+    assertTrue(item.encode().length() < (260 << 10), () -> item.encode().length() + " bytes");
   }
 
   @Test
@@ -154,6 +158,7 @@ final class MarkerGrowthTest {
     assertEquals("02000000", encoded.toHex());
     assertEquals(leased, Marking.read(new ByteReader(encoded)));
 
+    addMarkers(255 << 10);
     long client = WriteName.OWN_CLIENT_MIN;
     while (overwrite(new WriteName(client, 1L << 50), leased)) {
       assertTrue(++client < WriteName.OWN_CLIENT_MIN + 2_000, "the item grows without a limit");
@@ -170,5 +175,46 @@ final class MarkerGrowthTest {
     Bytes encoded = out.take();
     assertEquals("1e010000000000000000", encoded.toHex());
     assertEquals(update, LeaderlessCodec.read(new ByteReader(encoded)));
+  }
+
+  @Test
+  void aKeyWithThousandsOfRecentOverwritesAcceptsLeasedPuts() {
+    addMarkers(128 << 10);
+
+    assertTrue(
+        overwrite(
+            new WriteName(7, 1),
+            new Marking(false, true, Frontier.EMPTY, Frontier.EMPTY, List.of(), 0)));
+  }
+
+  @Test
+  void aFullItemMarksAnUnconfirmedAttempt() {
+    addMarkers(256 << 10);
+    WriteName name = new WriteName(7, 1);
+    assertTrue(overwrite(name, false));
+    Marker marker = Marker.Attempt.of(item.shown().single());
+    assertTrue(overwrite(new WriteName(7, 2), false));
+
+    Item.Sibling carrier = marker.carriedBy(new Version(HybridTime.ZERO, new Dot(1, ++lastDot)));
+    Write write =
+        RULES.coordinate(
+            new LogRecord.CoordinatedWrite(Bytes.utf8("k"), carrier, null, Marking.PLAIN), item);
+    item = write == null ? item : item.merge(write.item());
+
+    assertFalse(survives(name));
+  }
+
+  private void addMarkers(int bytes) {
+    Frontier names = Frontier.EMPTY;
+    for (long i = 1; i <= 100; i++) {
+      names = names.join(NameDots.of(new WriteName(8, i << 45)));
+    }
+    List<Item.Sibling> markers = new ArrayList<>();
+    while (Markers.sizeBytes(item) < bytes) {
+      markers.add(
+          new Marker.Replaced(names)
+              .carriedBy(new Version(HybridTime.ZERO, new Dot(1, ++lastDot))));
+      item = new Item(markers, Frontier.EMPTY);
+    }
   }
 }

@@ -1,0 +1,89 @@
+package dev.gamut.client.core;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.model.NameDots;
+import dev.gamut.model.SessionMark;
+import dev.gamut.model.TableId;
+import dev.gamut.model.WriteName;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+
+/// The operation IDs of the latest puts that a session has made or read. A retry of such a put has
+/// another dot, so a write of the session can replace it only by its ID.
+///
+/// In a token's mark of the catalog, the put at index `i`, from the latest, is the dot with origin
+/// `3 * 2^61 + i * 2^56 + client` and sequence `number * 2^10 + key hash`.
+final class RecentPuts {
+  /// Follows the origins of [CausalPastCodec].
+  static final long FIRST_ORIGIN = 3L << 61;
+
+  private static final int COUNT_MAX = 16;
+  private static final int CLIENT_BITS = 56;
+  private static final int HASH_BITS = 10;
+  private static final int DOT_BYTES_MAX = 18;
+
+  /// The latest is first.
+  private final LinkedHashSet<Put> puts = new LinkedHashSet<>();
+
+  /// A hash collision only sends an ID that matches no value of the key.
+  private record Put(WriteName name, long keyHash) {}
+
+  void add(TableId table, Bytes encodedKey, WriteName name) {
+    if (!NameDots.of(name).isEmpty() && name.sequence() <= Long.MAX_VALUE >> HASH_BITS) {
+      puts.addFirst(new Put(name, hash(table, encodedKey)));
+      if (puts.size() > COUNT_MAX) {
+        puts.removeLast();
+      }
+    }
+  }
+
+  Frontier of(TableId table, Bytes encodedKey) {
+    Frontier names = Frontier.EMPTY;
+    for (Put put : puts) {
+      if (put.keyHash() == hash(table, encodedKey)) {
+        names = names.join(NameDots.of(put.name()));
+      }
+    }
+    return names;
+  }
+
+  private static long hash(TableId table, Bytes encodedKey) {
+    return lowBits(31L * encodedKey.hashCode() + table.value(), HASH_BITS);
+  }
+
+  private static long lowBits(long value, int count) {
+    return value & ((1L << count) - 1);
+  }
+
+  boolean isEmpty() {
+    return puts.isEmpty();
+  }
+
+  /// Returns the mark with as many of the puts as take less than `spareBytes`.
+  SessionMark appendTo(SessionMark ofCatalog, int spareBytes) {
+    List<Dot> dots = new ArrayList<>(ofCatalog.dots());
+    long index = 0;
+    for (Put put : puts) {
+      long origin = FIRST_ORIGIN + (index++ << CLIENT_BITS) + put.name().client();
+      if (index * DOT_BYTES_MAX < spareBytes) {
+        dots.add(new Dot(origin, put.name().sequence() << HASH_BITS | put.keyHash()));
+      }
+    }
+    return new SessionMark(dots);
+  }
+
+  /// Replaces the puts by those that [#appendTo] has added to a mark.
+  void load(SessionMark ofCatalog) {
+    puts.clear();
+    for (Dot dot : ofCatalog.dots()) {
+      if (dot.origin() >= FIRST_ORIGIN && puts.size() < COUNT_MAX) {
+        WriteName name =
+            new WriteName(lowBits(dot.origin(), CLIENT_BITS), dot.sequence() >> HASH_BITS);
+        puts.addLast(new Put(name, lowBits(dot.sequence(), HASH_BITS)));
+      }
+    }
+  }
+}
