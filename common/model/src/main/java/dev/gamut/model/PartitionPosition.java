@@ -24,6 +24,9 @@ public record PartitionPosition(long index, int records, long origin, Frontier s
   private static final int WITHIN_ENTRY = 2;
   private static final int OF_REPLICA = 3;
 
+  /// The origin with which a reader accepts the backfill of a new replica. No replica has it.
+  public static final long ANY_BACKFILL = Long.MAX_VALUE - 1;
+
   /// Of one entry.
   public static final int RECORDS_MAX = 0xffff;
 

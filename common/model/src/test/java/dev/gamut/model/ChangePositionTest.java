@@ -8,6 +8,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -84,5 +85,16 @@ final class ChangePositionTest {
       assertEquals(each, PartitionPosition.read(each.encode()));
     }
     assertThrows(MalformedException.class, () -> PartitionPosition.read(Bytes.utf8("x")));
+  }
+
+  @Test
+  void aPartialRecordHasAStableFormat() {
+    ChangePosition position =
+        PartialRecord.set(
+            ChangePosition.of(new TableId(1)), new PartitionId(2), new PartialRecord(7, 1, 9, 3));
+
+    assertEquals(
+        Map.of(new PartitionId((1 << 30) + 2), new ChangeWitness(1, 7, 9, 10)),
+        ChangePosition.parse(position.toString()).witnesses());
   }
 }

@@ -3,6 +3,7 @@ package dev.gamut.wire;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.FencingTokens;
@@ -68,6 +69,16 @@ public sealed interface CopyRequest {
     }
   }
 
+  /// Completes the backfill of a new convergent replica's feed with keys from another feed. The
+  /// replica logs it itself.
+  ///
+  /// @param since in the last one, the writes that precede the other feed; otherwise null
+  record Backfill(List<Bytes> encodedKeys, @Nullable Frontier since) implements CopyRequest {
+    public Backfill {
+      encodedKeys = List.copyOf(encodedKeys);
+    }
+  }
+
   /// The loss reports of a partition.
   ///
   /// @param unreported former leaders that may hold acknowledged writes and have not reported yet
@@ -92,7 +103,7 @@ public sealed interface CopyRequest {
   }
 
   /// Has a locked leaderless replica get at once what it lacks of the others. Answered by a
-  /// [Result.CopyState] with the writes that it has seen, as a [dev.gamut.base.Frontier].
+  /// [Result.CopyState] with the writes that it has seen, as a [Frontier].
   record Converge(long attempt) implements CopyRequest {}
 
   /// The attempt has failed. Leaderless replicas learn that from the catalog.
@@ -197,6 +208,7 @@ public sealed interface CopyRequest {
       case Announce(var unused, List<Bytes> keys) -> keys.stream().mapToInt(Bytes::length).sum();
       case ReadOutcomes unused -> 0;
       case ReadLosses unused -> 0;
+      case Backfill unused -> 0;
       case MergeFences(FencingTokens tokens) -> tokens.encode().length();
       case LockAll unused -> 0;
       case Converge unused -> 0;
@@ -219,6 +231,8 @@ public sealed interface CopyRequest {
       case ReadOutcomes(long afterIndex, int sizeMax, WriteName from) ->
           from.write(out.u8(10).varint(afterIndex).varint(sizeMax));
       case ReadLosses() -> out.u8(11);
+      case Backfill(List<Bytes> keys, var since) ->
+          out.u8(15).list(keys, out::bytes).optional(since, each -> each.write(out));
       case MergeFences(FencingTokens tokens) -> tokens.write(out.u8(14));
       case Announce(Copier copier, List<Bytes> keys) -> {
         copier.writeTo(out.u8(12));
@@ -270,6 +284,7 @@ public sealed interface CopyRequest {
       case 12 -> new Announce(Copier.read(in), in.list(1, ByteReader::bytes));
       case 13 -> new Open(Copier.read(in), in.varint(), in.varint());
       case 14 -> new MergeFences(FencingTokens.read(in));
+      case 15 -> new Backfill(in.list(1, ByteReader::bytes), in.bool() ? Frontier.read(in) : null);
       default -> throw new MalformedException("unknown request of a copy: " + kind);
     };
   }

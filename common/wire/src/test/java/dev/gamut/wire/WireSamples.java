@@ -186,7 +186,8 @@ final class WireSamples {
   private static CopyRequest copyRequest(RandomSource entropy) {
     CopyRequest.Copier copier =
         new CopyRequest.Copier(natural(entropy), natural(entropy), natural(entropy));
-    return switch (entropy.below(13)) {
+    return switch (entropy.below(14)) {
+      case 13 -> new CopyRequest.Backfill(List.of(bytes(entropy, 20)), Frontier.EMPTY);
       case 12 -> new CopyRequest.MergeFences(FencingTokens.NONE);
       case 11 -> new CopyRequest.Announce(copier, list(entropy.below(3), () -> bytes(entropy, 20)));
       case 8 ->

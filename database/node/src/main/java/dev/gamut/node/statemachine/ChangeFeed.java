@@ -1,7 +1,5 @@
 package dev.gamut.node.statemachine;
 
-import dev.gamut.base.ByteReader;
-import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
@@ -12,6 +10,7 @@ import dev.gamut.model.ChangeRecord.ItemChange;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
+import dev.gamut.node.statemachine.FeedState.Stretch;
 import dev.gamut.storage.Store;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,18 +35,9 @@ import org.jspecify.annotations.Nullable;
 /// consumer can resume at any replica. Otherwise each replica has its own feed, and records with
 /// each change what it had seen before, from which a consumer of another replica finds its
 /// position. A replica that is built from others starts its feed afterward. The recent items that
-/// it received until then are its *backfill*, which lacks deletes and serves only readers from the
-/// start.
-///
-/// The state, format 1: `format u8 = 1 · kept millis LEB128 · from LEB128 · stretches LEB128 ·
-/// (last index LEB128 · bytes LEB128 · first millis LEB128 · last millis LEB128)…`. Format 2
-/// adds `since millis LEB128` after the format, and format 3 adds
-/// `keys only u8 · values from LEB128 · tracked since millis LEB128` after that.
-  /// See `docs/internals/formats/store.md`.
+/// it received until then are its *backfill*, to which `FeedTransfer` adds the deletes. It serves
+/// readers from the start, and those of replicas that have left.
 public final class ChangeFeed {
-  private static final int FORMAT = 1;
-  private static final int FORMAT_SINCE = 2;
-  private static final int FORMAT_KEYS = 3;
   private static final int STRETCHES = 8;
 
   /// Records without values may take this fraction of the size limit, as a power of two.
@@ -60,6 +50,9 @@ public final class ChangeFeed {
   private static final long TRIM_DELAY_MILLIS = 30_000;
 
   private static final String STATE = "changes";
+
+  /// A frontier that no reader reaches.
+  private static final Frontier UNTRANSFERRED = Frontier.ofRange(Long.MAX_VALUE, 1, 1);
 
   private final Store store;
   private final PartitionDescriptor descriptor;
@@ -85,6 +78,9 @@ public final class ChangeFeed {
   /// The maximum age of the items in the backfill; 0 to record none. Not part of the state.
   private long backfillMillis;
 
+  /// Null if the backfill has omitted or dropped a change.
+  private @Nullable Frontier backfillSince;
+
   /// The time of the entry that started tracking for backups; otherwise 0.
   private long trackedMillis;
 
@@ -94,9 +90,6 @@ public final class ChangeFeed {
   private long from;
   private long bytes;
   private boolean changed;
-
-  /// Records one after the other.
-  private record Stretch(long last, long bytes, long firstMillis, long lastMillis) {}
 
   /// For how long changes are to be kept, as the catalog says. Not part of the state.
   private long wantedMillis;
@@ -204,6 +197,41 @@ public final class ChangeFeed {
     return backfillMillis > 0 && !isTracked();
   }
 
+  public long backfillMillis() {
+    return backfillMillis;
+  }
+
+  /// Records that the replica has no items yet, so that the backfill can become complete.
+  public void beginBackfill() {
+    if (isBackfilling() && from == 0 && backfillSince == null) {
+      backfillSince = UNTRANSFERRED;
+      changed = true;
+    }
+  }
+
+  /// Returns whether the backfill lacks only the keys from the feeds of other replicas.
+  public boolean awaitsTransfer() {
+    return isBackfilling() && UNTRANSFERRED.equals(backfillSince);
+  }
+
+  /// Sets [#backfillSince]. The backfill then expires with its latest change.
+  public void completeBackfill(Frontier since) {
+    if (awaitsTransfer()) {
+      backfillSince = since;
+      changed = true;
+      if (!stretches.isEmpty()) {
+        Stretch all = new Stretch(last(), bytes, lastMillis(), lastMillis());
+        stretches.clear();
+        stretches.add(all);
+      }
+    }
+  }
+
+  /// Returns the writes after which every changed key is in the backfill or the feed, or null.
+  public @Nullable Frontier backfillSince() {
+    return isKept() && !UNTRANSFERRED.equals(backfillSince) ? backfillSince : null;
+  }
+
   /// Returns whether a backfill precedes [#from].
   public boolean hasBackfill() {
     return valuesFrom <= from && !stretches.isEmpty() && stretches.getFirst().last() <= from;
@@ -262,6 +290,7 @@ public final class ChangeFeed {
     }
     isKeysOnly = omitsValues;
     if (millis == 0) {
+      backfillSince = null;
       trackedMillis = 0;
       stretches.clear();
       bytes = 0;
@@ -296,7 +325,11 @@ public final class ChangeFeed {
   /// @param seen by it before
   public void applied(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
     long millis = Math.min(entry.time().millis(), latestMillis.getAsLong());
-    long retainedMillis = isBackfilling() ? backfillMillis : keptMillis;
+    long retainedMillis = isBackfilling() ? Long.MAX_VALUE : keptMillis;
+    if (backfillSince != null && !isBackfilling() && !isKept()) {
+      backfillSince = null;
+      changed = true;
+    }
     if (isBackfilling()) {
       pending.removeIf(change -> isLoadOlderThan(change, millis - backfillMillis));
     }
@@ -367,6 +400,7 @@ public final class ChangeFeed {
   private void drop(Store.Batch batch) {
     Stretch oldest = stretches.removeFirst();
     bytes -= oldest.bytes();
+    backfillSince = null;
     batch.deleteRange(
         StoreKeys.changes(descriptor), StoreKeys.change(descriptor, oldest.last() + 1, 0));
     if (!Defect.FORGET_TRIMMED_CHANGES.isPlanted()) {
@@ -396,60 +430,32 @@ public final class ChangeFeed {
   }
 
   private Bytes encode() {
-    int format =
-        isKeysOnly || valuesFrom > from || trackedMillis > 0
-            ? FORMAT_KEYS
-            : isYoung() ? FORMAT_SINCE : FORMAT;
-    ByteWriter out = new ByteWriter(64).u8(format);
-    if (format >= FORMAT_SINCE) {
-      out.varint(sinceMillis);
-    }
-    if (format == FORMAT_KEYS) {
-      // A lower value is omitted from the other formats, so replicas may disagree about it.
-      out.bool(isKeysOnly).varint(from()).varint(trackedMillis);
-    }
-    out.varint(keptMillis).varint(from).varint(stretches.size());
-    for (Stretch stretch : stretches) {
-      out.varint(stretch.last()).varint(stretch.bytes());
-      out.varint(stretch.firstMillis()).varint(stretch.lastMillis());
-    }
-    return out.take();
+    return new FeedState(
+            sinceMillis,
+            isKeysOnly,
+            valuesFrom,
+            trackedMillis,
+            backfillSince,
+            keptMillis,
+            from,
+            List.copyOf(stretches))
+        .encode();
   }
 
-  private void decode(Bytes state) throws MalformedException {
+  private void decode(Bytes encoded) throws MalformedException {
+    FeedState state = FeedState.decode(encoded);
     stretches.clear();
+    stretches.addAll(state.stretches());
     pending.clear();
-    bytes = 0;
-    keptMillis = 0;
-    sinceMillis = 0;
-    from = 0;
-    isKeysOnly = false;
-    valuesFrom = 0;
-    trackedMillis = 0;
+    bytes = stretches.stream().mapToLong(Stretch::bytes).sum();
+    keptMillis = state.keptMillis();
+    sinceMillis = state.sinceMillis();
+    from = state.from();
+    isKeysOnly = state.isKeysOnly();
+    valuesFrom = state.valuesFrom();
+    backfillSince = state.backfillSince();
+    trackedMillis = state.trackedMillis();
     changed = false;
-    if (state.isEmpty()) {
-      return;
-    }
-    ByteReader in = new ByteReader(state);
-    int format = in.u8();
-    if (format < FORMAT || format > FORMAT_KEYS) {
-      throw new MalformedException("change feed format " + format + " is not known here");
-    }
-    sinceMillis = format >= FORMAT_SINCE ? in.varint() : 0;
-    if (format == FORMAT_KEYS) {
-      isKeysOnly = in.bool();
-      valuesFrom = in.varint();
-      trackedMillis = in.varint();
-    }
-    keptMillis = in.varint();
-    from = in.varint();
-    int count = in.count(4);
-    for (int i = 0; i < count; i++) {
-      Stretch stretch = new Stretch(in.varint(), in.varint(), in.varint(), in.varint());
-      stretches.add(stretch);
-      bytes += stretch.bytes();
-    }
-    in.finish();
   }
 
   /// The records behind a position in this replica's log.

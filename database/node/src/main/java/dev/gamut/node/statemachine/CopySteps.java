@@ -138,7 +138,7 @@ public final class CopySteps {
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     switch (request) {
       case CopyRequest.LockAll asked -> done.result(lock(asked, version));
-      case CopyRequest.Converge _ -> done.result(new Result.Missing());
+      case CopyRequest.Converge _, CopyRequest.Backfill _ -> done.result(new Result.Missing());
       case CopyRequest.UnlockAll(long attempt) -> {
         unlock(attempt);
         done.result(new Result.Missing());

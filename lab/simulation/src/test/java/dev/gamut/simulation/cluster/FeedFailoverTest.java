@@ -123,7 +123,8 @@ final class FeedFailoverTest {
     sites.restart(FIRST);
     sites.world.runFor(5 * SECOND);
 
-    assertInstanceOf(Reply.ChangesGone.class, mirror.poll(sites.client, early));
+    var _ = mirror.catchUp(sites.client, early);
+    assertEquals(Map.of("k", List.of("v")), mirror.items);
     mirror.items.clear();
     ChangePosition end = mirror.catchUp(sites.client, ChangePosition.START);
     assertEquals(Map.of("k", List.of("v")), mirror.items);

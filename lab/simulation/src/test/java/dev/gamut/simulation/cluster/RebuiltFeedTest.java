@@ -14,6 +14,8 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
@@ -27,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Feeds and backups of convergent tables are complete during and after a rebuild.
 final class RebuiltFeedTest {
@@ -103,6 +106,41 @@ final class RebuiltFeedTest {
     NetworkPartition _ = sites.isolate(REBUILT, reader);
     var _ = mirror.catchUp(reader, ChangePosition.START);
     assertEquals(Map.of("updated", List.of("new"), "created", List.of("v")), mirror.items);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReaderContinuesAfterItsOnlyReplicaHasMovedTwice(boolean isMigrated) {
+    TableSpec table = withFeed(TableSpec.leaderless("t").lastWriterWins().withReplicas(1));
+    sites.create(isMigrated ? table.withPartitions(2) : table);
+    put(FIRST, "deleted", "v");
+    put(FIRST, "updated", "old");
+    ChangePosition saved = mirror.catchUp(sites.client, ChangePosition.START);
+    if (isMigrated) {
+      sites.convert(table);
+    }
+    for (int i = 0; i < 40; i++) {
+      ThreeSites.write(
+          sites.client,
+          ConvertingCluster.put("t", "updated", "v".repeat(8_000), new Condition.Always()));
+    }
+    put(FIRST, "updated", "new");
+    ThreeSites.write(
+        sites.client, new Call.Delete("t", Key.of("deleted"), new Condition.Always(), 10 * SECOND));
+    sites.world.runFor(120 * SECOND);
+
+    for (int i = 0; i < 2; i++) {
+      PartitionDescriptor partition = sites.table("t").partitions().getFirst();
+      NodeId from = partition.replicas().getFirst();
+      NodeId to = new NodeId(from.value() % 3 + 1);
+      sites.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
+      sites.world.runFor(15 * SECOND);
+      assertEquals(List.of(to), sites.table("t").partitions().getFirst().participants());
+      sites.restart(to);
+    }
+
+    var _ = mirror.catchUp(sites.client, saved);
+    assertEquals(Map.of("updated", List.of("new")), mirror.items);
   }
 
   private void put(NodeId node, String key, String text) {

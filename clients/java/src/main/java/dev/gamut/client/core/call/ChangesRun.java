@@ -2,6 +2,7 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -49,7 +50,7 @@ final class ChangesRun {
   private final Call.ReadChanges call;
   private final CausalRelay relay = new CausalRelay(CausalPast.EMPTY);
   private final TableView table;
-  private final PartitionDescriptor partition;
+  private PartitionDescriptor partition;
 
   /// Longer than a node waits for a change, the one that was read before may take.
   private static final long LAST_READ_NANOS = 1_500_000_000L;
@@ -65,6 +66,9 @@ final class ChangesRun {
 
   /// Why some replica did not say whether it has it; empty when all did.
   private String doubt = "";
+
+  /// The replicas that lack the position, and may have the later states in a backfill.
+  private final ArrayDeque<NodeId> younger = new ArrayDeque<>();
 
   /// The number of replicas that have reported where their feed starts.
   private int starts;
@@ -196,6 +200,10 @@ final class ChangesRun {
           newerCatalog.find(asked, unused -> askAll(changes));
         } else {
           starts++;
+          NodeId replica = replicaAt(page.next(), unused -> true);
+          if (replica != null && !call.after().equals(ReadChanges.FROM_START)) {
+            younger.add(replica);
+          }
           gone = older(gone, changes);
           askOthers(gone);
         }
@@ -288,6 +296,7 @@ final class ChangesRun {
     TableView now = view == null ? null : view.table(table.table().name());
     PartitionDescriptor found = now == null ? null : partition(now.table(), partition.id());
     if (found != null) {
+      partition = found;
       others.addAll(found.replicas());
       others.removeAll(found.peers().rebuilding());
     }
@@ -300,6 +309,8 @@ final class ChangesRun {
     if (next != null) {
       long now = dispatcher.now();
       ask(spec(now + Math.max(0, asked.deadlineNanos() - now) / (left + 1)).at(next));
+    } else if (!younger.isEmpty() && !partition.peers().former().isEmpty()) {
+      readBackfill(younger.remove(), oldest);
     } else if (mayMissOldestStart()) {
       asked.answer(
           Reply.Failed.of(
@@ -310,6 +321,31 @@ final class ChangesRun {
       boolean isGone = !call.after().equals(ReadChanges.FROM_START);
       asked.answer(new Reply.PartitionChanges(oldest.records(), oldest.next(), isGone, doubt));
     }
+  }
+
+  /// A backfill repeats all recent states, so it is the last resort.
+  private void readBackfill(NodeId replica, Reply.PartitionChanges oldest) {
+    Frontier seen;
+    try {
+      seen =
+          call.after().equals(ReadChanges.FROM_FIRST)
+              ? Frontier.EMPTY
+              : PartitionPosition.readFrontier(call.after());
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a node has accepted an invalid position", e);
+    }
+    Bytes after = new PartitionPosition(0, 0, PartitionPosition.ANY_BACKFILL, seen).encode(seen);
+    long deadlineNanos =
+        dispatcher.now() + dispatcher.channels().withRoundTrips(LAST_READ_NANOS, 2);
+    dispatcher.submit(
+        spec(after, 0, deadlineNanos).at(replica),
+        reply -> {
+          if (reply instanceof Reply.Part(Result.ChangesResult page) && page.isGone()) {
+            askOthers(oldest);
+          } else {
+            answered(reply);
+          }
+        });
   }
 
   /// The feed of a replacement replica starts late. A reader that cannot confirm the end of the

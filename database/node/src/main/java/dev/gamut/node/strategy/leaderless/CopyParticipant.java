@@ -101,6 +101,8 @@ final class CopyParticipant {
         LossSummary losses = new LossSummary(List.of(), replica.machine().ledger().keepMillis());
         call.answer(new Result.CopyState(losses.encode(), latest()), null);
       }
+      case CopyRequest.Backfill _ ->
+          call.refuse(Result.Reason.BAD_REQUEST, "a replica logs this step itself");
       case CopyRequest.ReadOutcomes _ ->
           call.refuse(
               Result.Reason.BAD_REQUEST, "this step requires the leaderless replica to be locked");

@@ -56,6 +56,7 @@ final class ReplicaMoveTask {
   private final SequenceExchange sequences;
   private final ConflictHandover conflicts;
   private final RemovalTransfer removals;
+  private final FeedTransfer changes;
   private Loop.@Nullable Timer timer;
   private long suggestedNanos = Long.MIN_VALUE;
   private int adopting;
@@ -89,6 +90,7 @@ final class ReplicaMoveTask {
     this.sequences = new SequenceExchange(host, replica);
     this.conflicts = new ConflictHandover(host, replica, descriptor.id());
     this.removals = new RemovalTransfer(host, replica);
+    this.changes = new FeedTransfer(host, replica);
     this.gapRepair = new DotGapRepair(host, descriptor, replica, new PeerScan(host, this::ask));
     replica.core().antiEntropy().limitFloor(this::reportableFloor);
   }
@@ -115,6 +117,7 @@ final class ReplicaMoveTask {
     suggestedNanos = Long.MIN_VALUE;
     List<NodeId> sourceReplicas = LeaderlessRoles.sourceReplicas(table(), next, host.self());
     removals.begin(sourceReplicas);
+    changes.begin(sourceReplicas);
     scan.begin(Defect.JOIN_WITHOUT_PROMISES.isPlanted() ? List.of() : sourceReplicas);
     if (!sourceReplicas.isEmpty() || guest() != null) {
       host.event(
@@ -235,7 +238,7 @@ final class ReplicaMoveTask {
   }
 
   private boolean hasJoined() {
-    if (!removals.proceed() || !replica.core().antiEntropy().isCaughtUp()) {
+    if (!removals.proceed() || !changes.proceed() || !replica.core().antiEntropy().isCaughtUp()) {
       DefensiveBranch.JOIN_AWAITS_CATCH_UP.taken();
       return false;
     }
@@ -288,6 +291,8 @@ final class ReplicaMoveTask {
       case ConflictHandover.ACKNOWLEDGMENT -> conflicts.acknowledged(in.varint());
       case RemovalTransfer.REQUEST -> removals.sendPage(sender, in.varint(), in.bytes());
       case RemovalTransfer.PAGE -> removals.receivePage(sender, in);
+      case FeedTransfer.REQUEST -> changes.sendPage(sender, in.varint(), in.varint(), in.bytes());
+      case FeedTransfer.PAGE -> changes.receivePage(sender, in);
       default -> throw new MalformedException("nothing that one who moves says");
     }
   }
@@ -347,6 +352,7 @@ final class ReplicaMoveTask {
   void close() {
     closed = true;
     removals.close();
+    changes.close();
     conflicts.reset();
     if (timer != null) {
       timer.cancel();

@@ -170,7 +170,10 @@ public final class ChangeFeedReader {
                     reader.asked(), here, reader.floor(), reader.untilNanos(), reader.answer()));
           }
         };
-    if (there.seen().isEmpty() && feed.begin() >= feed.from()) {
+    Frontier since = there.origin() == PartitionPosition.ANY_BACKFILL ? feed.backfillSince() : null;
+    if (since != null && there.seen().reaches(since)) {
+      found.accept(feed.hasBackfill() ? 0 : feed.from());
+    } else if (there.seen().isEmpty() && feed.begin() >= feed.from()) {
       // The changes that a migration announced have no dots.
       found.accept(feed.begin());
     } else if (there.seen().reaches(progress.seen())) {

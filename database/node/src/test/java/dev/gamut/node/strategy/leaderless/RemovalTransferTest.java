@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// The encoding of move messages 7 and 8.
+/// The encoding of move messages 7 to 10.
 final class RemovalTransferTest {
   @Test
   void aRequestAndItsPageHaveAStableFormat() throws MalformedException {
@@ -35,6 +35,18 @@ final class RemovalTransferTest {
                 + "010f0901016b"
                 + "000001000000000002000000000000000300000000000000"
                 + "00"),
+        home.host.sent.stream().map(each -> each.body().toHex()).toList());
+  }
+
+  @Test
+  void aPageOfAFeedHasAStableFormat() throws MalformedException {
+    LoneHome home = new LoneHome(LoneHome.table(3, 2));
+    home.host.sent.clear();
+
+    home.receive(new NodeId(2), out -> out.raw(Bytes.wrap(HexFormat.of().parseHex("0209050000"))));
+
+    assertEquals(
+        List.of("020a0500" + "0000000000000000" + "0f000100"),
         home.host.sent.stream().map(each -> each.body().toHex()).toList());
   }
 }

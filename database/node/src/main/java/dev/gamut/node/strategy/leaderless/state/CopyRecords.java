@@ -121,6 +121,13 @@ public final class CopyRecords {
       held.read(
           items.stream().map(Adopted::encodedKey).toList(),
           old -> done.accept(new Result.Missing(), adopt(items, old, batch)));
+    } else if (request instanceof CopyRequest.Backfill page) {
+      held.read(
+          page.encodedKeys(),
+          items -> {
+            changes.backfill(entry, page, items, batch);
+            done.accept(new Result.Missing(), Frontier.EMPTY);
+          });
     } else if (request instanceof CopyRequest.Announce(_, List<Bytes> keys)) {
       held.read(
           keys,
@@ -152,6 +159,7 @@ public final class CopyRecords {
       }
       case CopyRequest.Adopt _,
           CopyRequest.Announce _,
+          CopyRequest.Backfill _,
           CopyRequest.Converge _,
           CopyRequest.ReadOutcomes _,
           CopyRequest.ReadLosses _,

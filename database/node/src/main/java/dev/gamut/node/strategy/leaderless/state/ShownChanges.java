@@ -14,6 +14,7 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.CopyRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,8 +81,36 @@ public final class ShownChanges {
     feed.applied(entry, Frontier.EMPTY, batch);
   }
 
+  /// Returns whether a backfill of the items written since a time includes this state.
+  public boolean isBackfilled(@Nullable Item state, long sinceMillis) {
+    return state != null
+        && state.live().stream()
+            .anyMatch(value -> !wasLoaded(value) && value.version().time().millis() >= sinceMillis);
+  }
+
+  /// Records the states of those keys that the backfill may lack, such as deleted ones.
+  void backfill(
+      LogEntry entry, CopyRequest.Backfill page, Map<Bytes, Item> items, Store.Batch batch) {
+    if (!feed.awaitsTransfer()) {
+      return;
+    }
+    long sinceMillis = entry.time().millis() - feed.backfillMillis();
+    List<Bytes> missing =
+        page.encodedKeys().stream()
+            .filter(
+                key -> !isBackfilled(stateOf(items.getOrDefault(key, Item.NOTHING)), sinceMillis))
+            .toList();
+    announced(entry, missing, items, batch);
+    if (page.since() != null) {
+      feed.completeBackfill(page.since());
+    }
+  }
+
   /// @param before what the replica had seen
   void applied(LogEntry entry, LogRecord record, Frontier before, Store.Batch batch) {
+    if (before.isEmpty()) {
+      feed.beginBackfill();
+    }
     if (record instanceof LogRecord.KeepChanges(long millis, boolean isKeysOnly)) {
       feed.keep(millis, isKeysOnly, before, entry, batch);
     }

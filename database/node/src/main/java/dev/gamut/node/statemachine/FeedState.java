@@ -1,0 +1,87 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The stored fields of a [ChangeFeed], in the earliest format that has them.
+///
+/// See `docs/internals/formats/store.md`.
+record FeedState(
+    long sinceMillis,
+    boolean isKeysOnly,
+    long valuesFrom,
+    long trackedMillis,
+    @Nullable Frontier backfillSince,
+    long keptMillis,
+    long from,
+    List<Stretch> stretches) {
+  private static final int FORMAT = 1;
+  private static final int FORMAT_SINCE = 2;
+  private static final int FORMAT_KEYS = 3;
+  private static final int FORMAT_BACKFILL = 4;
+
+  /// Consecutive records that expire together.
+  record Stretch(long last, long bytes, long firstMillis, long lastMillis) {}
+
+  private int format() {
+    if (backfillSince != null) {
+      return FORMAT_BACKFILL;
+    }
+    if (isKeysOnly || valuesFrom > from || trackedMillis > 0) {
+      return FORMAT_KEYS;
+    }
+    return sinceMillis > 0 ? FORMAT_SINCE : FORMAT;
+  }
+
+  Bytes encode() {
+    int format = format();
+    ByteWriter out = new ByteWriter(64).u8(format);
+    if (format >= FORMAT_SINCE) {
+      out.varint(sinceMillis);
+    }
+    if (format >= FORMAT_KEYS) {
+      // A lower value is omitted from the other formats, so replicas may disagree about it.
+      out.bool(isKeysOnly).varint(Math.max(from, valuesFrom)).varint(trackedMillis);
+    }
+    if (backfillSince != null) {
+      backfillSince.write(out);
+    }
+    out.varint(keptMillis).varint(from).varint(stretches.size());
+    for (Stretch stretch : stretches) {
+      out.varint(stretch.last()).varint(stretch.bytes());
+      out.varint(stretch.firstMillis()).varint(stretch.lastMillis());
+    }
+    return out.take();
+  }
+
+  /// Decodes a stored state, or no bytes for a feed that has never started.
+  static FeedState decode(Bytes encoded) throws MalformedException {
+    if (encoded.isEmpty()) {
+      return new FeedState(0, false, 0, 0, null, 0, 0, List.of());
+    }
+    ByteReader in = new ByteReader(encoded);
+    int format = in.u8();
+    if (format < FORMAT || format > FORMAT_BACKFILL) {
+      throw new MalformedException("change feed format " + format + " is not known here");
+    }
+    FeedState state =
+        new FeedState(
+            format >= FORMAT_SINCE ? in.varint() : 0,
+            format >= FORMAT_KEYS && in.bool(),
+            format >= FORMAT_KEYS ? in.varint() : 0,
+            format >= FORMAT_KEYS ? in.varint() : 0,
+            format == FORMAT_BACKFILL ? Frontier.read(in) : null,
+            in.varint(),
+            in.varint(),
+            in.list(
+                4,
+                each -> new Stretch(each.varint(), each.varint(), each.varint(), each.varint())));
+    in.finish();
+    return state;
+  }
+}

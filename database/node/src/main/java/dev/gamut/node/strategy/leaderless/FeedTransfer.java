@@ -1,0 +1,231 @@
+package dev.gamut.node.strategy.leaderless;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.ChangeRecord;
+import dev.gamut.model.Limits;
+import dev.gamut.model.TableCopy;
+import dev.gamut.node.statemachine.ChangeFeed;
+import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.strategy.leaderless.state.CopyRecords;
+import dev.gamut.node.strategy.leaderless.state.ShownChanges;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.CopyRequest;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Lets readers of the change feed continue on a new replica after all older ones have left. Its
+/// backfill has the recent values. This adds the other keys in the feeds of its sources, above all
+/// those whose tombstones have been collected.
+///
+///     request    9 · id varint · start of the backfill ms varint · position bytes
+///     page       10 · id varint · optional next position bytes · time i64 · backfill record
+///     position   last index varint · next store key; empty at first
+///
+/// A page has a frontier if it starts at the oldest retained change.
+final class FeedTransfer {
+  static final int REQUEST = 9;
+  static final int PAGE = 10;
+
+  private static final int SCANS_PER_PAGE_MAX = 16;
+
+  private final ReplicaHost host;
+  private final ReplicaMoveTask.Shared replica;
+  private final ChangeFeed feed;
+  private final PeerScan scan;
+
+  /// What precedes the feed that is being read, and the oldest one that has been read.
+  private @Nullable Frontier current;
+
+  private @Nullable Frontier oldest;
+  private int unappliedPages;
+  private boolean isClosed;
+
+  FeedTransfer(ReplicaHost host, ReplicaMoveTask.Shared replica) {
+    this.host = host;
+    this.replica = replica;
+    this.feed = replica.machine().changes();
+    this.scan =
+        new PeerScan(
+            host,
+            (source, id, from) ->
+                host.send(
+                    source,
+                    out ->
+                        out.u8(replica.channel())
+                            .u8(REQUEST)
+                            .varint(id)
+                            .varint(backfillStartMillis())
+                            .bytes(from)));
+  }
+
+  /// Returns a time after which the backfill has omitted no value.
+  private long backfillStartMillis() {
+    return Math.max(0, replica.log().applier().position().time().millis() - feed.backfillMillis());
+  }
+
+  void begin(List<NodeId> sources) {
+    scan.begin(TableCopy.isReplaced(replica.machine().table()) ? List.of() : sources);
+    current = oldest = null;
+  }
+
+  /// Requests the next page if it is due, and returns whether the transfer has ended.
+  boolean proceed() {
+    if (unappliedPages == 0 && feed.awaitsTransfer() && replica.core().antiEntropy().isCaughtUp()) {
+      scan.proceed();
+    }
+    return unappliedPages == 0 && (scan.isDone() || !feed.awaitsTransfer());
+  }
+
+  void receivePage(NodeId from, ByteReader in) throws MalformedException {
+    long id = in.varint();
+    Bytes next = in.bool() ? in.bytes() : null;
+    HybridTime time =
+        new HybridTime(Math.min(in.i64(), HybridTime.ofMillis(host.wallMillis()).value()));
+    if (!(CopyRequest.read(in) instanceof CopyRequest.Backfill page)) {
+      throw new MalformedException("expected the keys of a change feed");
+    }
+    if (!scan.advance(from, id, next)) {
+      return;
+    }
+    current = page.since() == null ? current : page.since();
+    if (next == null && current != null && (oldest == null || oldest.reaches(current))) {
+      oldest = current;
+    }
+    unappliedPages++;
+    var record = new CopyRequest.Backfill(page.encodedKeys(), scan.isDone() ? oldest : null);
+    replica
+        .log()
+        .append(
+            CopyRecords.encode(record),
+            time,
+            _ -> {
+              unappliedPages--;
+              var _ = proceed();
+            });
+  }
+
+  void sendPage(NodeId to, long id, long sinceMillis, Bytes position) throws MalformedException {
+    ByteReader in = new ByteReader(position);
+    Page page = new Page(to, id, sinceMillis, position.isEmpty() ? feed.last() : in.varint());
+    if (position.isEmpty()) {
+      page.start();
+    } else {
+      page.read(Bytes.wrap(in.rest().toByteArray()));
+    }
+  }
+
+  void close() {
+    isClosed = true;
+  }
+
+  private final class Page {
+    private final NodeId to;
+    private final long id;
+    private final long lastIndex;
+    private final long sinceMillis;
+    private final ShownChanges shown =
+        new ShownChanges(feed, replica.machine().rules(), replica.machine().table());
+    private final Set<Bytes> keys = new TreeSet<>();
+    private HybridTime time = HybridTime.ZERO;
+    private @Nullable Frontier since;
+
+    /// Whether the next record determines [#since].
+    private boolean isAtStart;
+
+    private long bytes;
+    private int scans;
+
+    Page(NodeId to, long id, long sinceMillis, long lastIndex) {
+      this.sinceMillis = sinceMillis;
+      this.to = to;
+      this.id = id;
+      this.lastIndex = lastIndex;
+    }
+
+    private Store.Range retained() {
+      return feed.firstFrom(feed.backfillSince() == null ? feed.start() + 1 : 0);
+    }
+
+    void start() {
+      since = replica.machine().applied().ends();
+      if (!feed.isKept()) {
+        send(null);
+        return;
+      }
+      Frontier known = feed.begin() >= feed.from() ? Frontier.EMPTY : feed.backfillSince();
+      isAtStart = known == null;
+      since = isAtStart ? since : known;
+      read(retained().from());
+    }
+
+    void read(Bytes from) {
+      var range =
+          new Store.Range(from, retained().to(), Limits.PAGE_COUNT_MAX, replica.pageBytesMax());
+      host.store()
+          .scan(
+              range,
+              found -> {
+                if (!isClosed) {
+                  take(from, found);
+                }
+              });
+    }
+
+    private void take(Bytes from, Store.Page found) {
+      if (!feed.isKept() || from.compareTo(retained().from()) < 0) {
+        start();
+        return;
+      }
+      found.entries().forEach(this::add);
+      Bytes next = found.next();
+      if (next == null || StoreKeys.changeIndex(next) > lastIndex) {
+        send(null);
+      } else if (++scans < SCANS_PER_PAGE_MAX && bytes < replica.pageBytesMax()) {
+        read(next);
+      } else {
+        send(new ByteWriter().varint(lastIndex).raw(next).take());
+      }
+    }
+
+    private void add(Store.Entry entry) {
+      ChangeRecord record;
+      try {
+        record = ChangeRecord.decode(entry.value());
+      } catch (MalformedException e) {
+        throw new IllegalStateException("a change in the store cannot be read", e);
+      }
+      since = isAtStart ? requireNonNull(record.seen()) : since;
+      isAtStart = false;
+      time = record.time();
+      for (ChangeRecord.ItemChange change : record.changes()) {
+        if (!shown.isBackfilled(change.after(), sinceMillis) && keys.add(change.encodedKey())) {
+          bytes += change.sizeBytes();
+        }
+      }
+    }
+
+    private void send(@Nullable Bytes next) {
+      var page = new CopyRequest.Backfill(List.copyOf(keys), since);
+      host.send(
+          to,
+          out ->
+              page.write(
+                  out.u8(replica.channel())
+                      .u8(PAGE)
+                      .varint(id)
+                      .optional(next, out::bytes)
+                      .i64(time.value())));
+    }
+  }
+}
