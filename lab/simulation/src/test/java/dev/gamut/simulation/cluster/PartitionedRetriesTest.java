@@ -8,6 +8,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -17,13 +18,18 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionToken;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableOptions;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -267,5 +273,32 @@ final class PartitionedRetriesTest {
     }
     assertEquals(List.of(Level.Kind.REGULAR, Level.Kind.EVENTUAL), levels);
     assertEquals("unseen", cluster.read("t", "k"));
+  }
+
+  @Test
+  void aDistantHandoffNodeAcceptsANewWriteJustAfterAMigration() {
+    cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+    cluster.nodes().forEach(node -> clients.add(cluster.clientOf(node)));
+    clients.forEach(client -> write(client, put("old", "v", TERMS)));
+    cluster.setRoundTrip(SECOND / 5);
+    cluster.world.runFor(12 * SECOND);
+    Quorums sloppy = new Quorums(1, 1, true, ConflictPolicy.LAST_WRITER_WINS);
+    Table before =
+        cluster.begin(TableSpec.leaderless("t").withReplicas(2).withPartitions(1).with(sloppy));
+    Table copy = requireNonNull(cluster.catalog().copyOf(cluster.table("t")));
+    NodeId handoff = copy.partitions().getFirst().hintHolders().getFirst();
+    ProgramClient client = clients.get(handoff.value() - 1);
+    cluster
+        .world
+        .network()
+        .between(
+            client.machine(),
+            cluster.machine(handoff),
+            new LinkProfile(100_000, 0, 1L << 30, 1L << 26));
+    assertTrue(cluster.holdsWithin(() -> !cluster.table("t").id().equals(before.id()), 60));
+
+    for (int number = 1; number <= 3; number++) {
+      write(client, numbered(delete("old"), number, AttemptAge.UNKNOWN));
+    }
   }
 }

@@ -106,6 +106,12 @@ final class CopyGate {
 
   /// Whether a call waits, or is answered, instead of being carried out.
   boolean stops(NodeCall call) {
+    if (isOpen() && isDelayed(call) && mayMissEarlierOutcome(call)) {
+      // The delay alone gives a first attempt an age, and only its client knows that it is one.
+      call.refuseForNow(
+          Result.Reason.RECOVERING, "the write was delayed just after a migration: send it again");
+      return true;
+    }
     if (isOpen() || !isStopped(call)) {
       return false;
     }
@@ -143,12 +149,24 @@ final class CopyGate {
     if (records.marks().openedFor() != 0) {
       return records.inherited().adopted(name);
     }
-    // A replica that began later was not told.
-    long switched = TableCopy.switchedMillis(table);
-    long sentMillis = host.wallMillis() - age(call) / 1_000_000;
-    return switched != 0 && age(call) > 0 && sentMillis < switched + MARGIN_MILLIS
+    return !isDelayed(call) && mayMissEarlierOutcome(call)
         ? new Outcome.Unknown(Outcome.Cause.FORGOTTEN)
         : null;
+  }
+
+  private static boolean isDelayed(NodeCall call) {
+    return call.request().envelope().attempts().isDelayed();
+  }
+
+  /// Handoff nodes and later replicas have not inherited the outcomes of the replaced table.
+  private boolean mayMissEarlierOutcome(NodeCall call) {
+    long switched = TableCopy.switchedMillis(table);
+    long sentMillis = host.wallMillis() - age(call) / 1_000_000;
+    return switched != 0
+        && records.marks().openedFor() == 0
+        && WriteName.of(call.request().envelope().operation()).isOfCaller()
+        && age(call) > 0
+        && sentMillis < switched + MARGIN_MILLIS;
   }
 
   /// Returns whether the [#earlierOutcome] of a call belongs to a different request.
