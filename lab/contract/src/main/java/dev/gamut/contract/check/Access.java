@@ -5,7 +5,6 @@ import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -42,9 +41,6 @@ final class Access {
 
   /// The writes whose values this access returned.
   final Set<Access> returned = new LinkedHashSet<>();
-
-  /// The values of other requests with its operation ID that this write can have instead (2).
-  final List<String> otherValues = new ArrayList<>();
 
   /// The mutations of the same transaction, including this one.
   List<Access> transaction = List.of(this);
@@ -126,7 +122,7 @@ final class Access {
             List.of(restore));
     restored.earliestExpiry = earliestExpiry;
     restored.latestExpiry = latestExpiry;
-    restored.otherValues.addAll(otherValues);
+
     return restored;
   }
 

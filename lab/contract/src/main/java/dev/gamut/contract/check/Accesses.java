@@ -140,6 +140,11 @@ final class Accesses {
     List<Access> parts = new ArrayList<>();
     for (Request.Mutation mutation : write.mutations()) {
       Access access = withoutLosses(mutation, attempts);
+      List<Access> reuses = undetectedReuses(mutation, attempts);
+      reuses.forEach(this::addReuse);
+      if (!reuses.isEmpty() && !access.isListedAsLost) {
+        access = access.uncertain();
+      }
       if (!era.contains(access)) {
         boolean isRestored =
             access.hasValue() && writeOf(mutation.key(), mutation.value()).isPresent();
@@ -153,7 +158,7 @@ final class Accesses {
       } else {
         access.firstSeen = WitnessRules.firstSeen(access.call, timeline);
       }
-      access.otherValues.addAll(otherValues(mutation, attempts));
+
       access.isBelowQuorum = timeline.isBelowQuorum(access.call) || hasOnlyMajority(access);
       if (access.kind == Access.Kind.PUT) {
         setExpiry(access, mutation.ttlMillis());
@@ -166,19 +171,29 @@ final class Accesses {
     }
   }
 
-  /// A request that reuses an ID is another attempt of the same write (2). It can be the one that
-  /// takes effect if its node need not know the first.
-  private List<String> otherValues(Request.Mutation mutation, List<Exchange> attempts) {
-    return attempts.stream()
-        .skip(1)
-        .filter(
-            each ->
-                Set.of(Status.OK, Status.UNKNOWN).contains(each.item(mutation.key()).status())
-                    && !timeline.mustRecognize(each, attempts.getFirst()))
-        .flatMap(each -> ((Request.Write) each.request()).mutations().stream())
-        .filter(each -> each.key().equals(mutation.key()))
-        .map(Request.Mutation::value)
-        .toList();
+  /// Returns the different writes that reused an ID where the first need not be known. Nodes can
+  /// take two such writes for attempts of one (2), or retain both (13), so neither is certain.
+  private List<Access> undetectedReuses(Request.Mutation original, List<Exchange> attempts) {
+    List<Access> reuses = new ArrayList<>();
+    for (Exchange call : attempts) {
+      for (Request.Mutation other : ((Request.Write) call.request()).mutations()) {
+        if (other.key().equals(original.key())
+            && !other.equals(original)
+            && !timeline.mustRecognize(call, attempts.getFirst())) {
+          reuses.add(new Access(other, List.of(call)));
+        }
+      }
+    }
+    return reuses.stream().filter(Access::mayHaveWritten).map(Access::uncertain).toList();
+  }
+
+  private void addReuse(Access write) {
+    if (era.mayContain(write) && writeOf(write.item.key(), write.value()).isEmpty()) {
+      if (write.kind == Access.Kind.PUT) {
+        setExpiry(write, Objects.requireNonNull(write.mutation).ttlMillis());
+      }
+      add(write);
+    }
   }
 
   /// An attempt that is listed as lost counts as rejected (27), so a retry can still be applied.
@@ -354,10 +369,7 @@ final class Accesses {
   Optional<Access> writeOf(String key, String text) {
     String compact = compact(text);
     return of(key).stream()
-        .filter(
-            each ->
-                each.hasValue()
-                    && (each.value().equals(compact) || each.otherValues.contains(compact)))
+        .filter(each -> each.hasValue() && each.value().equals(compact))
         .findFirst();
   }
 

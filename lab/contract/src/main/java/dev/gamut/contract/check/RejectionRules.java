@@ -86,9 +86,9 @@ final class RejectionRules {
             call);
       }
     }
-    // An export can also use a snapshot.
+    // Snapshots, which exports can use, need not be rejected.
     if (call.request() instanceof Request.Read read
-        && read.path() != Request.Path.EXPORT
+        && !call.readsEverySite()
         && timeline.mustBe(call, each -> Support.isShed(read, each))) {
       findings.covered(Situation.SCANS_OFF);
       findings.require(

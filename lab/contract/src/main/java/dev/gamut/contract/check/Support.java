@@ -71,11 +71,15 @@ enum Support {
     };
   }
 
-  /// Returns whether `whenOverloaded` rejects a read.
+  /// Returns whether `whenOverloaded` can reject a read. Guarantee 30 excepts overload.
   static boolean isShed(Request.Read read, Settings table) {
     return table.degrades("scans=off")
         && EnumSet.of(
-                Request.Path.SCAN, Request.Path.COUNT, Request.Path.QUERY, Request.Path.EXPORT)
+                Request.Path.SCAN,
+                Request.Path.COUNT,
+                Request.Path.QUERY,
+                Request.Path.EXPORT,
+                Request.Path.SNAPSHOT)
             .contains(read.path());
   }
 

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Creates a table, runs commands on it during the load, and drops it.
 final class Administrator {
 
+  private static final int RESUME_ATTEMPTS_MAX = 100;
+
   private final ScratchTable table;
   private final Draws draws;
   private final Variants variants;
@@ -116,7 +118,7 @@ final class Administrator {
     }
     Verb verb = backup == null ? draws.pick(verbs) : Verb.RESTORE;
     switch (verb) {
-      case ALTER -> change(verb, variants.chance(0.35) ? variants.restriction() : alteration());
+      case ALTER -> alter(variants.chance(0.35) ? variants.restriction() : alteration());
       case MIGRATE -> change(verb, migration());
       case RENAME -> rename();
       case DROP -> recreate();
@@ -127,17 +129,23 @@ final class Administrator {
       default -> throw new IllegalStateException("not a command of the load: " + verb);
     }
     table.target.runAll(callers.stream().<Runnable>map(each -> each::runChain).toList());
-    if (table.current.degrades("scans=off") && !verbs.isEmpty() && backup == null) {
-      resumeScans();
-    }
   }
 
-  /// Scans are off only briefly, because most checks of other keys depend on them.
-  private void resumeScans() {
+  /// Turns scans off only briefly, because snapshots and the final checks wait for them.
+  private void alter(Map<String, String> options) {
+    change(Verb.ALTER, options);
+    if (!new Settings(options).degrades("scans=off")) {
+      return;
+    }
     Request scan =
         new Request.Read(table.names.getLast(), Request.Path.SCAN, List.of(), "", "", 0, null);
     table.callAny(scan, draws);
-    change(Verb.ALTER, Map.of("whenOverloaded", "none"));
+    for (int i = 0; i < RESUME_ATTEMPTS_MAX; i++) {
+      Status status = change(Verb.ALTER, Map.of("whenOverloaded", "none"));
+      if (status != Status.UNAVAILABLE && status != Status.UNKNOWN) {
+        break;
+      }
+    }
     table.callAny(scan, draws);
   }
 
@@ -204,10 +212,12 @@ final class Administrator {
     return options;
   }
 
-  private void change(Verb verb, Map<String, String> options) {
-    if (run(verb, options).isOk()) {
+  private Status change(Verb verb, Map<String, String> options) {
+    Result result = run(verb, options);
+    if (result.isOk()) {
       table.current = table.current.with(options);
     }
+    return result.status();
   }
 
   private void rename() {

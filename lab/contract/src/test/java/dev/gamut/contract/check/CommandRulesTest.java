@@ -76,6 +76,8 @@ final class CommandRulesTest {
   @Test
   void noScanIsServedWhileScansAreOff() {
     script.command(Verb.ALTER, Map.of("whenOverloaded", "scans=off, flag=" + Request.FLAG));
+    script.status = Status.UNAVAILABLE;
+    script.readAll(Path.SNAPSHOT, "");
     script.assertViolatedBy(Guarantee.SETTINGS, () -> script.readAll(Path.SCAN, ""));
   }
 
@@ -88,12 +90,14 @@ final class CommandRulesTest {
   }
 
   @Test
-  void aConvergentTableAppliesOneOfTheRequestsWithAnId() {
+  void aConvergentTableMayApplyAReusedIdUnlessItRejectsIt() {
     Script table = new Script("strategy=leaderless");
     putWithId(table, "a");
     putWithId(table, "b");
-    table.get("", "b");
-    table.assertViolatedBy(Guarantee.EXACTLY_ONCE, () -> table.get("", "a", "b"));
+    table.status = Status.REJECTED;
+    putWithId(table, "c");
+    table.get("", "a", "b");
+    table.assertViolatedBy(Guarantee.NO_INVENTED_DATA, () -> table.get("", "a", "b", "c"));
   }
 
   private static void putWithId(Script script, String value) {
