@@ -19,12 +19,15 @@ final class Voter {
   private final RaftState state;
   private final RoleTransitions roles;
 
+  /// The last term in which it has deferred to another candidate.
+  private long deferredTerm;
+
   Voter(RaftState state, RoleTransitions roles) {
     this.state = state;
     this.roles = roles;
   }
 
-  /// Says what it would do; changes nothing.
+  /// Says what it would do; changes no durable state.
   void preVote(NodeId from, PreVote request) {
     boolean granted =
         request.term() > state.term
@@ -33,6 +36,29 @@ final class Voter {
             && covers(from, request.lastIndex(), request.lastTerm());
     long term = granted ? request.term() : state.term;
     state.send(from, new PreVoteResponse(term, granted));
+    if (granted && state.roundTripNanos > 0) {
+      deferTo(from, request);
+    }
+  }
+
+  /// Postpones this replica's campaign. Between distant replicas, random timeouts differ by less
+  /// than a round trip, so both would pass the pre-vote and split the vote. Of two pre-candidates
+  /// with equal logs, the lower node ID proceeds. It defers once per term, because the other may
+  /// never win.
+  private void deferTo(NodeId candidate, PreVote request) {
+    boolean hasPrecedence =
+        state.role == Role.PRE_CANDIDATE
+            && request.lastIndex() == state.log.lastIndex()
+            && request.lastTerm() == state.log.lastTerm()
+            && state.self.compareTo(candidate) < 0;
+    if (hasPrecedence || state.role == Role.LEADER || request.term() <= deferredTerm) {
+      return;
+    }
+    deferredTerm = request.term();
+    if (state.role == Role.PRE_CANDIDATE) {
+      roles.follow(state.term, null);
+    }
+    state.electionAfterTimeout();
   }
 
   void vote(NodeId from, RequestVote request) {
