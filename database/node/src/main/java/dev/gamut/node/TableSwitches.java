@@ -43,6 +43,9 @@ final class TableSwitches {
   /// The round trips that the default limit of a cutover must allow.
   private static final int LIMIT_ROUND_TRIPS = 30;
 
+  /// A node that failed this long before an attempt may still have passed its preparation.
+  private static final long RECENT_FAILURE_NANOS = 5_000_000_000L;
+
   private final Shard first;
   private final CatalogProposals proposals;
 
@@ -55,7 +58,10 @@ final class TableSwitches {
   /// Replaced tables whose items go, or have gone.
   private final Set<TableId> emptied = new HashSet<>();
 
-  /// When this node first saw each lock for a change of a table's name.
+  /// When each other node was last reachable.
+  private final Map<NodeId, Long> reachedNanos = new HashMap<>();
+
+  /// When this node first saw each attempt, and each lock for a change of a table's name.
   private final Map<Long, Long> lockSeenNanos = new HashMap<>();
 
   private Catalog catalog;
@@ -77,12 +83,16 @@ final class TableSwitches {
       long unlocking = TableCopy.unlocking(table.spec());
       there.add(switching);
       there.add(unlocking);
-      if (switching != 0 && seen.add(switching)) {
+      if (switching != 0 && isInterrupted(table, switching)) {
+        giveUp(table, switching);
+      } else if (switching != 0 && seen.add(switching)) {
         var _ =
             first
                 .loop()
                 .schedule(
-                    first.monotonicNanos() + Cutover.budgetNanos(table.spec()),
+                    Math.max(
+                        first.monotonicNanos(),
+                        startOf(switching) + Cutover.budgetNanos(table.spec())),
                     () -> giveUp(table, switching));
       }
       if (unlocking != 0 && !left.containsKey(unlocking)) {
@@ -110,6 +120,34 @@ final class TableSwitches {
     left.keySet().retainAll(there);
   }
 
+  private long startOf(long lock) {
+    return lockSeenNanos.getOrDefault(lock, first.monotonicNanos());
+  }
+
+  /// Returns whether a node has failed that an attempt may need, as a replica or as its worker.
+  /// Requests would otherwise wait for the whole budget, in addition to the failover.
+  private boolean isInterrupted(Table table, long attempt) {
+    for (Member member : catalog.members()) {
+      Long reached = reachedNanos.get(member.id());
+      if (reached != null
+          && !isReachable(member.id())
+          && (startOf(attempt) - reached < RECENT_FAILURE_NANOS
+              || locksReplicaOn(member.id(), table))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean locksReplicaOn(NodeId node, Table table) {
+    return table.partitions().stream()
+        .anyMatch(each -> each.isLeaderless() && each.participants().contains(node));
+  }
+
+  private boolean isReachable(NodeId node) {
+    return !first.reachability().isUnreachable(node, Long.MAX_VALUE);
+  }
+
   private void allowForDistance(Table table) {
     Cutover cutover = Cutover.of(table.spec());
     long millis = first.time().withRoundTrips(0, LIMIT_ROUND_TRIPS) / 1_000_000_000 * 1_000;
@@ -126,6 +164,12 @@ final class TableSwitches {
     for (TableHistory.Fence fence : latest.history().fences().values()) {
       locks.add(fence.lock());
     }
+    latest.tables().values().forEach(table -> locks.add(TableCopy.switching(table.spec())));
+    for (Member member : latest.members()) {
+      if (isReachable(member.id())) {
+        reachedNanos.put(member.id(), first.monotonicNanos());
+      }
+    }
     lockSeenNanos.keySet().retainAll(locks);
     locks.forEach(lock -> lockSeenNanos.putIfAbsent(lock, first.monotonicNanos()));
   }
@@ -133,8 +177,7 @@ final class TableSwitches {
   /// Schedules the release of a lock for a change of a table's name, whose client may have stopped.
   private void expireLock(TableHistory.Fence fence) {
     if (fence.lock() != 0 && seen.add(fence.lock())) {
-      long now = first.monotonicNanos();
-      long ageNanos = now - lockSeenNanos.getOrDefault(fence.lock(), now);
+      long ageNanos = first.monotonicNanos() - startOf(fence.lock());
       releaseAfter(Math.max(0, fence.lockMillis() * 1_000_000 - ageNanos), fence.lock());
     }
   }

@@ -162,6 +162,22 @@ final class CutoverTest {
     assertTrue(cluster.isReplacedWithin(before, 60));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aNodeFailureEndsAnAttemptBeforeItsBudget(int node) {
+    cluster.create(LEADERLESS);
+    cluster.setRoundTrip(200_000_000);
+    Table before = cluster.begin(CONSENSUS.withPartitions(1));
+    proceed(before, CopyStep.EXTEND_BUDGET, 8_000);
+    assertTrue(cluster.holdsWithin(() -> TableCopy.switching(cluster.table("t").spec()) != 0, 60));
+    cluster.world.runFor(SECOND / 5);
+    cluster.machine(new NodeId(node)).pause(60 * SECOND);
+    cluster.copier.machine().pause(60 * SECOND);
+
+    assertTrue(cluster.holdsWithin(() -> cutover().failedAttempts() == 1, 5));
+    put("k", "v", ALWAYS);
+  }
+
   /// Returns the former leader, which is down and alone has the acknowledged write `paid`.
   private NodeId loseAWrite() {
     cluster.create(
