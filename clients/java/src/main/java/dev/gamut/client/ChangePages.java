@@ -48,6 +48,16 @@ public final class ChangePages implements AutoCloseable {
     return next(wait, reader::nextOrNone);
   }
 
+  /// Like [#nextOrNone(Duration)], but gives the partitions `extension` longer to respond.
+  public CompletableFuture<Reply> nextOrNone(Duration wait, Duration extension) {
+    return next(
+        wait,
+        (waitNanos, done) -> {
+          reader.extendTimeout(extension.toNanos());
+          reader.nextOrNone(waitNanos, done);
+        });
+  }
+
   private CompletableFuture<Reply> next(Duration wait, Asking asking) {
     CompletableFuture<Reply> page = new CompletableFuture<>();
     requested = page;

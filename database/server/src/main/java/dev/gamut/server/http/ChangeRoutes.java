@@ -68,9 +68,11 @@ final class ChangeRoutes {
     if (waitMillis < 0 || waitMillis > WAIT_MILLIS_MAX) {
       throw ApiException.invalid("waitMillis must be from 0 to " + WAIT_MILLIS_MAX);
     }
+    Duration distance = Duration.ofNanos(routes.client().distanceNanos());
     return routes.answer(
         exchange,
-        Revocation.guardWait(exchange.context(), pages.nextOrNone(Duration.ofMillis(waitMillis)))
+        Revocation.guardWait(
+                exchange.context(), pages.nextOrNone(Duration.ofMillis(waitMillis), distance))
             .whenComplete((_, _) -> pages.close()),
         Reply.Changes.class,
         page -> {

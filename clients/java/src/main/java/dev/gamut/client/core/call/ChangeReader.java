@@ -60,7 +60,6 @@ public final class ChangeReader {
   private @Nullable Reply failure;
   private boolean isOpening;
 
-  /// Whether somebody has an answer already.
   private boolean hasAnswered;
 
   /// Whether the table was not split yet when it was last looked at, and so has no items.
@@ -70,6 +69,7 @@ public final class ChangeReader {
   private boolean isPatient;
 
   private long untilNanos;
+  private long timeoutNanos = TIMEOUT_NANOS;
 
   /// See [#nextOrNone].
   private boolean isExact;
@@ -111,7 +111,7 @@ public final class ChangeReader {
 
   /// The same for who takes an empty page for the end, or begins anew at its position: there are
   /// none only once each partition has said where it begins and that it has nothing more. If one
-  /// does not, the reply is that it is unavailable, after up to five seconds more.
+  /// does not, the reply is that it is unavailable, after the timeout of five seconds.
   ///
   /// A page is returned only after every partition has responded, or a second has passed. Otherwise
   /// a caller that opens a reader for each page would only ever see the fastest partitions.
@@ -128,7 +128,7 @@ public final class ChangeReader {
     if (!isReplaced()) {
       sources.wake();
     }
-    untilNanos = clock.monotonicNanos() + (isPatient ? waitNanos : TIMEOUT_NANOS);
+    untilNanos = clock.monotonicNanos() + (isPatient ? waitNanos : timeoutNanos);
     timer = loop.schedule(untilNanos, this::timeIsUp);
     if (table != null || failure != null) {
       proceed();
@@ -142,7 +142,9 @@ public final class ChangeReader {
     // Each request ends with a response or a failure, however distant its replicas are.
     boolean isConfirming =
         confirmation == Confirmation.EVERY_POLL
-            && (isPatient ? isBegun() || isUncut : table != null)
+            && (isPatient
+                ? isBegun() || isUncut
+                : table != null || !(isUncut || search.hasFailed()))
             && sources.trouble().isEmpty()
             && clock.monotonicNanos() - untilNanos < 6 * TIMEOUT_NANOS;
     if (isGathering && isBegun() && sources.havePages()) {
@@ -153,7 +155,7 @@ public final class ChangeReader {
         || Defect.ANSWER_BEFORE_ALL_HAVE_BEGUN.isPlanted()) {
       answer(List.of());
     } else if (isPatient || isConfirming) {
-      long nanos = isPatient && (isExact || isUncut) ? TIMEOUT_NANOS : PAUSE_NANOS;
+      long nanos = isPatient && (isExact || isUncut) ? timeoutNanos : PAUSE_NANOS;
       isPatient = false;
       timer = loop.schedule(clock.monotonicNanos() + nanos, this::timeIsUp);
       proceed();
@@ -177,13 +179,17 @@ public final class ChangeReader {
     return table != null && TableCopy.isReplaced(table.spec());
   }
 
+  /// Sets the time that is added to the timeout for the distance between the nodes.
+  public void extendTimeout(long nanos) {
+    timeoutNanos = TIMEOUT_NANOS + nanos;
+  }
+
   public void setConfirmation(Confirmation when) {
     confirmation = when;
     search.acceptTemporaryFeed(when == Confirmation.NEVER);
   }
 
-  /// Whether each partition has said where it begins. Nothing is handed out before, so that each
-  /// position says it of all.
+  /// Returns whether each partition has reported its start, which every position must include.
   private boolean isBegun() {
     return table != null && sources.haveBegun();
   }
@@ -256,9 +262,8 @@ public final class ChangeReader {
     if (isClosed) {
       return;
     }
-    Reply failed = failure;
-    if (failed != null) {
-      end(failed);
+    if (failure != null) {
+      end(failure);
       return;
     }
     if (sources.areRestored()) {
@@ -297,12 +302,12 @@ public final class ChangeReader {
       fail(ChangeErrors.repartitioned(name, only, start));
       return;
     }
+    search.continueInSuccessor();
     openAt(start);
   }
 
   private void takePages() {
-    Table of = table;
-    if (of == null || !sources.havePages()) {
+    if (table == null || !sources.havePages()) {
       return;
     }
     if (isExact && !sources.haveResponded()) {
@@ -313,7 +318,7 @@ public final class ChangeReader {
       }
       return;
     }
-    ChangePage page = new ChangePage(of.spec().partitionBy(), position, pageSizeMax);
+    ChangePage page = new ChangePage(table.spec().partitionBy(), position, pageSizeMax);
     try {
       sources.fill(page);
     } catch (MalformedException e) {
@@ -338,8 +343,7 @@ public final class ChangeReader {
     return new Call.ReadChanges(of, source.id, after, sizeMax, waitMillis, TIMEOUT_NANOS);
   }
 
-  /// For how long a node may wait for a change, so that the reader hears in time that there is
-  /// none.
+  /// Returns how long a node may wait for a change without delaying the reader.
   private int waitMillis() {
     long left = (untilNanos - clock.monotonicNanos()) / 1_000_000;
     return isPatient ? Math.clamp(left - ANSWER_MILLIS, 0, WAIT_MILLIS) : 0;
@@ -415,20 +419,17 @@ public final class ChangeReader {
     } else if (reply instanceof Reply.Failed && !search.isNewest() && !hasAnswered) {
       // The table may be another one by now, or keep its changes since.
       openAt(begin);
-    } else if (reply instanceof Reply.Failed failed) {
-      findOther(failed);
+    } else if (reply instanceof Reply.Failed failed && table != null) {
+      findOther(table, failed);
+    } else if (reply instanceof Reply.Failed) {
+      fail(reply);
     } else {
       fail(ChangeErrors.received("an unexpected response: " + reply));
     }
   }
 
   /// Goes on in what is left of the table if a copy has taken its place; otherwise it is over.
-  private void findOther(Reply.Failed failed) {
-    Table of = table;
-    if (of == null) {
-      fail(failed);
-      return;
-    }
+  private void findOther(Table of, Reply.Failed failed) {
     search.findAgain(
         of,
         failed,

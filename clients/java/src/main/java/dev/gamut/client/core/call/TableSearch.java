@@ -39,6 +39,12 @@ final class TableSearch {
 
   private boolean acceptsTemporaryFeed;
 
+  /// Whether the last search failed, and is being repeated.
+  private boolean hasFailed;
+
+  /// Whether the next search is for the successor of a table that has been read to its end.
+  private boolean isContinuing;
+
   /// Whether the client's catalog is known to be at least as new as the reader's position.
   private boolean isConfirmed;
 
@@ -63,8 +69,26 @@ final class TableSearch {
     isNewest = true;
   }
 
+  boolean hasFailed() {
+    return hasFailed;
+  }
+
+  /// Lets the next search use the cached catalog, which has named the successor.
+  void continueInSuccessor() {
+    isContinuing = true;
+  }
+
   /// Answers with [Reply.TableIs], also for a table that is not cut yet, or why there is none.
   void find(ChangePosition position, Consumer<Reply> done) {
+    recall(
+        position,
+        reply -> {
+          hasFailed = isTransient(reply);
+          done.accept(reply);
+        });
+  }
+
+  private void recall(ChangePosition position, Consumer<Reply> done) {
     client.accept(
         new Call.RecallCatalog(TIMEOUT_NANOS),
         reply -> {
@@ -80,12 +104,20 @@ final class TableSearch {
                     new Failure(Failure.Reason.CHANGES_GONE, why), ChangePosition.START));
           } else {
             instance = catalog.instance();
-            findTable(position, done);
+            findTable(catalog, position, done);
           }
         });
   }
 
-  private void findTable(ChangePosition position, Consumer<Reply> done) {
+  private void findTable(Catalog cached, ChangePosition position, Consumer<Reply> done) {
+    Table named = isContinuing ? cached.table(name) : null;
+    isContinuing = false;
+    if (named != null
+        && named.spec().changesMillis() > 0
+        && TableLineage.of(cached, named).at(position) != null) {
+      found(named, position, done);
+      return;
+    }
     client.accept(
         isNewest
             ? new Call.GetTable(name, TIMEOUT_NANOS)

@@ -234,6 +234,35 @@ final class ChangeReaderTest {
   }
 
   @Test
+  void aPollOutlastsASlowSearchForItsTable() {
+    new ChangeReader(
+            (call, done) ->
+                world.after(
+                    call instanceof Call.ReadChanges ? MILLI : 3_000 * MILLI,
+                    () -> answer(call, done)),
+            world,
+            world,
+            "orders",
+            ChangePosition.START,
+            -1)
+        .nextOrNone(0, replies::add);
+    world.runMillis(20_000);
+    assertInstanceOf(Reply.Changes.class, replies.getFirst());
+  }
+
+  @Test
+  void aPollBetweenDistantNodesOutlastsAFailover() {
+    isSilent = true;
+    ChangeReader reader = from(ChangePosition.NOW);
+    reader.extendTimeout(16_000 * MILLI);
+    reader.nextOrNone(0, replies::add);
+    world.runMillis(10_000);
+    isSilent = false;
+    world.runMillis(1_000);
+    assertTrue(assertInstanceOf(Reply.Changes.class, replies.getFirst()).isCaughtUp());
+  }
+
+  @Test
   void whoeverGoesOnGetsWhatComesNext() {
     ChangePosition read = readAll(ChangePosition.START, "k1", "k1", "k2", "k2", "k3", "k3");
     readAll(read);
