@@ -169,6 +169,11 @@ public final class ForwardedCall implements NodeCall {
     }
 
     @Override
+    protected void unresponsive() {
+      forwarder.keepAlive(to);
+    }
+
+    @Override
     protected void unsent(String why) {
       // One whose time was up may still lie in the queue.
       if (!isEnded) {

@@ -72,6 +72,8 @@ public final class RequestForwarder {
   /// Who answered last, of each partition; only looked up.
   private final Map<PartitionId, NodeId> preferred = new HashMap<>();
 
+  private final Map<NodeId, KeepAlive> keepAlives = new HashMap<>();
+
   private @Nullable Catalog known;
   private Map<PartitionId, PartitionDescriptor> partitions = Map.of();
   private Set<TableId> tablesOfSites = Set.of();
@@ -130,6 +132,17 @@ public final class RequestForwarder {
     RequestChannel channel = channel(peer);
     if (channel != null && channel.isIdle()) {
       channel.close("the node is unreachable or has restarted");
+    }
+  }
+
+  /// Checks whether a node that has not responded is only waiting.
+  void keepAlive(NodeId peer) {
+    RequestChannel channel = channel(peer);
+    KeepAlive last = keepAlives.get(peer);
+    if (channel != null && (last == null || last.isEnded())) {
+      KeepAlive next = new KeepAlive(dependencies.catalog().get().version());
+      keepAlives.put(peer, next);
+      channel.enqueue(next);
     }
   }
 

@@ -40,7 +40,7 @@ final class RequestForwarderTest {
   @Test
   void aReplicaIsAskedAndItsAnswerGivenBack() {
     Asked asked = world.ask(put());
-    world.loop.pass(SECOND);
+    world.loop.pass(SECOND / 2);
     Request passed = world.node(1).only();
     assertEquals(new Result.Missing(), world.node(1).answer(new Result.Missing(), asked));
     assertFalse(passed.envelope().passOn(), "it is passed on once");

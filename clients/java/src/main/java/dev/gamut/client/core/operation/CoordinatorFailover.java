@@ -63,9 +63,12 @@ final class CoordinatorFailover {
     return false;
   }
 
-  /// Returns whether no other attempt could execute the write if this one were lost.
+  /// Returns whether no other attempt could execute the write if this one were lost. A transaction
+  /// is not resent after a cutover.
   static boolean isIrreplaceable(OperationAttempt attempt) {
-    return attempt.pending.hasSoleAttempt || (isConditional(attempt) && !attempt.followsOwnAttempt);
+    return attempt.pending.hasSoleAttempt
+        || attempt.pending.operation instanceof Operation.OfTransaction
+        || (isConditional(attempt) && !attempt.followsOwnAttempt);
   }
 
   /// Returns whether this is the first attempt of a counter write that has the caller's own ID, or

@@ -1,0 +1,57 @@
+package dev.gamut.node.forwarding;
+
+import dev.gamut.base.PartitionId;
+import dev.gamut.channel.ChannelRequest;
+import dev.gamut.model.Priority;
+import dev.gamut.model.TableId;
+import dev.gamut.wire.Envelope;
+import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Response;
+
+/// A request that a node answers at once. It keeps a connection open while the node holds back all
+/// other responses, as during a cutover. Closing it would make the outcomes of writes unknown.
+final class KeepAlive extends ChannelRequest {
+  private static final long TIMEOUT_NANOS = 5_000_000_000L;
+
+  private final long catalogVersion;
+
+  KeepAlive(long catalogVersion) {
+    this.catalogVersion = catalogVersion;
+  }
+
+  @Override
+  protected long size() {
+    return 1;
+  }
+
+  @Override
+  protected TableId table() {
+    return TableId.CATALOG;
+  }
+
+  @Override
+  protected boolean isQuick() {
+    return false;
+  }
+
+  @Override
+  protected void write(MessageBatch out, long requestId, long nowNanos) {
+    Envelope envelope = Envelope.own(Priority.CONTROL, TIMEOUT_NANOS, PartitionId.CATALOG, 0);
+    out.add(
+        new Request(
+                envelope.forwarded(requestId, TIMEOUT_NANOS),
+                new Operation.GetCatalog(catalogVersion))
+            ::write);
+  }
+
+  @Override
+  protected void answered(Response answer) {}
+
+  @Override
+  protected void lost(String why) {}
+
+  @Override
+  protected void unsent(String why) {}
+}
