@@ -13,6 +13,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The internal items of a Redis database that matter outside its executor. See
 /// `docs/internals/formats/redis.md`.
@@ -47,6 +48,18 @@ public final class RedisItems {
   /// Returns a key's entry in its lock item. A collision only makes another key wait.
   public static Bytes lockHash(Key key) {
     return new ByteWriter(Integer.BYTES).i32((int) Token.of(key.partitionKey())).take();
+  }
+
+  /// Returns whether the [#lockOf] item of a key exists, and lists it.
+  public static boolean locks(Item.@Nullable Sibling lock, Key key) {
+    Bytes hashes = lock == null ? Bytes.EMPTY : lock.value().bytes();
+    Bytes hash = lockHash(key);
+    for (int at = 0; at + hash.length() <= hashes.length(); at += hash.length()) {
+      if (hashes.startsWith(hash, at)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /// Returns the item that records that another interface has overwritten a locked key.

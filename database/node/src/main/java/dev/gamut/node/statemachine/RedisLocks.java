@@ -103,14 +103,7 @@ public final class RedisLocks {
   }
 
   private static boolean lists(@Nullable Item lock, Key key) {
-    Bytes hashes = lock == null ? Bytes.EMPTY : lock.single().value().bytes();
-    Bytes hash = RedisItems.lockHash(key);
-    for (int at = 0; at + hash.length() <= hashes.length(); at += hash.length()) {
-      if (hashes.startsWith(hash, at)) {
-        return true;
-      }
-    }
-    return false;
+    return lock != null && RedisItems.locks(lock.single(), key);
   }
 
   private static List<Bytes> foreignKeys(List<Step> steps) {

@@ -15,7 +15,7 @@ import java.util.Set;
 /// connection wait while too many bytes of its replies, or of the gateway's, are unacknowledged.
 final class Attachment {
   private static final long CONNECTION_BYTES_MAX = 2 << 20;
-  private static final long TOTAL_BYTES_MAX = 16 << 20;
+  static final long TOTAL_BYTES_MAX = 16 << 20;
 
   /// Smaller replies are bounded by their number.
   static final long COUNTED_BYTES_MIN = 4 << 10;
@@ -35,7 +35,8 @@ final class Attachment {
   /// The bytes of pops, which count apart: a worker that does not read holds them for seconds.
   private long poppedBytes;
 
-  /// The connections with a failed job, and its number. Their tasks fail until it is acknowledged.
+  /// The connections with failed jobs, and the last of those. Their tasks fail until it is
+  /// acknowledged.
   private final Map<Long, Long> failed = new HashMap<>();
 
   private final Map<Long, List<Task>> deferred = new LinkedHashMap<>();
@@ -74,7 +75,7 @@ final class Attachment {
       cancelled.remove(task.number);
     }
     if (isFailure) {
-      failed.putIfAbsent(task.connection, task.number);
+      failed.put(task.connection, task.number);
     }
     long bytes = reply.weight();
     if (bytes >= COUNTED_BYTES_MIN) {

@@ -41,6 +41,7 @@ final class Forwarder implements Route.Listener {
   private final RedisHost host;
   private final String table;
   private final MissingTable missing;
+  private final DelayedReads reads;
 
   /// All unfinished jobs by number, in order.
   private final Map<Long, Ticket> tickets = new LinkedHashMap<>();
@@ -65,18 +66,23 @@ final class Forwarder implements Route.Listener {
     this.table = table;
     this.route = new Route(host, service.peers, service.identity, table, this);
     this.missing = new MissingTable(service, table, this);
+    this.reads = new DelayedReads(service, table, this, tickets.values());
   }
 
   void submit(Ticket ticket) {
     ticket.number = service.identity.nextNumber();
     ticket.submittedNanos = host.nanos();
     ticket.waitingNanos = ticket.submittedNanos;
+    ticket.nextReadNanos = ticket.submittedNanos;
     tickets.put(ticket.number, ticket);
     unsent.add(ticket);
     if (hasFailed(ticket)) {
       fail(ticket, "an earlier command of the pipeline failed");
     } else {
       proceed();
+      if (route.executor() == null && ticket.isRepeatableRead()) {
+        reads.start();
+      }
     }
   }
 
@@ -166,8 +172,8 @@ final class Forwarder implements Route.Listener {
     } else {
       route.look();
     }
-
     proceed();
+    reads.start();
   }
 
   private void expire() {
@@ -221,6 +227,34 @@ final class Forwarder implements Route.Listener {
     hold(ticket, reply, isFailure ? Ticket.Hold.FAILURE : Ticket.Hold.NONE);
   }
 
+  /// Answers a read in place of the executor.
+  void answerRead(Ticket ticket, Resp reply) {
+    withdraw(ticket);
+    hold(ticket, reply, holdOf(ticket, reply));
+  }
+
+  /// Sends the remaining jobs of some connections under new numbers, because the executor may have
+  /// run them before the reads that [#answerRead] has answered. Only reads may have been sent.
+  void resubmit(Set<Long> connections) {
+    for (Ticket ticket : List.copyOf(tickets.values())) {
+      if (connections.contains(ticket.connection) && ticket.awaitsReply()) {
+        withdraw(ticket);
+        retire(ticket.number);
+        ticket.number = service.identity.nextNumber();
+        ticket.isInDoubt = false;
+        tickets.put(ticket.number, ticket);
+        unsent.add(ticket);
+      }
+    }
+    proceed();
+  }
+
+  private void withdraw(Ticket ticket) {
+    unsent.remove(ticket);
+    sentBytes -= ticket.isSent ? ticket.weight : 0;
+    ticket.isSent = false;
+  }
+
   private void hold(Ticket ticket, Resp reply, Ticket.Hold hold) {
     ticket.stopTimer();
     if (hold == Ticket.Hold.NONE) {
@@ -252,6 +286,9 @@ final class Forwarder implements Route.Listener {
         Ticket ticket = tickets.get(replied.number());
         if (ticket != null && ticket.isSent) {
           replied(ticket, replied);
+        } else if (ticket == null) {
+          // The executor counts the reply to a withdrawn read until it is acknowledged.
+          retire(replied.number());
         }
       }
       case Message.Blocked blocked -> {
@@ -271,15 +308,14 @@ final class Forwarder implements Route.Listener {
     sentBytes -= ticket.isBlocked ? 0 : ticket.weight;
     ticket.isSent = false;
 
-    Ticket.Hold hold =
-        message.isFailure()
-            ? Ticket.Hold.FAILURE
-            : BlockingCommands.Taken.by(ticket.job, reply) != BlockingCommands.Taken.NOTHING
-                ? Ticket.Hold.DELIVERY
-                : reply.weight() >= Attachment.COUNTED_BYTES_MIN
-                    ? Ticket.Hold.FLOW
-                    : Ticket.Hold.NONE;
-    hold(ticket, reply, hold);
+    hold(ticket, reply, message.isFailure() ? Ticket.Hold.FAILURE : holdOf(ticket, reply));
+  }
+
+  private static Ticket.Hold holdOf(Ticket ticket, Resp reply) {
+    if (BlockingCommands.Taken.by(ticket.job, reply) != BlockingCommands.Taken.NOTHING) {
+      return Ticket.Hold.DELIVERY;
+    }
+    return reply.weight() >= Attachment.COUNTED_BYTES_MIN ? Ticket.Hold.FLOW : Ticket.Hold.NONE;
   }
 
   private void blocked(Ticket ticket, Message.Blocked message) {
@@ -345,9 +381,14 @@ final class Forwarder implements Route.Listener {
 
   private void finish(Ticket ticket) {
     ticket.stopTimer();
-    tickets.remove(ticket.number);
+    ticket.isFinished = true;
+    retire(ticket.number);
+  }
+
+  private void retire(long number) {
+    tickets.remove(number);
     if (route.attachment() != 0) {
-      done.add(ticket.number);
+      done.add(number);
       if (!isAcknowledgmentScheduled) {
         isAcknowledgmentScheduled = true;
         host.loop()

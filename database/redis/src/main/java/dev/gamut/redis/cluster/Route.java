@@ -75,6 +75,11 @@ final class Route {
     return isOpen ? target : null;
   }
 
+  /// Returns whether the gateway has had no executor since a time.
+  boolean isDetachedSince(long nanos) {
+    return !isOpen && attachedNanos - nanos < 0;
+  }
+
   /// Returns the number of the current attachment; 0 if there is none.
   long attachment() {
     return target == null ? 0 : attachment;

@@ -2,6 +2,7 @@ package dev.gamut.redis.cluster;
 
 import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.RedisCommand;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.world.Loop;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,12 @@ public final class Ticket {
   long waitingNanos;
 
   long submittedNanos;
+
+  /// When [DelayedReads] may next try it.
+  long nextReadNanos;
+
+  boolean isFinished;
+
   Loop.@Nullable Timer timer;
 
   /// The reply, while the connection has not released it.
@@ -81,6 +88,32 @@ public final class Ticket {
 
   boolean mayWrite() {
     return job.commands().stream().anyMatch(each -> each.command().writes());
+  }
+
+  boolean awaitsReply() {
+    return !isFinished && held == null && !isAbandoned && !isRequeued;
+  }
+
+  /// Returns whether the job needs no executor, and has no effect if one runs it too.
+  boolean isRepeatableRead() {
+    return switch (job) {
+      case Job.Command only -> isRepeatableRead(only);
+      case Job.Transaction all ->
+          all.watched().isEmpty()
+              && all.foreign().isEmpty()
+              && all.commands().stream().allMatch(this::isRepeatableRead);
+      case Job.Watch _ -> false;
+    };
+  }
+
+  /// Even a read-only script can publish.
+  private boolean isRepeatableRead(Job.Command each) {
+    RedisCommand command = each.command();
+    return !command.writes()
+        && !command.name().equals("script")
+        && !(command.isScript() && (isSent || isInDoubt))
+        && !(command.mayBlock()
+            && each.words().stream().anyMatch(word -> word.toUtf8().equalsIgnoreCase("block")));
   }
 
   boolean mayPop() {

@@ -107,6 +107,7 @@ public final class Engine {
           state.access,
           state.host.nanos(),
           e -> state.host.report(table, "stored replies are ignored: " + e.getMessage(), null));
+      state.access.endTakeover();
       return new Result(0, List.of(), List.of(), false, null, false);
     } catch (Resignation e) {
       return new Result(0, List.of(), List.of(), false, e.getMessage(), false);

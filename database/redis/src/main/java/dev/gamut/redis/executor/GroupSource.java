@@ -37,6 +37,7 @@ final class GroupSource implements ItemSource {
 
   private long fetchedBytes;
   private boolean hasScanned;
+  private boolean hasListedKeys;
 
   /// Null while reads wait. Otherwise the keys that a trial run has missed.
   private @Nullable Set<Key> missed;
@@ -151,7 +152,12 @@ final class GroupSource implements ItemSource {
   @Override
   public Page scanKeys(Bytes from, int count) {
     requireWaiting();
+    hasListedKeys = true;
     return access.scanKeys(from, count);
+  }
+
+  boolean hasListedKeys() {
+    return hasListedKeys;
   }
 
   @Override
@@ -189,7 +195,12 @@ final class GroupSource implements ItemSource {
       return true;
     }
     cache.reset(position);
-    return (isStrict && !hasScanned && (used.size() == 1 || isDivisible)) || isUnchanged(used);
+    return (isStrict && !hasScanned && isDivisible) || isSnapshot(used);
+  }
+
+  /// Returns whether the items were all current at one moment since they were requested.
+  boolean isSnapshot(Map<Key, Item.@Nullable Sibling> used) {
+    return used.isEmpty() || (isStrict && !hasScanned && used.size() == 1) || isUnchanged(used);
   }
 
   private boolean isSettled(Key key) {

@@ -40,7 +40,7 @@ import java.util.stream.Collectors;
 /// If only its replies or conditions make a commit large, the deciding entry writes its keys, so
 /// that they remain isolated from other interfaces.
 final class StagedCommit {
-  private static final Bytes UNDECIDED =
+  static final Bytes UNDECIDED =
       new ByteWriter().u8(StagedWrites.FORMAT_WITH_LOCKS).varint(0).varint(0).take();
 
   private final TableAccess access;

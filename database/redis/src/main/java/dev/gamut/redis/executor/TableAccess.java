@@ -1,5 +1,7 @@
 package dev.gamut.redis.executor;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
@@ -9,6 +11,7 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
@@ -20,6 +23,7 @@ import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Receipt;
+import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
@@ -78,6 +82,10 @@ final class TableAccess {
   private long fenceIndex;
   private long lastCommit;
 
+  /// The session of [#fence], until the takeover ends or commits. No earlier executor writes after
+  /// the fence, so the local replica has their internal items, which saves three round trips.
+  private @Nullable SessionMarks takeover;
+
   /// What the commits declare, for the check before a table is converted.
   Intent intent = Intent.BATCH;
 
@@ -123,8 +131,9 @@ final class TableAccess {
     return host.withRoundTrips(TIMEOUT_NANOS, 4);
   }
 
+  /// A write outlasts a cutover, because a timeout can leave its outcome unknown.
   private WriteTerms terms(Intent intent) {
-    return WriteTerms.within(timeoutNanos()).withIntent(intent);
+    return WriteTerms.within(host.withRoundTrips(TIMEOUT_NANOS, 20)).withIntent(intent);
   }
 
   private static @Nullable Version written(Reply reply) {
@@ -132,12 +141,18 @@ final class TableAccess {
   }
 
   private Reply deleteNothing(Condition condition) {
-    return await(new Call.Delete(table.name(), NO_CHANGE.key(), condition, terms(Intent.INTERNAL)));
+    return await(
+        new Call.Delete(
+            table.name(),
+            NO_CHANGE.key(),
+            condition,
+            terms(Intent.INTERNAL).in(requireNonNull(takeover))));
   }
 
   /// Excludes all earlier executors. The token is a log index, so no other executor has it. A
   /// converted or restored table has a new log but the old tokens, which an offset overcomes.
   void fence() {
+    takeover = new SessionMarks(SessionToken.EMPTY);
     Reply reply = deleteNothing(new Condition.Always());
     Version first = written(reply);
     for (long offset = 0;
@@ -159,6 +174,19 @@ final class TableAccess {
       }
     }
     throw Resignation.of(reply);
+  }
+
+  /// Makes linearizable reads current again, instead of as new as the fence.
+  void endTakeover() {
+    takeover = null;
+  }
+
+  private ReadTerms readTerms(Level level, boolean wantsReceipt, Intent declared) {
+    SessionMarks session = takeover;
+    ReadTerms terms =
+        new ReadTerms(session == null ? level : Level.session(), wantsReceipt, timeoutNanos())
+            .withIntent(declared);
+    return session == null ? terms : terms.in(session);
   }
 
   long lastCommit() {
@@ -193,7 +221,7 @@ final class TableAccess {
   }
 
   private List<Read> read(List<Key> keys, Level level, long bytesMax, Intent declared) {
-    ReadTerms terms = new ReadTerms(level, true, timeoutNanos()).withIntent(declared);
+    ReadTerms terms = readTerms(level, true, declared);
     List<Reply> replies =
         host.steps().await(done -> readNext(keys, terms, bytesMax, new ArrayList<>(), done));
     List<Read> reads = new ArrayList<>(replies.size());
@@ -287,8 +315,7 @@ final class TableAccess {
   }
 
   private Reply.Page scan(ScanRange range, SliceScan.Slice slice, int count, boolean isKeysOnly) {
-    ReadTerms terms =
-        new ReadTerms(Level.linearizable(), false, timeoutNanos()).withIntent(Intent.INTERNAL);
+    ReadTerms terms = readTerms(Level.linearizable(), false, Intent.INTERNAL);
     PageRequest request = PageRequest.first(Math.min(count, Limits.PAGE_COUNT_MAX));
     while (true) {
       Reply reply =
@@ -316,6 +343,7 @@ final class TableAccess {
 
   /// Also checks keys of other tables, in a two-phase commit.
   Commit commit(List<ItemWrite> given, Map<Key, Condition> conditions, List<ForeignWatch> foreign) {
+    endTakeover();
     // A write carries the fencing token, so there must be one.
     List<ItemWrite> writes = given.isEmpty() ? List.of(NO_CHANGE) : given;
     if (isDiskFull()) {
@@ -350,8 +378,7 @@ final class TableAccess {
     }
     List<Call.Part> parts = new ArrayList<>(own);
     foreign.forEach(watch -> parts.add(watch.toPart()));
-    WriteTerms terms = WriteTerms.within(host.withRoundTrips(TIMEOUT_NANOS, 20)).withIntent(intent);
-    Reply reply = await(new Call.Transact(parts, terms));
+    Reply reply = await(new Call.Transact(parts, terms(intent)));
     if (ForeignWatch.hasChanged(reply, own.size())) {
       return new Commit.WatchChanged();
     }

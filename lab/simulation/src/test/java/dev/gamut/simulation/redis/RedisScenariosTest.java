@@ -123,7 +123,8 @@ final class RedisScenariosTest {
           interruptLargeCommit(it);
           it.fillDisks();
           it.startRedis();
-          assertHas("free disk space", it.gateway(1).ask("get", "created"));
+          assertHas("free disk space", it.gateway(1).ask("get", "b20"));
+          assertEquals("1", it.gateway(1).ask("get", "created"));
           it.freeDisks();
           it.world.runFor(5 * SECOND);
           assertEquals("50020", it.gateway(1).ask("strlen", "b20"));
@@ -235,7 +236,7 @@ final class RedisScenariosTest {
                   frame ->
                       new String(frame.toByteArray(), StandardCharsets.ISO_8859_1)
                           .contains("unanswered"));
-          Sent read = node.send("get", "unanswered");
+          Sent read = node.send("eval_ro", "return 1", "1", "unanswered");
           node.host.loop().post(() -> node.service.ended(leader.host.self()));
           it.convert(2);
           assertEquals("rerouted", read.received());

@@ -1,0 +1,128 @@
+package dev.gamut.redis.cluster;
+
+import dev.gamut.model.Right;
+import dev.gamut.model.Table;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.executor.DirectRead;
+import dev.gamut.redis.protocol.Resp;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Answers the reads that wait too long for their executor, by a [DirectRead]. An executor takes
+/// time to fail over, and stalls while the table accepts no writes, as a `sync` table does without
+/// one of its replicas. The executor keeps the reads too, and the first reply counts.
+final class DelayedReads {
+  private static final long DELAY_NANOS = 2_000_000_000L;
+  private static final int DELAY_ROUND_TRIPS = 4;
+  private static final long RETRY_NANOS = 500_000_000;
+  private static final int BATCH_COUNT_MAX = 32;
+
+  private final RedisService service;
+  private final RedisHost host;
+  private final String table;
+  private final Forwarder forwarder;
+  private final Collection<Ticket> tickets;
+  private boolean isBusy;
+
+  /// @param tickets a view of the forwarder's unfinished jobs, in order
+  DelayedReads(
+      RedisService service, String table, Forwarder forwarder, Collection<Ticket> tickets) {
+    this.service = service;
+    this.host = service.host;
+    this.table = table;
+    this.forwarder = forwarder;
+    this.tickets = tickets;
+  }
+
+  /// Starts a batch of the reads that are due, unless one is running.
+  void start() {
+    Table current = isBusy || tickets.isEmpty() ? null : host.catalog().table(table);
+    if (current == null || !current.isCut() || service.restriction(table) != null) {
+      return;
+    }
+    long dueNanos = host.nanos() - host.withRoundTrips(DELAY_NANOS, DELAY_ROUND_TRIPS);
+    boolean isDue =
+        forwarder.route.isDetachedSince(dueNanos)
+            || tickets.stream()
+                .takeWhile(each -> each.submittedNanos - dueNanos < 0)
+                .anyMatch(each -> each.awaitsReply() && each.isRepeatableRead());
+    List<Ticket> batch = isDue ? nextBatch() : List.of();
+    if (batch.isEmpty()) {
+      return;
+    }
+    isBusy = true;
+    List<Job> jobs = batch.stream().map(each -> each.job).toList();
+    DirectRead read = new DirectRead(host, service.commands, service.tuning, current);
+    MemoryReserve.Claim claim = service.memoryReserve().newClaim();
+    host.steps()
+        .start(
+            () -> read.run(jobs, claim::await),
+            replies -> {
+              claim.release();
+              if (replies.isEmpty()) {
+                batch.getFirst().nextReadNanos = host.nanos() + RETRY_NANOS;
+              }
+              answer(batch, replies);
+              isBusy = false;
+              start();
+            });
+  }
+
+  /// Returns reads that follow only other reads of their pipeline, subject to flow control.
+  private List<Ticket> nextBatch() {
+    Set<Long> excluded = writingConnections();
+    List<Ticket> batch = new ArrayList<>();
+    long heldBytes = 0;
+    for (Ticket ticket : tickets) {
+      Resp held = ticket.held;
+      if (held != null && !ticket.mayPop()) {
+        heldBytes += held.weight();
+        excluded.add(ticket.connection);
+      } else if (ticket.awaitsReply()
+          && batch.size() < BATCH_COUNT_MAX
+          && !excluded.contains(ticket.connection)) {
+        if (ticket.isRepeatableRead()
+            && host.nanos() - ticket.nextReadNanos >= 0
+            && host.may(ticket.principal, Right.READ, table)) {
+          batch.add(ticket);
+        } else {
+          excluded.add(ticket.connection);
+        }
+      }
+    }
+    return heldBytes > Attachment.TOTAL_BYTES_MAX ? List.of() : batch;
+  }
+
+  /// Returns the connections whose reads could see a later write of their own pipeline.
+  private Set<Long> writingConnections() {
+    Set<Long> connections = new HashSet<>();
+    for (Ticket ticket : tickets) {
+      if (ticket.awaitsReply()
+          && (ticket.isSent || ticket.isInDoubt)
+          && !ticket.isRepeatableRead()) {
+        connections.add(ticket.connection);
+      }
+    }
+    return connections;
+  }
+
+  /// Skips a pipeline that the executor has begun to answer, because its replies can be newer.
+  private void answer(List<Ticket> batch, List<Resp> replies) {
+    Set<Long> excluded = writingConnections();
+    Set<Long> answered = new HashSet<>();
+    for (int i = 0; i < replies.size(); i++) {
+      Ticket ticket = batch.get(i);
+      if (!ticket.awaitsReply() || excluded.contains(ticket.connection)) {
+        excluded.add(ticket.connection);
+      } else {
+        answered.add(ticket.connection);
+        forwarder.answerRead(ticket, replies.get(i));
+      }
+    }
+    forwarder.resubmit(answered);
+  }
+}

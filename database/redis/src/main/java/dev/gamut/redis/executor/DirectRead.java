@@ -1,0 +1,142 @@
+package dev.gamut.redis.executor;
+
+import dev.gamut.base.RandomSource;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Table;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.Tuning;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.Execution;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.data.Database;
+import dev.gamut.redis.data.Elements;
+import dev.gamut.redis.data.InternalKeys;
+import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.protocol.AttemptAborted;
+import dev.gamut.redis.protocol.Resp;
+import dev.gamut.redis.protocol.RespCodec;
+import dev.gamut.wire.RedisItems;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Runs read-only jobs on any node, by linearizable reads. Unlike an executor, it writes no fence,
+/// so it needs only the table's read quorum. It is work of several steps ([dev.gamut.world.Steps]).
+public final class DirectRead {
+  private static final long REPLY_BYTES_MAX = 1 << 20;
+  private static final int SINGLE_ATTEMPTS = 2;
+
+  private final RedisHost host;
+  private final CommandTable commands;
+  private final Database database;
+  private final TableAccess access;
+  private final RandomSource random;
+
+  /// The log position at the end of the previous attempt; -1 if it is unknown.
+  private long position = -1;
+
+  /// Must be called on the loop.
+  public DirectRead(RedisHost host, CommandTable commands, Tuning tuning, Table table) {
+    this.host = host;
+    this.commands = commands;
+    this.database =
+        new Database(
+            table.spec(), null, !table.indexes().isEmpty(), tuning.layout(), tuning.commandBytes());
+    this.access = new TableAccess(host, table);
+    this.random = RandomSource.seeded(host.entropy().nextLong());
+  }
+
+  /// Returns the replies to a prefix of the jobs, as of one moment during the call. It is empty if
+  /// the table is unavailable, or if the first job must be left to the executor.
+  ///
+  /// @param reserve waits for the node's memory reserve
+  public List<Resp> run(List<Job> jobs, Runnable reserve) {
+    try {
+      List<Resp> replies = jobs.size() > 1 ? attempt(jobs, reserve) : List.of();
+      for (int i = 0; i < SINGLE_ATTEMPTS && replies.isEmpty(); i++) {
+        replies = attempt(jobs.subList(0, 1), reserve);
+      }
+      return replies;
+    } catch (Resignation _) {
+      return List.of();
+    }
+  }
+
+  private List<Resp> attempt(List<Job> jobs, Runnable reserve) {
+    GroupSource source = new GroupSource(access, reserve, database.commandBytes(), 0, true);
+    Keyspace keys =
+        new Keyspace(database, host.clock(database.table()), source, random, host.meter());
+    List<Resp> replies = new ArrayList<>();
+    try {
+      prefetch(jobs, keys, source);
+      for (long bytes = 0;
+          replies.size() < jobs.size()
+              && bytes < REPLY_BYTES_MAX
+              && keys.chargedBytes() < Keyspace.UNRESERVED_BYTES_MAX;
+          bytes += replies.getLast().weight()) {
+        Execution execution = new Execution(keys, commands, Execution.Environment.NONE, null);
+        keys.beginJob();
+        Resp reply = execution.run(jobs.get(replies.size()));
+        if (keys.changeCount() > 0 || !execution.published().isEmpty()) {
+          return List.of();
+        }
+        replies.add(
+            RespCodec.mayBeTooLarge(reply) && RespCodec.isTooLarge(reply)
+                ? RespCodec.TOO_LARGE
+                : reply);
+      }
+    } catch (AttemptAborted
+        | Elements.Inconsistent
+        | RuntimeException
+        | OutOfMemoryError
+        | StackOverflowError _) {
+      // A concurrent commit can be the cause. The executor reports any other.
+      return List.of();
+    }
+    return isConsistent(keys.itemsRead(), source) ? replies : List.of();
+  }
+
+  private static void prefetch(List<Job> jobs, Keyspace keys, GroupSource source) {
+    source.beginTrial();
+    try {
+      keys.prefetch(jobs.stream().flatMap(job -> job.keys().stream()).toList());
+    } catch (ItemSource.NotRead _) {
+      // The end of the trial fetches as many of them as fit without the memory reserve.
+    }
+    var _ = source.endTrial();
+  }
+
+  /// Returns whether the items were current together, and no [StagedCommit] had yet to write them.
+  private boolean isConsistent(Map<Key, Item.@Nullable Sibling> used, GroupSource source) {
+    TableAccess.Read pending = read(List.of(InternalKeys.PENDING)).getFirst();
+    boolean isSamePosition = pending.position() == position;
+    position = pending.position();
+    Item.Sibling marker = pending.item();
+    if (marker == null || marker.value().bytes().equals(StagedCommit.UNDECIDED)) {
+      return isSamePosition || (!source.hasListedKeys() && source.isSnapshot(used));
+    }
+    List<Key> keys = used.keySet().stream().filter(key -> !InternalKeys.isInternal(key)).toList();
+    return !source.hasListedKeys()
+        && !marker.value().bytes().isEmpty()
+        && marker.value().bytes().get(0) == StagedWrites.FORMAT_WITH_LOCKS
+        && areUnlocked(keys)
+        && source.isSnapshot(used);
+  }
+
+  private boolean areUnlocked(List<Key> keys) {
+    List<Key> buckets = keys.stream().map(RedisItems::lockOf).distinct().toList();
+    List<TableAccess.Read> locks = read(buckets);
+    return keys.stream()
+        .noneMatch(
+            key ->
+                RedisItems.locks(locks.get(buckets.indexOf(RedisItems.lockOf(key))).item(), key));
+  }
+
+  private List<TableAccess.Read> read(List<Key> keys) {
+    return keys.isEmpty() ? List.of() : access.read(keys, Level.linearizable(), Long.MAX_VALUE);
+  }
+}
