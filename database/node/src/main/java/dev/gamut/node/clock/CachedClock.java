@@ -13,6 +13,7 @@ public final class CachedClock {
   private final Runnable askTurnEnd;
   private final CorrectedTime corrected = new CorrectedTime();
   private boolean isRead;
+  private boolean isVerified;
   private volatile long roundTripNanos;
   private Now now = new Now(0, 0);
 
@@ -55,6 +56,12 @@ public final class CachedClock {
   public void follow(ClockReading agreed) {
     corrected.follow(agreed, clock.wall(), clock.monotonicNanos());
     isRead = false;
+    isVerified = true;
+  }
+
+  /// Returns whether the clock has been compared with those of most nodes since the start.
+  public boolean isVerified() {
+    return isVerified;
   }
 
   public void setRoundTrip(long nanos) {

@@ -323,6 +323,11 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public boolean isClockVerified() {
+    return shard.time().isVerified();
+  }
+
+  @Override
   public long withRoundTrips(long nanos, int count) {
     return shard.time().withRoundTrips(nanos, count);
   }

@@ -66,7 +66,6 @@ public final class ChangeFeed {
   /// has that before.
   private LongSupplier begin = () -> 0;
 
-  private LongSupplier latestMillis = () -> Long.MAX_VALUE;
   private long keptMillis;
 
   /// When a replica began that may have less than others, by the time of its log; 0 once it has as
@@ -166,11 +165,6 @@ public final class ChangeFeed {
   /// Returns when tracking for backups started; 0 if a change feed existed before.
   public long trackedMillis() {
     return trackedMillis;
-  }
-
-  /// Sets an upper bound on the current time, so that a future timestamp does not trim the feed.
-  public void limitTime(LongSupplier millis) {
-    latestMillis = millis;
   }
 
   /// Has readers from the start begin behind an entry.
@@ -324,7 +318,7 @@ public final class ChangeFeed {
   ///
   /// @param seen by it before
   public void applied(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
-    long millis = Math.min(entry.time().millis(), latestMillis.getAsLong());
+    long millis = entry.time().millis();
     long retainedMillis = isBackfilling() ? Long.MAX_VALUE : keptMillis;
     if (backfillSince != null && !isBackfilling() && !isKept()) {
       backfillSince = null;
@@ -335,7 +329,7 @@ public final class ChangeFeed {
     }
     if (!pending.isEmpty()) {
       Frontier ends = isBackfilling() ? Frontier.EMPTY : seen == null ? null : seen.ends();
-      note(entry.index(), write(entry, ends, batch), entry.time().millis());
+      note(entry.index(), write(entry, ends, batch), millis);
       pending.clear();
     }
     if (isTracked() && isYoung() && millis - sinceMillis > keptMillis) {

@@ -13,7 +13,6 @@ import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Records the [RemovedWrites] of all keys of a migrated table, while the conflict log of a table
@@ -23,7 +22,6 @@ public final class MigrationWatch {
   private final TableId table;
   private final Bytes untilKey;
   private final RemovedWrites writes;
-  private LongSupplier latestMillis = () -> Long.MAX_VALUE;
 
   /// The log time at which the records are deleted; 0 if there are none.
   private long untilMillis;
@@ -44,14 +42,9 @@ public final class MigrationWatch {
     }
   }
 
-  /// Sets an upper bound on the current time, so that a future timestamp does not end recording.
-  public void limitTime(LongSupplier millis) {
-    latestMillis = millis;
-  }
-
   /// Ends the recording if a log entry is late enough.
   public void advance(HybridTime time, Store.Batch batch) {
-    if (untilMillis != 0 && Math.min(time.millis(), latestMillis.getAsLong()) > untilMillis) {
+    if (untilMillis != 0 && time.millis() > untilMillis) {
       untilMillis = 0;
       writes.clear(batch.delete(untilKey));
     }

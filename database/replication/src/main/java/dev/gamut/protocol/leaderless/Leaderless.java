@@ -213,12 +213,7 @@ public final class Leaderless {
       return;
     }
     Context context = put.context();
-    // Only last-writer-wins needs a later timestamp to replace the context.
-    boolean replacesContext =
-        context == null
-            || clock.adoptFromClient(context.time(), state.now())
-            || state.start().rules().keepsSiblings();
-    Version version = replacesContext ? give(HybridTime.ZERO, state.now()) : null;
+    Version version = give(context == null ? HybridTime.ZERO : context.time(), state.now());
     if (version == null) {
       state.add(LeaderlessEffect.WriteRefused.clockAhead(put.call()));
       return;
@@ -245,8 +240,7 @@ public final class Leaderless {
         !put.name().isNone() && antiEntropy.leases().isGranted(),
         put.past(),
         antiEntropy.common(),
-        markers,
-        clock.leadMillis(sibling.version().time(), state.now()));
+        markers);
   }
 
   private boolean marksWrites(Item view) {

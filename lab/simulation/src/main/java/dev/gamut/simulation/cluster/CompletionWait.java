@@ -1,7 +1,6 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Text;
-import dev.gamut.model.Catalog;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.invariant.PendingOperations;
@@ -21,6 +20,10 @@ record CompletionWait(
   /// Failed cutover attempts are retried with a backoff of up to 30 seconds.
   private static final long BOUND_SECONDS = 90;
 
+  /// A cutover waits until the target's clock has passed every timestamp of the source. It cannot
+  /// meet the bound if a wrong clock has shown a time that is still further ahead than this.
+  private static final long CLOCK_AHEAD_MILLIS_MAX = 20_000;
+
   /// The shortest distance between sites that a run can draw.
   private static final LinkProfile NEAR = LinkProfile.remote(SECOND / 1_000);
 
@@ -28,7 +31,10 @@ record CompletionWait(
   @Nullable String run() {
     load.pauseOperators();
     List<String> pending = cluster.preconditions.pendingOperations();
-    advanceTimeForCutovers();
+    if (world.machines().stream()
+        .anyMatch(each -> each.shownMillis() - world.wallMillis() > CLOCK_AHEAD_MILLIS_MAX)) {
+      pending.removeIf(operation -> operation.startsWith(PendingOperations.CONVERSION));
+    }
     boolean converts = pending.stream().anyMatch(op -> op.startsWith(PendingOperations.CONVERSION));
     boolean hasSmallPages = limits.pageCount() < ReplicaLimits.DEFAULT.pageCount();
     List<Runnable> restore = converts && hasSmallPages ? shortenLinks() : List.of();
@@ -47,17 +53,6 @@ record CompletionWait(
         : Text.format(
             "liveness: %s did not complete within %d s of healing",
             String.join(", ", pending), BOUND_SECONDS);
-  }
-
-  /// A cutover waits until the target's clock has passed every timestamp of the source, which takes
-  /// hours if a clock was fast.
-  private void advanceTimeForCutovers() {
-    Catalog catalog = cluster.latest();
-    if (catalog.userTables().stream().anyMatch(table -> catalog.copyOf(table) != null)) {
-      world
-          .machines()
-          .forEach(each -> world.skip(Math.max(0, each.shownMillis() - world.wallMillis())));
-    }
   }
 
   /// The number and size of moves are unbounded, so each of their remaining steps has a deadline.

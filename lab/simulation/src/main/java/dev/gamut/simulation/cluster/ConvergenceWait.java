@@ -4,6 +4,7 @@ import dev.gamut.simulation.invariant.CatalogRules;
 import dev.gamut.simulation.invariant.FeedEquality;
 import dev.gamut.simulation.invariant.FrontierGrowth;
 import dev.gamut.simulation.invariant.IndexEquality;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,18 @@ final class ConvergenceWait {
   /// Waits for the replicas of a leaderless table to converge.
   @Nullable String convergence() {
     return waitFor(cluster::divergence, CONVERGED_WITHIN_NANOS);
+  }
+
+  /// A stamp of a leaderless table that is ahead of the true time, because a clock was wrong, is
+  /// believed only when its time has come: until then it holds up its key, or the replica that gave
+  /// it. So the time of day passes the latest that any clock has shown. Who waits for something
+  /// else is found out.
+  void passStampsAhead() {
+    long ahead = 0;
+    for (SimulatedMachine machine : world.machines()) {
+      ahead = Math.max(ahead, machine.shownMillis() - world.wallMillis());
+    }
+    world.skip(ahead);
   }
 
   /// Waits until nothing is locked or recorded of transactions any more.

@@ -72,7 +72,7 @@ final class WrongClockTest {
   }
 
   @Test
-  void aReplicaWithAFutureTimestampAcceptsWrites() {
+  void aReplicaWithAFutureTimestampRedirectsWrites() {
     ThreeSites sites = new ThreeSites();
     Quorums one = TWO.with(3, 1);
     List<TableSpec> tables =

@@ -54,6 +54,7 @@ final class CallPreparation {
     this.execute = execute;
     this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
     core.antiEntropy().leases().watch(machine::crowdedWrites);
+    core.clock().setVerification(host::isClockVerified);
     core.setRoundTrip(() -> host.withRoundTrips(0, 1));
     core.setUsedNumbers(
         name ->

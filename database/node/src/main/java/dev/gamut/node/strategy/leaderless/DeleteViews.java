@@ -2,13 +2,16 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
+import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
 import java.util.List;
@@ -23,6 +26,8 @@ import java.util.function.Consumer;
 ///
 /// @param proceed receives the delete as a [ViewedDelete]
 record DeleteViews(ReplicaHost host, QuorumRounds rounds, Consumer<NodeCall> proceed) {
+  private static final long AHEAD_MILLIS_MAX = LeaderlessConfig.defaults().aheadMillisMax();
+
   /// A delete with the result of its read.
   ///
   /// @param view the merged item of the replicas that responded
@@ -33,6 +38,13 @@ record DeleteViews(ReplicaHost host, QuorumRounds rounds, Consumer<NodeCall> pro
     /// Returns the call that looks the other attempt up. That attempt may have seen less.
     ViewedDelete afterLookup() {
       return new ViewedDelete(call, view, false, false);
+    }
+
+    /// Returns the context of the delete. It omits a timestamp from a fast clock, which would block
+    /// the delete: these conflict policies do not order deletes by time.
+    Context context(long wallMillis) {
+      boolean isAhead = view.time().millis() - wallMillis >= AHEAD_MILLIS_MAX;
+      return new Context(view.seen(), isAhead ? HybridTime.ZERO : view.time());
     }
   }
 

@@ -20,7 +20,6 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.ShownChanges;
 import dev.gamut.node.strategy.replica.FeedFloor;
 import dev.gamut.node.strategy.replica.KeyListReader;
-import dev.gamut.protocol.leaderless.state.HybridClock;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -105,10 +104,8 @@ final class FailoverPage {
         .anyMatch(own -> after.last(own) > before.last(own));
   }
 
-  /// A future timestamp does not show when its write happened.
   private boolean isNew(HybridTime time) {
-    long earliest = time.millis() - SKEW_MILLIS;
-    return earliest > floor.failoverMillis() && earliest <= markers.host().wallMillis();
+    return time.millis() - SKEW_MILLIS > floor.failoverMillis();
   }
 
   /// A newer write changes its key on every replica, after all positions from before the failover.
@@ -143,9 +140,6 @@ final class FailoverPage {
   }
 
   private boolean mark(Bytes key) {
-    // The marker must not precede the failover, even if the clock is ahead and only counts.
-    HybridClock clock = markers.core().clock();
-    clock.adopt(HybridTime.ofMillis(Math.min(floor.failoverMillis(), clock.last().millis() + 1)));
     return markers.write(key, new Marker.Redelivery());
   }
 

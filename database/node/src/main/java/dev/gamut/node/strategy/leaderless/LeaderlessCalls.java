@@ -277,7 +277,7 @@ final class LeaderlessCalls {
     if (call instanceof DeleteViews.ViewedDelete viewed) {
       return viewed.isRetried()
           ? recall(viewed.afterLookup(), true, false)
-          : put(call, draft, Context.of(viewed.view()));
+          : put(call, draft, viewed.context(host.wallMillis()));
     }
     QuorumRounds.Goal readers = terms.deleteReaders(call);
     if (readers == null) {

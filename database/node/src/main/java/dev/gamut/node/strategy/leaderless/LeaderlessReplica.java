@@ -295,7 +295,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     if (LeaderlessRoles.turnAway(next, host.self(), call)
         || (calls.isOpen() && gate.stops(call))
         || handover.turnAway(call, calls.terms())
-        || sessions.turnAway(call)) {
+        || sessions.turnAway(call)
+        || ClockRedirect.turnAway(call, core.clock(), host, calls.rounds())) {
       return;
     }
     if (preparation.turnAway(call)) {

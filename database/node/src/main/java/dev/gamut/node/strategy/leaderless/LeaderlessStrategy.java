@@ -12,13 +12,10 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.StateMachineHost;
 import dev.gamut.node.strategy.replica.Strategy;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Quorums of replicas of which none leads.
 public final class LeaderlessStrategy implements Strategy {
-  private static final long SKEW_MILLIS = 1_000;
-
   @Override
   public StateMachine newStateMachine(
       Table table, PartitionDescriptor partition, StateMachineHost host) {
@@ -31,19 +28,14 @@ public final class LeaderlessStrategy implements Strategy {
                 host.wallMillis(), host.monotonicNanos(), host.onValueLost()));
     ChangeFeed changes = new ChangeFeed(host.store(), partition, host.limits().changesBytes());
     changes.want(table.spec().changesMillis());
-    LeaderlessStateMachine machine =
-        new LeaderlessStateMachine(
-            host.store(),
-            partition,
-            table.spec(),
-            host.self(),
-            ledger,
-            new LocalIndexes(partition, table.indexes(), host.catalogVersion()),
-            changes);
-    LongSupplier latestMillis = () -> host.wallMillis().getAsLong() + SKEW_MILLIS;
-    changes.limitTime(latestMillis);
-    machine.migration().limitTime(latestMillis);
-    return machine;
+    return new LeaderlessStateMachine(
+        host.store(),
+        partition,
+        table.spec(),
+        host.self(),
+        ledger,
+        new LocalIndexes(partition, table.indexes(), host.catalogVersion()),
+        changes);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
@@ -25,7 +26,6 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /// Requests of sessions to a leaderless replica. What a session writes is stamped later than all
 /// that it has seen, in any table; and a replica that lacks something of that turns its reads away:
@@ -42,7 +42,7 @@ record SessionRequests(
       return false;
     }
     if (call.request().operation() instanceof Operation.Write) {
-      return needsReplica(call, need) || isFromTheFuture(call, need);
+      return needsReplica(call, need) || isFromTheFuture(call, need.stamp());
     }
     Level.Kind level = call.request().envelope().level().rungs().getFirst().kind();
     SessionMark mark = need.mark();
@@ -184,25 +184,17 @@ record SessionRequests(
     return replicas.get(RandomSource.seeded(host.monotonicNanos()).below(replicas.size()));
   }
 
-  private boolean isFromTheFuture(NodeCall call, SessionNeed need) {
-    if (core.clock().adoptFromClient(need.stamp(), host.now())
-        || !needsTimestamp(call, need.mark())) {
+  private boolean isFromTheFuture(NodeCall call, HybridTime stamp) {
+    long ahead = core.clock().aheadMillis(stamp, host.now());
+    if (ahead <= 0) {
+      core.clock().adopt(stamp);
       return false;
     }
-    call.refuseForNow(
-        Result.Reason.QUORUM_NOT_REACHED,
+    call.refuse(
+        Result.Reason.BAD_REQUEST,
         "the session has seen a write whose timestamp is too far ahead of this node's"
-            + " clock: a clock is or was wrong; see `gamut status`, or start a new session");
+            + " clock: a clock is wrong; see `gamut status`");
     return true;
-  }
-
-  /// Returns whether a write can replace its session's past only by the session's timestamp.
-  private boolean needsTimestamp(NodeCall call, @Nullable SessionMark mark) {
-    return switch (machine.rules().conflict()) {
-      case LAST_WRITER_WINS -> mark == null || !machine.rules().replica() || !has(mark, call);
-      case ADD_WINS -> mark == null;
-      case SIBLINGS, COUNTER -> false;
-    };
   }
 
   private boolean has(SessionMark mark, NodeCall call) {

@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// has all of them waits here for the next, up to the time that it gives.
 public final class ChangeFeedReader {
   private static final long MILLI = 1_000_000L;
-  private static final long SKEW_MILLIS = 1_000;
 
   /// A frame, and by default a gRPC message, holds 4 MiB, which includes positions and versions.
   /// Only the old and new siblings of a key can exceed this together.
@@ -146,9 +145,7 @@ public final class ChangeFeedReader {
     }
     FeedFloor floor = FeedFloor.of(after);
     if (position.origin() != progress.origin()) {
-      // The failover must also follow the timestamps that a fast clock has left.
-      boolean isAhead = feed.lastMillis() > host.wallMillis() + SKEW_MILLIS;
-      return new FeedFloor(floor.dots(), isAhead ? feed.lastMillis() + 1 : host.wallMillis());
+      return new FeedFloor(floor.dots(), host.wallMillis());
     }
     // A floor with lost writes is never reached, but the positions that it protects expire.
     boolean isExpired = (host.wallMillis() - floor.failoverMillis()) / 2 > feed.keptMillis();

@@ -35,6 +35,11 @@ public interface ReplicaHost {
     return new Now(monotonicNanos(), wallMillis());
   }
 
+  /// Returns whether this node has compared its clock with those of most nodes.
+  default boolean isClockVerified() {
+    return true;
+  }
+
   /// Extends a timeout by a number of round trips to the most distant node.
   default long withRoundTrips(long nanos, int count) {
     return nanos;

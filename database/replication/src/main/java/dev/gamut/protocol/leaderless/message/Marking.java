@@ -23,14 +23,8 @@ import java.util.Set;
 /// @param common the dots that every replica has
 /// @param inherited markers for what the write's read found on other replicas, and for the write
 ///   itself if the lookup of a retry can miss it
-/// @param leadMillis how far the timestamp is ahead of the wall clock; 0 unless a clock was wrong
 public record Marking(
-    boolean isRetry,
-    boolean isLeased,
-    Frontier past,
-    Frontier common,
-    List<Marker> inherited,
-    long leadMillis) {
+    boolean isRetry, boolean isLeased, Frontier past, Frontier common, List<Marker> inherited) {
   public static final Marking PLAIN = new Marking(false, Frontier.EMPTY, Frontier.EMPTY, List.of());
 
   /// Markers accumulate while a node is unreachable. At this size, an item gains markers only for
@@ -49,7 +43,7 @@ public record Marking(
   }
 
   public Marking(boolean isRetry, Frontier past, Frontier common, List<Marker> inherited) {
-    this(isRetry, false, past, common, inherited, 0);
+    this(isRetry, false, past, common, inherited);
   }
 
   /// Returns whether an item could become full during a lease.
@@ -159,20 +153,16 @@ public record Marking(
     return dots;
   }
 
-  /// Serializes these facts: `flags u8 · past · common · count varint · marker*`, and with flag 4,
-  /// `lead varint`.
+  /// Serializes these facts: `flags u8 · past · common · count varint · marker*`.
   void write(ByteWriter out) {
-    past.write(out.u8((isRetry ? 1 : 0) | (isLeased ? 2 : 0) | (leadMillis > 0 ? 4 : 0)));
+    past.write(out.u8((isRetry ? 1 : 0) | (isLeased ? 2 : 0)));
     common.write(out);
     out.list(inherited, marker -> marker.write(out));
-    if (leadMillis > 0) {
-      out.varint(leadMillis);
-    }
   }
 
   static Marking read(ByteReader in) throws MalformedException {
     int flags = in.u8();
-    if (flags > 7) {
+    if (flags > 3) {
       throw new MalformedException("unknown flags of a marking: " + flags);
     }
     return new Marking(
@@ -180,7 +170,6 @@ public record Marking(
         (flags & 2) != 0,
         Frontier.read(in),
         Frontier.read(in),
-        in.list(3, Marker::read),
-        (flags & 4) != 0 ? in.varint() : 0);
+        in.list(3, Marker::read));
   }
 }

@@ -144,7 +144,8 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
         switch (conflict) {
           // Nobody is shown a value whose time is up, so nobody can say to have seen it.
           case SIBLINGS, COUNTER ->
-              (context != null ? context.seen() : unsaid(mint, held)).join(expired(mint, held));
+              (context != null ? context.seen() : unsaid(mint, held))
+                  .join(held.expiredAt(mint.sibling().version().time().millis()));
           // Never more than its coordinator holds: whatever else its caller may have seen is
           // settled by the stamps, which every replica compares alike.
           case LAST_WRITER_WINS -> held.seen();
@@ -164,13 +165,6 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
       return null;
     }
     return marking == null ? write : withMarkers(write, RepeatedValues.markers(after));
-  }
-
-  /// Returns the values that had expired, by the wall clock, when a write was coordinated.
-  private static Frontier expired(LogRecord.CoordinatedWrite mint, Item held) {
-    Marking marking = mint.marking();
-    long leadMillis = marking == null ? 0 : marking.leadMillis();
-    return held.expiredAt(mint.sibling().version().time().millis() - leadMillis);
   }
 
   private boolean exceedsLimits(Item before, Item after) {
@@ -223,7 +217,8 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     if (context == null || (value.isTombstone() && Defect.DELETE_UNSEEN_ADDS.isPlanted())) {
       return held.seen();
     }
-    Frontier superseded = context.seen().join(expired(mint, held));
+    Frontier superseded =
+        context.seen().join(held.expiredAt(mint.sibling().version().time().millis()));
     if (value.isTombstone()) {
       return superseded;
     }

@@ -17,12 +17,6 @@ import org.jspecify.annotations.Nullable;
 /// stamped later than all that this replica holds when it is applied, so whatever it supersedes is
 /// earlier: nothing gets into the log that was not adopted before, and nothing is adopted that is
 /// not believed.
-///
-/// A node that starts without a majority cannot correct its clock, and its writes must still
-/// replicate. Once the cluster is upgraded, replicas therefore adopt every timestamp of a peer, and
-/// count upward from it until the wall clock catches up. A timestamp orders writes, but does not
-/// prove that its time has passed. Before the upgrade, replicas reject future timestamps, because
-/// release 0.5.0 would reject all later writes of a replica that adopted one.
 public final class HybridClock {
   /// How long a coordinator does not trust its clock after too many others refused it.
   private static final long DISTRUST_NANOS = 1_000_000_000L;
@@ -31,15 +25,11 @@ public final class HybridClock {
   /// writes skip those timestamps, so a read can tell them apart for as long as they are stored.
   private static final long CONDITIONAL_BITS = 0xff;
 
-  /// How far a client's timestamp can advance the clock beyond the wall clock. Tokens are not
-  /// authenticated, and the clock never moves back.
-  private static final long CLIENT_AHEAD_MILLIS_MAX = 3 * 24 * 3_600_000L;
-
   private final long aheadMillisMax;
   private final DotSequence dots;
 
   private HybridTime lastTime;
-  private final BooleanSupplier isUpgraded;
+  private BooleanSupplier isVerified = () -> true;
   private long distrustUntilNanos = Long.MIN_VALUE;
   private final ClockRejections rejections;
 
@@ -47,9 +37,7 @@ public final class HybridClock {
   /// where that matters: siblings are superseded whatever their stamps.
   private boolean behind;
 
-  HybridClock(
-      LeaderlessInitialState start, UnresponsiveReplicas unresponsive, BooleanSupplier isUpgraded) {
-    this.isUpgraded = isUpgraded;
+  public HybridClock(LeaderlessInitialState start, UnresponsiveReplicas unresponsive) {
     this.rejections = new ClockRejections(start.replicaSet(), unresponsive);
     this.aheadMillisMax = start.config().aheadMillisMax();
     this.dots = start.dots();
@@ -120,24 +108,15 @@ public final class HybridClock {
 
   /// How far a stamp is further ahead than is believed; nothing or less for one that is believed.
   public long aheadMillis(HybridTime stamp, Now now) {
-    long ahead = stamp.millis() - now.wallMillis() - aheadMillisMax;
-    return ahead > 0 && isUpgraded.getAsBoolean() ? 0 : ahead;
+    long limit = now.wallMillis() + aheadMillisMax;
+    // An unverified clock that precedes the stored timestamps is no basis for a rejection.
+    boolean isSlow = lastTime.millis() > limit && !isVerified.getAsBoolean();
+    return isSlow ? 0 : stamp.millis() - limit;
   }
 
-  /// Returns how far a timestamp is ahead of the wall clock, or 0 if normal skew explains it.
-  public long leadMillis(HybridTime stamp, Now now) {
-    long lead = stamp.millis() - now.wallMillis();
-    return lead > aheadMillisMax ? lead : 0;
-  }
-
-  /// Adopts the timestamp of a context or session, or returns false if it is implausible.
-  public boolean adoptFromClient(HybridTime stamp, Now now) {
-    long limit = Math.max(now.wallMillis() + CLIENT_AHEAD_MILLIS_MAX, lastTime.millis());
-    boolean isPlausible = stamp.millis() <= limit && aheadMillis(stamp, now) <= 0;
-    if (isPlausible) {
-      adopt(stamp);
-    }
-    return isPlausible;
+  /// Sets the test for whether the wall clock has been compared with those of most nodes.
+  public void setVerification(BooleanSupplier test) {
+    isVerified = test;
   }
 
   /// No earlier than any stamp given or taken.

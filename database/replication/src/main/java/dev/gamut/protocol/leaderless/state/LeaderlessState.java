@@ -32,7 +32,7 @@ public final class LeaderlessState {
 
   public LeaderlessState(LeaderlessInitialState start) {
     this.start = start;
-    clock = new HybridClock(start, unresponsive, this::isUpgraded);
+    clock = new HybridClock(start, unresponsive);
     frontierLimit = new FrontierLimit(start);
     lastId = Defect.REUSE_QUESTION_ID.isPlanted() ? 0 : start.firstId();
     Arrays.fill(setFor, NEVER);

@@ -151,7 +151,7 @@ final class MarkerGrowthTest {
 
   @Test
   void aFullItemRejectsALeasedPutInsteadOfOmittingItsMarker() throws MalformedException {
-    Marking leased = new Marking(false, true, Frontier.EMPTY, Frontier.EMPTY, List.of(), 0);
+    Marking leased = new Marking(false, true, Frontier.EMPTY, Frontier.EMPTY, List.of());
     ByteWriter out = new ByteWriter();
     leased.write(out);
     Bytes encoded = out.take();
@@ -184,7 +184,7 @@ final class MarkerGrowthTest {
     assertTrue(
         overwrite(
             new WriteName(7, 1),
-            new Marking(false, true, Frontier.EMPTY, Frontier.EMPTY, List.of(), 0)));
+            new Marking(false, true, Frontier.EMPTY, Frontier.EMPTY, List.of())));
   }
 
   @Test

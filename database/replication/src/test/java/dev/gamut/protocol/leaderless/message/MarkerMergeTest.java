@@ -203,10 +203,6 @@ final class MarkerMergeTest {
         "010d016b" + delete + "0001" + frontier + "00" + list,
         new LogRecord.CoordinatedWrite(
             KEY, sibling, null, new Marking(true, dots, Frontier.EMPTY, markers)));
-    assertGolden(
-        "010d016b" + delete + "0004" + frontier + "00" + list + "e807",
-        new LogRecord.CoordinatedWrite(
-            KEY, sibling, null, new Marking(false, false, dots, Frontier.EMPTY, markers, 1_000)));
   }
 
   @Test
