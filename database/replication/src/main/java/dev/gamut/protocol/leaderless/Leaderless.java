@@ -213,7 +213,8 @@ public final class Leaderless {
       return;
     }
     Context context = put.context();
-    Version version = give(context == null ? HybridTime.ZERO : context.time(), state.now());
+    HybridTime after = context == null ? HybridTime.ZERO : context.time();
+    Version version = clock.acceptsFromClient(after, state.now()) ? give(after, state.now()) : null;
     if (version == null) {
       state.add(LeaderlessEffect.WriteRefused.clockAhead(put.call()));
       return;

@@ -185,8 +185,7 @@ record SessionRequests(
   }
 
   private boolean isFromTheFuture(NodeCall call, HybridTime stamp) {
-    long ahead = core.clock().aheadMillis(stamp, host.now());
-    if (ahead <= 0) {
+    if (core.clock().acceptsFromClient(stamp, host.now())) {
       core.clock().adopt(stamp);
       return false;
     }

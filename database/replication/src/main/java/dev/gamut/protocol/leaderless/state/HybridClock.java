@@ -114,6 +114,13 @@ public final class HybridClock {
     return isSlow ? 0 : stamp.millis() - limit;
   }
 
+  /// Returns whether a write may follow the timestamp of a context or session. Tokens are not
+  /// authenticated, so they cannot advance even an unverified clock beyond the permitted skew.
+  public boolean acceptsFromClient(HybridTime stamp, Now now) {
+    return stamp.millis() <= now.wallMillis() + aheadMillisMax
+        || (stamp.compareTo(lastTime) <= 0 && aheadMillis(stamp, now) <= 0);
+  }
+
   /// Sets the test for whether the wall clock has been compared with those of most nodes.
   public void setVerification(BooleanSupplier test) {
     isVerified = test;
