@@ -291,4 +291,18 @@ final class ScanDuringMoveTest {
 
     assertEquals(1, ThreeSites.expect(Reply.Page.class, reader, scan(terms)).rows().size());
   }
+
+  @Test
+  void aScanDoesNotWaitForAReplicaThatHasMissedTheMove() {
+    PartitionDescriptor before = create(3, 2, 2);
+    SimulatedMachine stale = cluster.machine(before.replicas().getLast());
+    cut(List.of(stale), cluster.cluster.machines().stream().filter(each -> each != stale).toList());
+    cluster.world.runFor(10 * SECOND);
+    startMove(before, true);
+    cluster.world.runFor(3 * SECOND);
+    long start = cluster.world.nowNanos();
+
+    assertInstanceOf(Reply.Page.class, cluster.call(scan(ReadTerms.allAcknowledged(60 * SECOND))));
+    assertTrue(cluster.world.nowNanos() - start < 5 * SECOND);
+  }
 }

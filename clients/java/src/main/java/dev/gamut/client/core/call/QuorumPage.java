@@ -8,6 +8,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.channel.RequestChannel;
+import dev.gamut.channel.TimedTask;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -67,6 +68,16 @@ final class QuorumPage {
   /// The replicas that were responsive when the page was requested, and have not responded yet. The
   /// page waits for others only until it has its quorum.
   private final List<NodeId> awaited = new ArrayList<>();
+
+  /// Ends that wait: a replica with an outdated catalog responds, but rejects every attempt.
+  private final TimedTask patience =
+      new TimedTask() {
+        @Override
+        public void fire(long nowNanos) {
+          awaited.clear();
+          unlessDone(QuorumPage.this::evaluate);
+        }
+      };
 
   /// The number of pages required. A rebuilding replica has no more than all the others together.
   private int needed;
@@ -140,6 +151,8 @@ final class QuorumPage {
       pending.add(dispatcher.prepare(spec, reply -> step(() -> answered(index, replica, reply))));
     }
     waiting = pending.size();
+    long attemptNanos = dispatcher.config().attemptTimeoutNanos();
+    dispatcher.queue().set(patience, now + dispatcher.channels().withRoundTrips(attemptNanos, 2));
     List.copyOf(pending).forEach(dispatcher::submit);
   }
 
@@ -226,6 +239,10 @@ final class QuorumPage {
       failure = reply;
     }
     awaited.remove(replica);
+    evaluate();
+  }
+
+  private void evaluate() {
     // A replica that is behind the session rejects every attempt until it has caught up.
     if ((checksSession || awaited.isEmpty()) && pages.size() >= readers) {
       pending.forEach(dispatcher::cancel);
@@ -234,6 +251,7 @@ final class QuorumPage {
     if (waiting > 0) {
       return;
     }
+    dispatcher.queue().remove(patience);
     if (epoch.hasChanged()) {
       ask();
     } else if (lasting >= readers) {
@@ -380,6 +398,7 @@ final class QuorumPage {
   /// Ends it without a reply.
   void cancel() {
     isDone = true;
+    dispatcher.queue().remove(patience);
     pending.forEach(dispatcher::cancel);
   }
 }
