@@ -35,11 +35,13 @@ final class KeyRound {
   static final class Operation {
     final long id;
     final boolean needsViews;
+    final boolean isRead;
     boolean proposed;
 
     Operation(PaxosEvent.Begin begun) {
       this.id = begun.operation();
       this.needsViews = begun.needsViews();
+      this.isRead = begun.isRead();
     }
   }
 
@@ -64,6 +66,9 @@ final class KeyRound {
 
   int refusals;
 
+  /// Whether another proposer has interfered since this one last had no operation for the key.
+  boolean isContended;
+
   /// When the latest prepare phase started.
   long preparedAtNanos;
 
@@ -77,6 +82,13 @@ final class KeyRound {
 
   KeyRound(Bytes name) {
     this.name = name;
+  }
+
+  /// Returns whether the next operation must not continue the previous decision. A read would
+  /// propose that nothing changes, which a competing proposer would have to finish or preempt.
+  boolean needsPromises() {
+    Operation next = operations.getFirst();
+    return next.needsViews || (next.isRead && isContended);
   }
 
   /// Begins another round.

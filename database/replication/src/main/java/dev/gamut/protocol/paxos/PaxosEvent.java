@@ -11,7 +11,13 @@ public sealed interface PaxosEvent {
   /// @param operation any number that its owner knows it by
   /// @param needsViews whether a quorum has to show what it holds even if this proposer decided the
   ///   last: not all values were decided, and this replica may lack some of the others
-  record Begin(long operation, Bytes key, boolean needsViews) implements PaxosEvent {
+  /// @param isRead whether the views of a quorum complete the operation without a proposal
+  record Begin(long operation, Bytes key, boolean needsViews, boolean isRead)
+      implements PaxosEvent {
+    public Begin(long operation, Bytes key, boolean needsViews) {
+      this(operation, key, needsViews, false);
+    }
+
     public Begin(long operation, Bytes key) {
       this(operation, key, false);
     }

@@ -125,7 +125,7 @@ public final class Proposer {
   private void next(KeyRound key) {
     Ballot held = key.held;
     Ballot following = held == null || BallotFloor.isBelow(held, floor) ? null : held.following();
-    if (held == null || following == null || key.operations.getFirst().needsViews) {
+    if (held == null || following == null || key.needsPromises()) {
       prepare(key);
       return;
     }
@@ -205,6 +205,7 @@ public final class Proposer {
     if (doubtful == null) {
       effects.add(key.choose(key.views()));
     } else {
+      key.isContended = true;
       key.aim = KeyRound.Aim.ANOTHERS;
       key.proposal = doubtful.state().proposal();
       accept(key);
@@ -300,6 +301,7 @@ public final class Proposer {
   private void proceed(KeyRound key) {
     if (key.operations.isEmpty()) {
       key.phase = KeyRound.Phase.IDLE;
+      key.isContended = false;
       byRound.remove(key.id);
       key.dueNanos = Long.MAX_VALUE;
       if (keys.size() > KEYS_MAX) {
@@ -345,6 +347,7 @@ public final class Proposer {
 
   private void pause(KeyRound key) {
     key.held = null;
+    key.isContended = true;
     key.phase = KeyRound.Phase.PAUSE;
     long limit = Math.max(config.backoffNanosMax(), BACKOFF_ROUND_TRIPS * key.roundTripNanos);
     long most =

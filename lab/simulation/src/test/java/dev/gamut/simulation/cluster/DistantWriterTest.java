@@ -2,9 +2,12 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
@@ -78,5 +81,29 @@ final class DistantWriterTest {
       write(put("k" + i, new Condition.Absent()));
       world.runFor(11 * SECOND);
     }
+  }
+
+  @Test
+  void readsOfAConditionalOnlyKeyDoNotPreemptEachOther() {
+    cluster.create(
+        TableSpec.leaderless("t")
+            .withReplicas(3)
+            .withPartitions(1)
+            .with(Quorums.majorities(3).onlyConditional()));
+    cluster.stop(new NodeId(3));
+    world.network().between(nodes.get(0), nodes.get(1), LinkProfile.remote(SECOND / 7));
+    world.runFor(11 * SECOND);
+    ThreeSites.write(cluster.client, put("k", new Condition.Absent()));
+
+    List<Reply> replies = new ArrayList<>();
+    Call get = new Call.Get("t", Key.of("k"), ReadTerms.within(10 * SECOND));
+    for (int i = 0; i < 30; i++) {
+      cluster.client.submit(get, replies::add);
+      cluster.copier.submit(get, replies::add);
+      world.runFor(2 * SECOND);
+    }
+    world.runFor(10 * SECOND);
+
+    assertEquals(60, replies.stream().filter(Reply.Read.class::isInstance).count());
   }
 }

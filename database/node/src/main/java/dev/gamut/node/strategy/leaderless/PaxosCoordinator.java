@@ -95,7 +95,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       home.rounds().read(encodedKey, readers, call.deadlineNanos(), read -> afterRead(id, read));
     } else {
       boolean needsViews = mayLackWrites || (isRead && !terms.table().quorums().conditionalOnly());
-      prepare(call, attempt, new PaxosEvent.Begin(id, encodedKey, needsViews));
+      prepare(call, attempt, new PaxosEvent.Begin(id, encodedKey, needsViews, isRead));
     }
   }
 
