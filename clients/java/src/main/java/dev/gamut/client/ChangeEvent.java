@@ -1,11 +1,13 @@
 package dev.gamut.client;
 
+import dev.gamut.base.Frontier;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.Value;
 import java.time.Instant;
 import java.util.List;
@@ -139,7 +141,10 @@ public final class ChangeEvent {
   /// Returns the causal context of this change. A write that passes it to [WriteOptions#seen]
   /// replaces all [#siblings].
   public Context context() {
-    return new ReadResult(change.after(), null).context();
+    Item after = change.after();
+    return after == null
+        ? Context.NOTHING
+        : Context.of(after.fill(NameDots.of(after, Frontier.EMPTY)));
   }
 
   /// Returns the version of the write or deletion, or of the latest value if there are siblings. It

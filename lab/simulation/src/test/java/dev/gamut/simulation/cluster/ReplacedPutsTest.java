@@ -4,10 +4,14 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
@@ -16,6 +20,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
@@ -27,6 +32,7 @@ import dev.gamut.model.TableOptions;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.wire.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -170,5 +176,30 @@ final class ReplacedPutsTest {
 
     cluster.world.runFor(SECOND);
     assertSecondNodeShows("v");
+  }
+
+  @Test
+  void theContextOfAChangeReplacesTheRetry() throws MalformedException {
+    createMultiLeader("siblings");
+    var _ = cluster.cutFromPeers(nodes.getFirst());
+    cluster.world.runFor(11 * SECOND);
+    write(clients.get(0), put(9, TERMS, FIRST));
+    write(clients.get(0), put(10, TERMS, FIRST));
+    Bytes last = poll(poll(Operation.ReadChanges.FROM_START).next()).records().getLast().record();
+    write(
+        clients.get(1),
+        replace(requireNonNull(ChangeRecord.decode(last).changes().getLast().after())));
+
+    write(clients.get(1), put(9, TERMS, AttemptAge.UNKNOWN));
+
+    assertSecondNodeShows("later");
+  }
+
+  private Reply.PartitionChanges poll(Bytes after) {
+    PartitionId partition = cluster.table("t").partitions().getFirst().id();
+    return expect(
+        Reply.PartitionChanges.class,
+        clients.get(0),
+        new Call.ReadChanges("t", partition, after, 1 << 16, 0, TIMEOUT_NANOS));
   }
 }

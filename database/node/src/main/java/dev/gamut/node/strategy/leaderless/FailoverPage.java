@@ -69,7 +69,7 @@ final class FailoverPage {
       PartitionDescriptor partition,
       Result.ChangesResult page) {
     this.markers = markers;
-    this.shown = new ShownChanges(machine.changes(), machine.rules(), machine.table());
+    this.shown = machine.shownChanges();
     this.table = partition.table();
     this.origin = partition.originOf(markers.host().self());
     this.page = page;

@@ -134,8 +134,7 @@ final class FeedTransfer {
     private final long id;
     private final long lastIndex;
     private final long sinceMillis;
-    private final ShownChanges shown =
-        new ShownChanges(feed, replica.machine().rules(), replica.machine().table());
+    private final ShownChanges shown = replica.machine().shownChanges();
     private final Set<Bytes> keys = new TreeSet<>();
     private HybridTime time = HybridTime.ZERO;
     private @Nullable Frontier since;

@@ -44,6 +44,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     this.feed = machine.changes();
     this.markers = markers;
     this.log = markers.log();
+    machine.shownChanges().listNamesIf(markers::areSupported);
     this.reader = new ChangeFeedReader(host, feed, this);
     this.retention = new ChangeRetention(host, descriptor.table(), feed, this);
     // After a restart, the log of a completed build may still have to be applied.

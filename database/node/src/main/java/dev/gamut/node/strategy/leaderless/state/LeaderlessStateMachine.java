@@ -362,6 +362,10 @@ public final class LeaderlessStateMachine implements StateMachine {
     return hasStoredMarkers;
   }
 
+  public ShownChanges shownChanges() {
+    return changes;
+  }
+
   /// Returns how often this process has stored an item with many markers.
   public long crowdedWrites() {
     return crowdedWrites;

@@ -6,6 +6,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Markers;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -18,6 +19,7 @@ import dev.gamut.wire.CopyRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// The change feed of a leaderless replica: what callers see of each item, before and after.
@@ -28,11 +30,18 @@ public final class ShownChanges {
   private final ChangeFeed feed;
   private final MergeRules rules;
   private final TableSpec table;
+  private BooleanSupplier listsNames = () -> false;
 
-  public ShownChanges(ChangeFeed feed, MergeRules rules, TableSpec table) {
+  ShownChanges(ChangeFeed feed, MergeRules rules, TableSpec table) {
     this.table = table;
     this.feed = feed;
     this.rules = rules;
+  }
+
+  /// Makes changes retain operation IDs once all nodes accept them in contexts. Each replica has
+  /// its own feed, so they need not start at the same write.
+  public void listNamesIf(BooleanSupplier isSupported) {
+    listsNames = isSupported;
   }
 
   void changed(LogRecord record, Bytes encodedKey, Item before, Item after) {
@@ -127,16 +136,22 @@ public final class ShownChanges {
 
   /// Values and versions, and what else is held: a write that has seen this replaces that too.
   private Item shown(Item item) {
+    boolean hasNames = rules.keepsSiblings() && !rules.counts() && listsNames.getAsBoolean();
     List<Item.Sibling> siblings = new ArrayList<>();
     for (Item.Sibling sibling : rules.shown(item).siblings()) {
-      siblings.add(new Item.Sibling(sibling.version(), sibling.value()));
+      siblings.add(hasNames ? sibling : new Item.Sibling(sibling.version(), sibling.value()));
     }
     Frontier hidden = Frontier.EMPTY;
     for (Item.Sibling sibling : item.live()) {
       boolean isShown = siblings.stream().anyMatch(each -> each.dot().equals(sibling.dot()));
       hidden = isShown ? hidden : hidden.with(sibling.dot());
     }
-    return new Item(siblings, hidden);
+    // The change of a single value has no context.
+    return new Item(
+        siblings,
+        hasNames && item.live().size() > 1
+            ? hidden.join(NameDots.of(item, Frontier.EMPTY))
+            : hidden);
   }
 
   /// Of what is deleted the delete, for its version.
