@@ -117,16 +117,13 @@ final class ConflictHandover {
     }
   }
 
-  /// @param isDiscarding whether a rebuild is about to discard the journal
-  void receivePage(NodeId from, long id, Bytes record, boolean isDiscarding)
-      throws MalformedException {
+  void receivePage(NodeId from, long id, Bytes record) throws MalformedException {
     if (!(LogRecord.decode(record) instanceof LogRecord.Conflicts)) {
       throw new MalformedException("expected a page of a conflict log");
     }
     Runnable acknowledge =
         () -> host.send(from, out -> out.u8(replica.channel()).u8(ACKNOWLEDGMENT).varint(id));
-    Runnable applied = isDiscarding ? () -> host.store().flush(acknowledge) : acknowledge;
-    replica.log().append(record, HybridTime.ZERO, _ -> applied.run());
+    replica.log().append(record, HybridTime.ZERO, _ -> acknowledge.run());
   }
 
   void acknowledged(long id) {

@@ -332,7 +332,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
         }
       }
       case HANDOVER -> handover.requested(descriptor);
-      case MOVING -> moveTask.receive(from, message, handover.isDiscarding());
+      case MOVING -> moveTask.receive(from, message);
       default -> throw new MalformedException("a message of neither protocol");
     }
   }

@@ -53,7 +53,7 @@ final class RebuildHandover {
     return pausedUntilNanos != Long.MIN_VALUE && host.monotonicNanos() < pausedUntilNanos;
   }
 
-  boolean isDiscarding() {
+  private boolean isDiscarding() {
     return isPaused() || incarnation.isReleased();
   }
 

@@ -275,9 +275,7 @@ final class ReplicaMoveTask {
   }
 
   /// Whoever said something that there is no room for says it again.
-  ///
-  /// @param isDiscarding whether this replica is about to be rebuilt
-  void receive(NodeId sender, ByteReader in, boolean isDiscarding) throws MalformedException {
+  void receive(NodeId sender, ByteReader in) throws MalformedException {
     if (!host.hasDiskSpace()) {
       return;
     }
@@ -286,8 +284,7 @@ final class ReplicaMoveTask {
       case SequenceExchange.ACKNOWLEDGMENT -> sequences.acknowledged(sender, in.varint());
       case ASK -> lockAndSendPage(sender, in.varint(), in.bytes());
       case PAGE -> handlePage(sender, AcceptorStateReader.Page.read(in));
-      case ConflictHandover.PAGE ->
-          conflicts.receivePage(sender, in.varint(), in.bytes(), isDiscarding);
+      case ConflictHandover.PAGE -> conflicts.receivePage(sender, in.varint(), in.bytes());
       case ConflictHandover.ACKNOWLEDGMENT -> conflicts.acknowledged(in.varint());
       case RemovalTransfer.REQUEST -> removals.sendPage(sender, in.varint(), in.bytes());
       case RemovalTransfer.PAGE -> removals.receivePage(sender, in);
