@@ -4,22 +4,28 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionToken;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -125,8 +131,12 @@ final class RetriesAcrossUpgradeTest {
     ThreeSites.write(idle, put);
     upgrade();
 
-    ThreeSites.write(idle, put);
+    SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+    WriteTerms oneCopy = new WriteTerms(true, 1, TIMEOUT_NANOS).in(session);
+    ThreeSites.write(
+        idle, new Call.Put("t", Key.of("k"), Value.text("w"), new Condition.Always(), oneCopy));
 
+    assertFalse(new SessionMarks(session.token()).causalPast().isEmpty());
     var cached = (Reply.CatalogIs) idle.await(new Call.RecallCatalog(TIMEOUT_NANOS));
     assertEquals(ClusterVersion.V0_6, cached.catalog().clusterVersion());
   }

@@ -192,6 +192,11 @@ final class OperationAttempt extends ChannelRequest {
 
   /// Records a response in its session, and returns the receipt for the caller.
   Receipt record(Receipt received, SessionView session) {
+    CatalogView view = pending.dispatcher.catalog().view();
+    if (view != null) {
+      // The call may have begun with a catalog from before the upgrade, which has no instance ID.
+      session.enter(view.catalog().instance());
+    }
     Receipt receipt = CausalPast.removeFrom(received);
     // The node has not confirmed the gaps, and a concurrent read may have seen one of them.
     boolean isCurrent = session.gaps().coversAll(sentGaps);
