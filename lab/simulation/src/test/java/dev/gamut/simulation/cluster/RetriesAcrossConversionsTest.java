@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
+import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
@@ -20,6 +22,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -250,6 +253,21 @@ final class RetriesAcrossConversionsTest {
         Defect.FINGERPRINT_BY_TABLE_ID,
         "reason=OPERATION_ID_REUSED",
         () -> new RetriesAcrossConversionsTest().retryTransactionsAfterConverting("b"));
+  }
+
+  @Test
+  void aConditionalWriteStartsAgainAfterALateRejectionByTheReplacedTable() {
+    cluster.create(hashed(TableSpec.consensus("a"), 1));
+    var idle =
+        new ProgramClient(
+            cluster.world, "idle", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
+    ThreeSites.write(idle, put("first", "v"));
+    NodeId leader = cluster.table("a").partitions().getFirst().replicas().getFirst();
+    cluster.convert(hashed(TableSpec.leaderless("a"), 1));
+    LinkProfile slow = LinkProfile.remote(ConvertingCluster.SECOND * 7 / 10);
+    cluster.world.network().between(idle.machine(), cluster.machine(leader), slow);
+
+    ThreeSites.write(idle, ConvertingCluster.put("a", "k", "v", new Condition.Absent()));
   }
 
   private void retryTransactionsAfterConverting(String table) {

@@ -366,6 +366,12 @@ public final class OperationDispatcher {
       endWithoutRetry(pending);
       return;
     }
+    if (timeouts.awaitsReplacedTable(pending, now())) {
+      pending.retryCharged = false;
+      pending.backoffs = 0;
+      rest(pending, 0, now());
+      return;
+    }
     PendingOperation next = prepare(again, pending.done);
     next.takeOver(pending);
     release(pending);

@@ -191,6 +191,15 @@ final class TimeoutPolicy {
             < PATIENT_TIMEOUTS * Math.max(lookupNanos, attemptNanos());
   }
 
+  /// Returns whether a write waits for its attempts at a replaced table. If they are rejected, it
+  /// can start again, whereas a convergent successor executes no retry of a conditional write.
+  boolean awaitsReplacedTable(PendingOperation pending, long nowNanos) {
+    long waited = pending.latest == null ? 0 : nowNanos - pending.latest.sentAtNanos();
+    return !pending.outcome.hasLostAttempt()
+        && waited < dispatcher.channels().withRoundTrips(PATIENT_TIMEOUTS * attemptNanos(), 4)
+        && waited < pending.deadlineNanos - nowNanos;
+  }
+
   private void attemptTimedOut(PendingOperation pending, OperationAttempt attempt, long nowNanos) {
     pending.attemptAtNanos = nowNanos;
     dispatcher.waitUntil(pending, nowNanos + attemptNanos());
