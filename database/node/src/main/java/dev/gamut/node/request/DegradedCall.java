@@ -21,13 +21,12 @@ public final class DegradedCall {
   /// Why a call is refused by what its table gives up; null when it is not.
   public static Result.@Nullable Refused refusal(NodeCall call, Degradation given) {
     Operation operation = call.request().operation();
-    // Archiving reads only what was written, and must continue under load.
-    boolean isOfArchive =
-        operation instanceof ReadChangedKeys
-            || (operation instanceof Operation.ScanReplica scan && !scan.keys().isEmpty());
+    // Snapshots and archiving continue, as they do through the views of ordered tables.
+    boolean isOfBackup =
+        operation instanceof ReadChangedKeys || operation instanceof Operation.ScanReplica;
     return given.scansAreOff()
             && operation instanceof Operation.PagedRead
-            && !isOfArchive
+            && !isOfBackup
             // Without these scans, a Redis database executes no command at all.
             && !(operation instanceof Operation.Scan range && RedisItems.isInternal(range))
         ? Result.Refused.lasting(
