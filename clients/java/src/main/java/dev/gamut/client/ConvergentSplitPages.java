@@ -126,7 +126,9 @@ final class ConvergentSplitPages implements RowPages {
       throws IOException, InterruptedException {
     PartitionDescriptor partition = table.locate(start);
     if (merged == null) {
-      merged = new ReplicaScans(client, client.members(), omissions).pages(table, partition, start);
+      merged =
+          new ReplicaScans(client, client.responsiveMembers(), omissions)
+              .pages(table, partition, start);
     }
     Reply.Page page = merged.next(countMax);
     if (page == null) {

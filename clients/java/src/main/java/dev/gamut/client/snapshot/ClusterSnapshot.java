@@ -119,7 +119,8 @@ public final class ClusterSnapshot implements AutoCloseable {
   /// Takes the snapshot like [#openNamed], within the given time.
   public void openCurrent(@Nullable List<String> names, long openNanos)
       throws InterruptedException {
-    List<Reply.MemberStatus> members = client.members();
+    // An incremental backup does not ask a node again that was down at the start.
+    List<Reply.MemberStatus> members = isBackup ? client.members() : client.responsiveMembers();
     requireSupported(members);
     long cut = client.randomId() | 1;
     Reply reply = client.ask(new BackupCall.OpenViews(names, cut, isBackup, openNanos));

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /// The connection through which a snapshot is taken and read. Thread-safe.
 public interface SnapshotCalls extends AutoCloseable {
@@ -31,6 +32,15 @@ public interface SnapshotCalls extends AutoCloseable {
   Catalog catalog() throws InterruptedException;
 
   List<Reply.MemberStatus> members() throws InterruptedException;
+
+  /// Like [#members], but waits only briefly, because a frozen node would use up the whole timeout.
+  /// A node without a status may therefore only be slow.
+  default List<Reply.MemberStatus> responsiveMembers() throws InterruptedException {
+    long nanos = Math.min(timeoutNanos(), TimeUnit.SECONDS.toNanos(2));
+    return ask(new Call.GetStatus(nanos)) instanceof Reply.Statuses found
+        ? found.members()
+        : members();
+  }
 
   /// Returns a connection that prefers no site. The caller closes it.
   SnapshotCalls openForAllSites() throws IOException;
