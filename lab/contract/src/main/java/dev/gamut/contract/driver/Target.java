@@ -1,6 +1,7 @@
 package dev.gamut.contract.driver;
 
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 
 /// The cluster under test, with the clock and threads of its clients.
@@ -12,6 +13,11 @@ public interface Target {
   /// and initially has no privileges.
   default List<Driver> userDrivers() {
     return List.of();
+  }
+
+  /// Returns the commands that run on every table, in addition to those that are drawn.
+  default Set<Request.Verb> requiredVerbs() {
+    return Set.of();
   }
 
   /// Returns whether all drivers support every variant of a [Request], such as sort keys, ranges,

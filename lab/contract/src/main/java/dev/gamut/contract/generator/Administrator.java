@@ -57,6 +57,7 @@ final class Administrator {
       verbs.add(draws.pick(List.of(Verb.DROP, Verb.RESTORE)));
       verbs.retainAll(permitted);
     }
+    verbs.addAll(target.requiredVerbs());
     return verbs;
   }
 

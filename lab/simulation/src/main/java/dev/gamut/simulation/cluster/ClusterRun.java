@@ -174,7 +174,7 @@ public final class ClusterRun {
     steps.decodeWith(new StepDecoder(steps, inspector::isLeaderless));
     this.pairs = new PairRecorder(world::nowNanos, cluster::latest);
     this.settling = new ConvergenceWait(world, cluster);
-    var records = new RunRecords(history, cluster::mayLose, cluster, pairs);
+    var records = new RunRecords(history, cluster::mayLose, cluster, pairs, limits.replicas());
     this.load = new Load(world, shape, table, records);
     long seconds = world.entropy("run").between(10, 40) + shape.focus().extraSeconds();
     this.faultyNanos = seconds * SECOND;

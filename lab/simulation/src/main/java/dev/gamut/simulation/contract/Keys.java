@@ -4,7 +4,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Key;
 
 /// Converts the keys and ranges of the contract test, in which a slash precedes a sort key.
-final class Keys {
+public final class Keys {
   private Keys() {}
 
   static Key parse(String text) {
@@ -12,7 +12,8 @@ final class Keys {
     return parts.length == 1 ? Key.of(text) : Key.of(parts[0], parts[1]);
   }
 
-  static String text(Key key) {
+  /// Returns a key as the checker names it.
+  public static String text(Key key) {
     return key.partitionKey().toUtf8()
         + (key.sortKey().isEmpty() ? "" : "/" + key.sortKey().toUtf8());
   }

@@ -11,25 +11,36 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
+import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
+import java.math.BigDecimal;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Compares the stored items of the source and the target of a conversion at its cutover. A store
 /// may lag behind its log, so only replicas that have reached the cutover are read.
 record CutoverContents(StoredReplicas replicas) {
+  private static final long SKEW_MILLIS = 1_000;
+  private static final Comparator<Item.Sibling> BY_VERSION =
+      Comparator.comparing(Item.Sibling::version);
+
   /// The final state of a source partition.
   ///
   /// @param index the entry that confirmed its lock, if it has a replicated log
@@ -40,10 +51,7 @@ record CutoverContents(StoredReplicas replicas) {
   private record Attempts(long lockedFor, long openedFor) {}
 
   void check(Table source, Table target, Map<PartitionId, Position> positions) {
-    // A conversion to or from counters computes new values.
-    if (ItemConversion.counts(source.spec()) || ItemConversion.counts(target.spec())) {
-      return;
-    }
+
     long attempt = TableCopy.wholeFrom(target.spec());
     try {
       Map<Key, Item> expected = new LinkedHashMap<>();
@@ -55,18 +63,12 @@ record CutoverContents(StoredReplicas replicas) {
         }
         expected.putAll(items(source, partition, store));
       }
-      // An add-wins table stores concurrent values, of which other policies receive the latest.
-      boolean isAddWins = source.spec().quorums().conflict() == ConflictPolicy.ADD_WINS;
-      boolean keepsHidden =
-          isAddWins && target.spec().quorums().conflict() == ConflictPolicy.ADD_WINS;
-      if (isAddWins && !keepsHidden) {
-        expected.replaceAll((_, item) -> ConflictPolicy.ADD_WINS.shown(item));
-      }
+      ItemConversion conversion = new ItemConversion(source.spec(), target.spec());
       for (PartitionDescriptor partition : target.partitions()) {
         for (NodeId node : partition.replicas()) {
           MemoryStore store = intactStore(node, partition);
           if (store != null && attempts(store, partition).openedFor() == attempt) {
-            compare(target, partition, expected, items(target, partition, store), keepsHidden);
+            compare(conversion, partition, expected, items(target, partition, store));
           }
         }
       }
@@ -123,37 +125,87 @@ record CutoverContents(StoredReplicas replicas) {
     return items;
   }
 
-  /// Values with a TTL are ignored, because they may expire at any point of the conversion. A
-  /// target that does not retain siblings has one of them.
-  private static void compare(
-      Table target,
+  private void compare(
+      ItemConversion conversion,
       PartitionDescriptor partition,
       Map<Key, Item> expected,
-      Map<Key, Item> found,
-      boolean keepsHidden) {
+      Map<Key, Item> found) {
     Set<Key> keys = new LinkedHashSet<>(expected.keySet());
-    keys.removeIf(key -> !partition.holds(key.place(target.spec().partitionBy())));
+    keys.removeIf(key -> !partition.holds(key.place(conversion.to().partitionBy())));
     keys.addAll(found.keySet());
     for (Key key : keys) {
-      List<Value> wanted = values(expected.get(key));
-      List<Value> copied = values(found.get(key));
-      boolean isComplete =
-          (keepsHidden || ItemConversion.keepsSiblings(target.spec()))
-              ? copied.containsAll(wanted)
-              : copied.isEmpty() == wanted.isEmpty();
+      List<Item.Sibling> wanted = values(conversion.from(), expected.get(key));
+      List<Item.Sibling> copied = values(conversion.to(), found.get(key));
       Invariant.check(
-          (isComplete && wanted.containsAll(copied))
-              || wanted.stream().anyMatch(Value::expires)
-              || (wanted.isEmpty() && copied.stream().allMatch(Value::expires)),
+          isCopy(conversion, wanted, copied),
           "cutover precondition: key %s of table '%s' has %s in the source and %s in the target",
           key,
-          target.name(),
+          conversion.to().name(),
           wanted,
           copied);
     }
   }
 
-  private static List<Value> values(@Nullable Item item) {
-    return item == null ? List.of() : item.live().stream().map(Item.Sibling::value).toList();
+  /// A target that retains one value has the latest one, unless that may have expired.
+  private boolean isCopy(
+      ItemConversion conversion, List<Item.Sibling> wanted, List<Item.Sibling> copied) {
+    if (ItemConversion.counts(conversion.to())) {
+      return numbers(wanted.stream().max(BY_VERSION).stream()).equals(numbers(copied.stream()));
+    }
+    long expiredMillis = conversion.from().strategy().ordersWrites() ? 0 : latestClockMillis();
+    List<Item.Sibling> required =
+        wanted.stream().filter(each -> each.deadlineMillis() > expiredMillis).toList();
+    boolean isComplete =
+        conversion.keepsAllValues()
+            ? required.stream().allMatch(each -> contains(copied, each))
+            : required.stream().max(BY_VERSION).stream()
+                .allMatch(
+                    latest ->
+                        contains(copied, latest)
+                            || copied.stream()
+                                .anyMatch(each -> BY_VERSION.compare(each, latest) > 0));
+    return isComplete
+        && copied.stream()
+            .allMatch(each -> contains(wanted, each) || each.deadlineMillis() <= expiredMillis);
+  }
+
+  /// Convergent replicas and the worker each expire values by their own clock.
+  private long latestClockMillis() {
+    SimulatedWorld world = replicas.machines().getFirst().world();
+    return SKEW_MILLIS
+        + world.machines().stream()
+            .mapToLong(SimulatedMachine::shownMillis)
+            .reduce(world.wallMillis(), Math::max);
+  }
+
+  private static boolean contains(List<Item.Sibling> values, Item.Sibling wanted) {
+    return values.stream()
+        .anyMatch(
+            each ->
+                each.value().equals(wanted.value())
+                    && each.deadlineMillis() == wanted.deadlineMillis());
+  }
+
+  /// Returns the values that can become counters. The others are left over.
+  private static List<BigDecimal> numbers(Stream<Item.Sibling> values) {
+    return values
+        .map(Item.Sibling::value)
+        .filter(value -> value.kind() == Value.Kind.DOCUMENT && !value.expires())
+        .map(value -> value.asText().strip())
+        .filter(text -> text.matches("-?\\d.*"))
+        .map(BigDecimal::new)
+        .map(BigDecimal::stripTrailingZeros)
+        .toList();
+  }
+
+  private static List<Item.Sibling> values(TableSpec table, @Nullable Item item) {
+    if (item == null) {
+      return List.of();
+    }
+    return switch (table.quorums().conflict()) {
+      case COUNTER -> ConflictPolicy.COUNTER.shown(item).live();
+      case ADD_WINS -> Markers.withoutOutdated(item).shown().live();
+      case SIBLINGS, LAST_WRITER_WINS -> item.shown().live();
+    };
   }
 }

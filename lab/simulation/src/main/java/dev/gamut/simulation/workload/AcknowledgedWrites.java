@@ -20,11 +20,6 @@ public final class AcknowledgedWrites {
   /// @param value null for a delete
   void add(Version version, @Nullable String value, History.Pending write) {
     writes.put(version, write);
-    tookEffect(version, value);
-  }
-
-  /// The same of a write that the history does not rely on.
-  void tookEffect(Version version, @Nullable String value) {
     if (value != null) {
       versions.put(value, version);
     }

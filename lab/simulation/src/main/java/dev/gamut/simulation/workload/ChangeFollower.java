@@ -1,6 +1,5 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
@@ -20,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Follows the changes of the load's table, stops now and then, and goes on from where it was with
 /// a new reader. Each change says what the key held before: so whoever knows the last one of a key
-/// notices one that is missing, and one that comes twice. Only what a transaction makes together
-/// may come again, to who stopped in the middle.
+/// notices one that is missing, and one that comes twice.
 ///
 /// Some read as callers over HTTP do: each page with a reader of its own, through any node.
 final class ChangeFollower extends LogicalProcess {
@@ -36,12 +34,7 @@ final class ChangeFollower extends LogicalProcess {
   private ChangeReader reader;
   private ChangePosition position;
 
-  private final Map<Key, Last> known = new HashMap<>();
-
-  /// What a key has by the last of its changes that was read.
-  ///
-  /// @param version [Version#NONE] for no item
-  private record Last(Version version, HybridTime time) {}
+  private final Map<Key, Version> known = new HashMap<>();
 
   /// Whether every change of a key that is not known yet must begin with nothing.
   private boolean isFromStart;
@@ -133,12 +126,11 @@ final class ChangeFollower extends LogicalProcess {
 
   private void take(TableChange change) {
     Version before = version(change.before());
-    Last last = known.get(change.key());
+    Version last = known.get(change.key());
     boolean isKnown = last != null || isFromStart;
-    Version expected = last == null ? Version.NONE : last.version();
-    boolean isAgain = last != null && last.time().equals(change.time());
+    Version expected = last == null ? Version.NONE : last;
     Invariant.check(
-        !isKnown || before.equals(expected) || isAgain,
+        !isKnown || before.equals(expected),
         "no change is left out, and none comes twice: %s of %s held %s, and now it is said to have"
             + " held %s before it became %s",
         change.key(),
@@ -155,7 +147,7 @@ final class ChangeFollower extends LogicalProcess {
           table,
           version(replaced));
     }
-    known.put(change.key(), new Last(version(change.after()), change.time()));
+    known.put(change.key(), version(change.after()));
     position = change.position();
   }
 

@@ -4,19 +4,23 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.TableHistory;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /// Sends the calls of a [ContractLoad] through one node.
 ///
 /// @param pinned a client that reaches only this node, so that every replica coordinates requests
 /// @param unpinned a client in the node's site that reaches all nodes and fails over between them
+/// @param replicas the replica count that tolerates the disk faults of the run
 /// @param feedStarts the position of each table's change feed before the first write
 /// @param writes the number of this driver's acknowledged writes, by table
 record ContractDriver(
     Driver pinned,
     Driver unpinned,
+    int replicas,
     Map<String, String> feedStarts,
     Map<String, Integer> writes,
     RandomSource entropy)
@@ -25,6 +29,7 @@ record ContractDriver(
       List.of(
           Request.Verb.CREATE,
           Request.Verb.CREATE_INDEX,
+          Request.Verb.DROP_INDEX,
           Request.Verb.ALTER,
           Request.Verb.DESCRIBE);
 
@@ -57,8 +62,7 @@ record ContractDriver(
     return entropy.chance(0.5) ? pinned : unpinned;
   }
 
-  /// Random limits can trim feeds and conflict logs. A feed reports this only to a reader that has
-  /// a position.
+  /// Random limits can trim a feed, which reports this only to a reader that has a position.
   private Result read(Request.Read read) {
     return switch (read.path()) {
       case GET, BATCH -> either().call(read);
@@ -66,9 +70,17 @@ record ContractDriver(
           read.argument().isEmpty()
               ? poll(read.table(), feedStarts.getOrDefault(read.table(), ""))
               : unpinned.call(read);
-      case LOST_VALUES -> Result.UNSUPPORTED;
+      case LOST_VALUES -> listLostValues(read);
       default -> unpinned.call(read);
     };
+  }
+
+  /// Two concurrent pages exceed the small request budget of these nodes.
+  private Result listLostValues(Request.Read read) {
+    Result result = unpinned.call(read);
+    return result.message().contains("too many requests in flight")
+        ? Result.of(Status.OVERLOADED, result.message())
+        : result;
   }
 
   private Result poll(String table, String position) {
@@ -82,10 +94,13 @@ record ContractDriver(
         || command.options().containsValue(TableHistory.GLOBAL_INDEX)) {
       return Result.UNSUPPORTED;
     }
-    Result result = unpinned.call(command);
-    if (command.verb() == Request.Verb.CREATE) {
-      feedStarts.put(command.table(), poll(command.table(), "").token());
+    if (command.verb() != Request.Verb.CREATE) {
+      return unpinned.call(command);
     }
+    Map<String, String> options = new TreeMap<>(command.options());
+    options.putIfAbsent("replicas", "" + replicas);
+    Result result = unpinned.call(new Request.Command(command.table(), command.verb(), options));
+    feedStarts.put(command.table(), poll(command.table(), "").token());
     return result;
   }
 }

@@ -17,9 +17,12 @@ import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.TableHistory;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.node.statemachine.ReplicaLimits;
+import dev.gamut.simulation.contract.Keys;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs the generator and checker of the contract test on one table of an ordinary run, under that
 /// run's faults, operators and protocol invariants.
 ///
-/// The checker knows neither the operators' commands nor the nodes' random limits, so it cannot
-/// decide which calls must succeed. Instead of guarantee 30, an export must succeed at the end.
+/// The checker is not told which quorums the faults and operators leave connected, so calls must
+/// succeed only after healing. Every rejection must have a cause.
 final class ContractLoad implements Target {
   private static final long SECOND = LogicalProcess.SECOND;
   private static final long PAUSE_NANOS = SECOND / 2;
@@ -51,28 +54,30 @@ final class ContractLoad implements Target {
     READING
   }
 
-  private final LogicalProcess process;
+  private final ContractTables process;
   private final SimulatedWorld world;
   private final RunParameters shape;
-  private final List<ContractDriver> drivers;
+  private final ReplicaLimits limits;
   private final Plan plan;
   private final List<Exchange> restores = new ArrayList<>();
+  private List<ContractDriver> drivers;
   private Phase phase = Phase.CREATING;
   private long originNanos;
   private long loadStartNanos;
   private Generator.@Nullable Recording recording;
 
   ContractLoad(
-      LogicalProcess process,
+      ContractTables process,
       RunParameters shape,
+      ReplicaLimits limits,
       List<ContractDriver> drivers,
       Map<String, String> options,
       long nanos) {
     this.process = process;
     this.shape = shape;
+    this.limits = limits;
     this.drivers = drivers;
     world = process.seat.process().machine().world();
-    originNanos = world.nowNanos();
     plan =
         new Plan(
             process.entropy.nextLong(),
@@ -82,10 +87,28 @@ final class ContractLoad implements Target {
             nanos,
             PAUSE_NANOS,
             options,
-            shape.isAltered(world) ? Set.of(Request.Verb.ALTER) : Set.of());
+            requiredVerbs());
+  }
+
+  @Override
+  public Set<Request.Verb> requiredVerbs() {
+    Set<Request.Verb> verbs = EnumSet.noneOf(Request.Verb.class);
+    if (shape.isAltered(world)) {
+      verbs.add(Request.Verb.ALTER);
+    }
+    if (shape.has(world, Workload.INDEX_AND_EXPIRY)) {
+      verbs.add(Request.Verb.CREATE_INDEX);
+    }
+    return verbs;
+  }
+
+  @Override
+  public boolean hasAllVariants() {
+    return true;
   }
 
   void start() {
+    originNanos = world.nowNanos();
     Generator generator = new Generator(plan, this);
     process.script(
         () -> {
@@ -137,7 +160,7 @@ final class ContractLoad implements Target {
         item.live().stream()
             .map(each -> new Result.Value(each.value().bytes().toUtf8(), ""))
             .toList();
-    return new Result.Item(key.partitionKey().toUtf8(), Status.OK, values, "", null);
+    return new Result.Item(Keys.text(key), Status.OK, values, "", null);
   }
 
   /// Runs the final reads, and returns the violations or null. Replicas must have converged.
@@ -148,25 +171,28 @@ final class ContractLoad implements Target {
       return "liveness: the final reads of " + table() + " did not finish";
     }
     TableHistory generated = recording.tables().getFirst();
-    Result export =
-        generated.calls().stream()
-            .filter(call -> call.reads(Request.Path.EXPORT))
-            .toList()
-            .getLast()
-            .result();
-    if (!export.isOk()) {
-      return "liveness: the final export of " + table() + " failed: " + export.message();
-    }
     SortedMap<Long, Exchange> calls = new TreeMap<>();
     restores.forEach(call -> calls.put(call.start(), call));
     generated.calls().forEach(call -> calls.put(call.start(), call));
     var history =
         new TableHistory(generated.name(), generated.settings(), List.copyOf(calls.values()));
     return ContractChecker.check(history, recording.environment()).violations().stream()
-        .filter(violation -> !violation.guarantees().equals(List.of(Guarantee.AVAILABILITY)))
+        .filter(violation -> !isCausedByLimit(violation))
         .map(ContractLoad::describe)
         .reduce(String::concat)
         .orElse(null);
+  }
+
+  /// The checker assumes the limits of a server. Guarantee 21 always permits `changes_gone`.
+  private boolean isCausedByLimit(Violation violation) {
+    ReplicaLimits usual = ReplicaLimits.DEFAULT;
+    String message = violation.message();
+    boolean limitsWrites =
+        limits.transactionBytes() < usual.transactionBytes()
+            || limits.replacedBytes() < usual.replacedBytes()
+            || limits.unfinishedWrites() < usual.unfinishedWrites();
+    return message.endsWith("ended as gone")
+        || (limitsWrites && message.endsWith("ended as rejected"));
   }
 
   private static String describe(Violation violation) {
@@ -258,6 +284,7 @@ final class ContractLoad implements Target {
     while (phase == Phase.CONVERGING) {
       process.sleep(SECOND / 10);
     }
+    drivers = process.finalDrivers();
     List<String> damaged =
         sites().keySet().stream().limit(shape.damagedDisks(world.seed())).toList();
     Fault any = Fault.other(0, nanoTime());

@@ -5,15 +5,21 @@ import dev.gamut.base.Text;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Reply;
 import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Request;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Flag;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.node.statemachine.ReplicaLimits;
+import dev.gamut.simulation.contract.IteratingDriver;
 import dev.gamut.simulation.contract.JavaDriver;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Connection;
@@ -30,15 +36,20 @@ import org.jspecify.annotations.Nullable;
 
 /// Starts the [ContractLoad]s that the workloads of a run select, and their clients.
 final class ContractTables extends LogicalProcess {
+  /// Pages can have a single item, and a call can need many of them from a distant site.
+  private static final long FINAL_TIMEOUT_NANOS = 60 * SECOND;
 
   private final SimulatedWorld world;
   private final RunParameters shape;
+  private final ReplicaLimits limits;
+  private final Map<String, String> feedStarts = new HashMap<>();
   private final List<ContractLoad> tables = new ArrayList<>();
 
-  ContractTables(Seat seat, RunParameters shape) {
+  ContractTables(Seat seat, RunParameters shape, ReplicaLimits limits) {
     super(seat, seat.process().machine().world().entropy("contract"));
     this.world = seat.process().machine().world();
     this.shape = shape;
+    this.limits = limits;
   }
 
   /// Starts a load of the given duration on each table.
@@ -55,8 +66,21 @@ final class ContractTables extends LogicalProcess {
     }
     List<ContractDriver> drivers = policies.isEmpty() ? List.of() : drivers(addresses);
     policies.forEach(
-        policy -> tables.add(new ContractLoad(this, shape, drivers, options(policy), nanos)));
-    tables.forEach(ContractLoad::start);
+        policy ->
+            tables.add(new ContractLoad(this, shape, limits, drivers, options(policy), nanos)));
+    script(
+        () -> {
+          if (!tables.isEmpty()) {
+            setFlag();
+          }
+          tables.forEach(ContractLoad::start);
+        });
+  }
+
+  private void setFlag() {
+    while (!(change(new CatalogChange.SetFlag(Flag.on(Request.FLAG))) instanceof Reply.Changed)) {
+      sleep(SECOND / 10);
+    }
   }
 
   /// Returns the options on which the run's faults depend. The generator draws the others.
@@ -75,13 +99,20 @@ final class ContractTables extends LogicalProcess {
     if (shape.quorums().sloppy() && policy != ConflictPolicy.COUNTER) {
       options.put("sloppy", "true");
     }
+    if (shape.has(world, Workload.INDEX_AND_EXPIRY)
+        && policy != ConflictPolicy.COUNTER
+        && entropy.chance(0.5)) {
+      options.put("ttl", "1s");
+    }
+    if (shape.hasFlags(world) && shape.strategy() == StrategyKind.CONSENSUS) {
+      options.put("whenOverloaded", "level=eventual, flag=" + Request.FLAG);
+    }
     return options;
   }
 
   private List<ContractDriver> drivers(List<String> addresses) {
     Connection.Dialer dialer = load.dialer(seat.process(), Feature.LIBRARY);
     Map<String, Driver> unpinned = new HashMap<>();
-    Map<String, String> feedStarts = new HashMap<>();
     List<ContractDriver> drivers = new ArrayList<>();
     for (String own : addresses) {
       NodeId node = new NodeId(drivers.size() + 1);
@@ -93,9 +124,23 @@ final class ContractTables extends LogicalProcess {
               connect(node, List.of(own), restricted, SECOND),
               unpinned.computeIfAbsent(
                   shape.siteName(node), _ -> connect(node, addresses, dialer, Load.TIMEOUT_NANOS)),
+              shape.replicas(),
               feedStarts,
               new HashMap<>(),
               entropy));
+    }
+    return drivers;
+  }
+
+  /// Returns new clients for the calls that must succeed. A first node may have been removed.
+  List<ContractDriver> finalDrivers() {
+    Connection.Dialer dialer = load.dialer(seat.process(), Feature.LIBRARY);
+    List<ContractDriver> drivers = new ArrayList<>();
+    for (int i = 1; i <= shape.nodes(); i++) {
+      Driver client = connect(new NodeId(i), load.memberAddresses(), dialer, FINAL_TIMEOUT_NANOS);
+      drivers.add(
+          new ContractDriver(
+              client, client, shape.replicas(), feedStarts, new HashMap<>(), entropy));
     }
     return drivers;
   }
@@ -117,7 +162,16 @@ final class ContractTables extends LogicalProcess {
                 _ -> {},
                 () -> {}),
             process.steps());
-    return new JavaDriver("java@" + node, node.toString(), gamut, deadline);
+    Driver driver = new JavaDriver("java@" + node, node.toString(), gamut, deadline);
+    return shape.has(world, Workload.TYPED_SCANS)
+        ? new IteratingDriver(driver, gamut, this::pauseBetweenRows)
+        : driver;
+  }
+
+  private void pauseBetweenRows() {
+    if (load.isRunning() && entropy.chance(0.05)) {
+      sleepUpTo(entropy.chance(0.1) ? 4 * SECOND : 100 * MILLI);
+    }
   }
 
   boolean areCreated() {

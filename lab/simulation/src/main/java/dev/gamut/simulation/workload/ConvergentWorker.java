@@ -121,7 +121,7 @@ final class ConvergentWorker extends CallSequence {
   }
 
   private Value nextValue() {
-    return IndexUser.valueOf(load.nextText(entropy));
+    return Value.text(load.nextText(entropy));
   }
 
   private void callAll(List<String> keys, Call batch) {

@@ -76,21 +76,6 @@ final class ItemHistory {
     }
   }
 
-  /// Of a write with several attempts, on a table that may lose one of them after it was
-  /// acknowledged: another may take effect later.
-  void finishInDoubt(Open open, Reply reply) {
-    if (reply instanceof Reply.Written(Outcome.Applied(var version), _)) {
-      load.settled();
-      load.succeeded(1);
-      ItemSteps.Seen written = open.step().written(version);
-      seen.put(open.step().key(), written);
-      open.pending().info(load.nowNanos());
-      load.acknowledged().tookEffect(version, written.value());
-    } else {
-      finish(open, reply);
-    }
-  }
-
   void saw(Open open, ItemSteps.Seen found) {
     seen.put(open.step().key(), found);
     open.pending().ok(found.value(), found.token(), load.nowNanos());

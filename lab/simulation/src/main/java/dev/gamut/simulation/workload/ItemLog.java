@@ -13,26 +13,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The writes of [MixedItems], against which every kind of read is checked. Each item has one
-/// writer and at most one write in flight, so its states form a known sequence.
+/// The writes of [MixedItems], against which its change feed is checked. Each item has one writer
+/// and at most one write in flight, so its states form a known sequence.
 final class ItemLog {
   static final int GROUPS = 3;
 
   /// The TTL of items that must outlive the run, whatever its clocks show.
   static final long LONG_TTL_MILLIS = Duration.ofDays(3_000).toMillis();
 
-  private static final long NEVER = Long.MAX_VALUE;
-
   /// The first state of each item is its absence.
   private final Map<ItemId, List<State>> items = new LinkedHashMap<>();
 
-  private long clock;
   private int documents;
 
   record ItemId(String table, Key key) {}
-
-  /// A period in the logical time of [#now].
-  record Interval(long from, long to) {}
 
   /// A document that is unique in the run.
   ///
@@ -60,8 +54,7 @@ final class ItemLog {
     /// Null until a response or a read reports it.
     @Nullable Version version;
 
-    private final long invoked;
-    private long acknowledged = NEVER;
+    private boolean isAcknowledged;
     private boolean isObserved;
 
     /// The state whose expiration time a field change retains; null for a put.
@@ -69,37 +62,24 @@ final class ItemLog {
 
     private long deadlineMillis;
 
-    private State(ItemId item, int index, @Nullable Content content, long invoked) {
+    private State(ItemId item, int index, @Nullable Content content) {
       this.item = item;
       this.index = index;
       this.content = content;
-      this.invoked = invoked;
     }
 
     boolean isAcknowledged() {
-      return acknowledged != NEVER;
+      return isAcknowledged;
     }
 
     boolean mayExpire() {
       return content != null && content.ttlMillis() != 0 && content.ttlMillis() < LONG_TTL_MILLIS;
     }
 
-    boolean mayBeAbsent() {
-      return content == null || mayExpire();
-    }
-
     @Override
     public String toString() {
       return (content == null ? "absent" : content) + (isAcknowledged() ? "" : " (in doubt)");
     }
-  }
-
-  long now() {
-    return ++clock;
-  }
-
-  Interval since(long from) {
-    return new Interval(from, now());
   }
 
   Content newContent(int group, int padding, long ttlMillis) {
@@ -114,8 +94,8 @@ final class ItemLog {
     return items.computeIfAbsent(
         item,
         _ -> {
-          State absent = new State(item, 0, null, 0);
-          absent.acknowledged = 0;
+          State absent = new State(item, 0, null);
+          absent.isAcknowledged = true;
           return new ArrayList<>(List.of(absent));
         });
   }
@@ -123,7 +103,7 @@ final class ItemLog {
   /// Records a write that is about to be sent.
   State invoke(ItemId item, @Nullable Content content, boolean isFieldChange) {
     List<State> states = states(item);
-    State state = new State(item, states.size(), content, now());
+    State state = new State(item, states.size(), content);
     state.changed = isFieldChange ? states.getLast() : null;
     states.add(state);
     return state;
@@ -131,7 +111,7 @@ final class ItemLog {
 
   /// @param version null if the response does not report that of this item
   void acknowledge(State state, @Nullable Version version) {
-    state.acknowledged = now();
+    state.isAcknowledged = true;
     if (version != null && state.content != null) {
       requireVersion(state, version, "the response");
     }
@@ -199,36 +179,5 @@ final class ItemLog {
     return !state.transaction.isEmpty()
         && found.version().time().millis() >= deadlineMillis
         && found.value().ttlMillis() == 1;
-  }
-
-  /// Returns the states that a linearizable read during an interval may return.
-  List<State> possible(ItemId item, Interval during) {
-    List<State> possible = new ArrayList<>();
-    for (State state : states(item).reversed()) {
-      if (state.invoked < during.to()) {
-        possible.addFirst(state);
-      }
-      if (state.acknowledged < during.from()) {
-        break;
-      }
-    }
-    return possible;
-  }
-
-  /// Checks a linearizable read, and returns the latest state that explains it.
-  ///
-  /// @param found null if the reader did not find the item
-  State requireCurrent(ItemId item, @Nullable Item found, Interval during, String reader) {
-    List<State> possible = possible(item, during);
-    State seen = found == null ? null : identify(item, found, reader);
-    for (State state : possible.reversed()) {
-      if (seen == null ? state.mayBeAbsent() : state == seen) {
-        return state;
-      }
-    }
-    throw Invariant.unreachable(
-        Text.format(
-            "%s returns the current items: it found %s in %s instead of %s",
-            reader, seen == null ? "nothing" : seen, item, possible));
   }
 }

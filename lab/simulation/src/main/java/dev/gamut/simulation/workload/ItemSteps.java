@@ -84,7 +84,7 @@ record ItemSteps(Load load, RandomSource entropy) {
   }
 
   private Step compareAndSet(String key, String old, String value) {
-    Condition expected = new Condition.ValueIs(IndexUser.valueOf(old));
+    Condition expected = new Condition.ValueIs(Value.text(old));
     return put(key, "cas", List.of(old, value), value, expected);
   }
 
@@ -114,7 +114,7 @@ record ItemSteps(Load load, RandomSource entropy) {
 
   private Step put(
       String key, String function, Object argument, String value, Condition condition) {
-    Value kept = IndexUser.valueOf(value);
+    Value kept = Value.text(value);
     Call call = new Call.Put(load.table(), Key.of(key), kept, condition, Load.TIMEOUT_NANOS);
     return new Step(key, function, argument, call);
   }

@@ -62,7 +62,6 @@ public final class Load {
 
   private final List<Bytes> places = new ArrayList<>();
   private final Set<String> conditionalKeys = new LinkedHashSet<>();
-  private final boolean isIndexed;
   private Consumer<CatalogChange.CopyStep> copyListener = _ -> {};
   private final SideWorkloads operators;
   public final FinalChecks finalChecks = new FinalChecks();
@@ -110,7 +109,6 @@ public final class Load {
             && hasPaxos
             && !table.quorums().sloppy()
             && !isConditionalOnly;
-    this.isIndexed = shape.isIndexed(world);
     this.operators = new SideWorkloads(world, shape, table, records);
     RandomSource uses = world.entropy("uses");
     for (int i = 0; i < shape.keys(); i++) {
@@ -146,10 +144,6 @@ public final class Load {
             LogicalProcess.client(process, config, dialer(process, Feature.LIBRARY)),
             entropy);
     loop.post(() -> begin(seat, creates, addresses));
-    if (shape.hasHttpCallers(world)) {
-      RandomSource own = world.entropy("HTTP caller of " + process.machine().name());
-      loop.post(() -> new HttpCaller(seat, addresses, own).begin());
-    }
   }
 
   private ClientConfig config(List<String> addresses) {
@@ -189,7 +183,7 @@ public final class Load {
   private void begin(Seat seat, boolean creates, List<String> addresses) {
     if (creates) {
       create(seat.process(), seat.core());
-      ContractTables tables = new ContractTables(seat, shape);
+      ContractTables tables = new ContractTables(seat, shape, records.limits());
       contract = tables;
       tables.start(addresses, faultyNanos);
       operators.begin(seat, addresses, tables);
@@ -318,14 +312,14 @@ public final class Load {
     return table.strategy() == StrategyKind.SINGLE_LEADER && table.acknowledgement().canLose();
   }
 
-  /// What the next write writes: a document where the table has an index. Most are short; some are
-  /// so long that their records span sectors, which a crash may tear.
+  /// Returns the next value. Some are so long that their records span sectors, which a crash may
+  /// tear.
   ///
   /// @param drawer who writes draws how long it is
   String nextText(RandomSource drawer) {
     long value = ++values;
     String padding = drawer.chance(0.03) ? "-".repeat((int) drawer.between(500, 1_500)) : "";
-    return isIndexed ? IndexUser.document(value, padding) : "v" + value + padding;
+    return "v" + value + padding;
   }
 
   int replicas() {

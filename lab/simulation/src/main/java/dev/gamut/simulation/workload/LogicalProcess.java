@@ -13,15 +13,20 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.lock.LocksTable;
+import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.Connection;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
 
 /// One of those who share a simulated client, each with calls of its own.
 abstract class LogicalProcess {
   static final long MILLI = 1_000_000;
   static final long SECOND = 1_000 * MILLI;
+  private static final int GATEWAYS_MAX = 3;
 
   final Seat seat;
   final Load load;
@@ -50,6 +55,22 @@ abstract class LogicalProcess {
         dialer,
         process.steps(),
         config);
+  }
+
+  /// Returns clients like those that nodes use for HTTP and gRPC requests. Each has its own node as
+  /// the first seed.
+  static List<ClientCore> gateways(Seat seat, List<String> addresses) {
+    List<ClientCore> clients = new ArrayList<>();
+    for (int i = 0; i < Math.min(GATEWAYS_MAX, addresses.size()); i++) {
+      List<String> ownFirst = new ArrayList<>(addresses);
+      Collections.rotate(ownFirst, -i);
+      clients.add(
+          client(
+              seat.process(),
+              ClientConfig.of(ownFirst).withAttemptTimeoutNanos(SECOND / 2),
+              seat.load().dialer(seat.process(), Feature.GATEWAY)));
+    }
+    return clients;
   }
 
   final void submit(Call call, Consumer<Reply> answer) {

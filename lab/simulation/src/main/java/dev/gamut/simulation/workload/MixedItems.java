@@ -16,23 +16,23 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Two ordered tables in which all features meet on the same items. [MixedWriter]s send every kind
-/// of write and retry it, and slow readers use the change feed, scans, both kinds of index, a
-/// session and backups. All are checked against one [ItemLog], also across conversions.
+/// of write and retry it, and a [SlowFeedReader] checks the change feed against their [ItemLog],
+/// also across conversions.
 final class MixedItems {
   /// Has a change feed and indexes.
   static final String ORDERS = "orders";
 
   static final List<String> TABLES = List.of(ORDERS, "invoices");
-  static final IndexSpec LOCAL_INDEX = IndexSpec.local("local", "g");
-  static final IndexSpec GLOBAL_INDEX = IndexSpec.global("global", "g");
+  private static final IndexSpec LOCAL_INDEX = IndexSpec.local("local", "g");
+  private static final IndexSpec GLOBAL_INDEX = IndexSpec.global("global", "g");
 
   final ItemLog log = new ItemLog();
 
   /// Shared by all clients, so that it includes every acknowledged write.
   final SessionMarks session = new SessionMarks(SessionToken.EMPTY);
 
-  final boolean hasGlobalIndex;
-  final boolean isConverted;
+  private final boolean hasGlobalIndex;
+  private final boolean isConverted;
 
   private final SimulatedWorld world;
   private final RandomSource entropy;
@@ -62,8 +62,7 @@ final class MixedItems {
     isStarted = true;
     new Administrator(seat).start();
     new SlowFeedReader(seat, this, addresses, world.entropy("slow feed reader")).start();
-    new SlowPageReader(seat, this, addresses, world.entropy("slow page reader")).start();
-    new SlowBackupReader(seat, this, addresses, world.entropy("slow backup reader")).start();
+
     if (isConverted) {
       RandomSource own = world.entropy("mixed conversions");
       new ConversionLoop(seat, own, TABLES, table -> drawn(table.name(), 4), () -> {}).begin();

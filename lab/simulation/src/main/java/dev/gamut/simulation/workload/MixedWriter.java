@@ -66,7 +66,7 @@ final class MixedWriter extends LogicalProcess {
     super(seat, entropy);
     this.items = items;
     log = items.log;
-    clients = HttpCaller.clients(seat, addresses);
+    clients = gateways(seat, addresses);
     unfinishedMax = entropy.chance(0.5) ? 4 : 24;
     for (int i = 0; i < SLOTS; i++) {
       slots.add(newItem(i % 4 == 3 ? MixedItems.TABLES.getLast() : MixedItems.ORDERS));

@@ -158,11 +158,6 @@ public record RunParameters(
     return !serverTimes && !isLoadAlone(world) && beside.contains(kind);
   }
 
-  /// Whether the table has an index, and there is another whose items expire.
-  boolean isIndexed(SimulatedWorld world) {
-    return has(world, Workload.INDEX_AND_EXPIRY);
-  }
-
   /// Whether another table has a global index.
   boolean hasGlobalIndex(SimulatedWorld world) {
     return strategy.ordersWrites() && has(world, Workload.GLOBAL_INDEX);
@@ -186,8 +181,11 @@ public record RunParameters(
                 Workload.BOUNDED_READS,
                 Workload.COUNTERS,
                 Workload.EVENTUAL_READS,
+                Workload.HTTP_CALLERS,
+                Workload.INDEX_AND_EXPIRY,
                 Workload.REPEATED_WRITES,
-                Workload.SESSIONS)
+                Workload.SESSIONS,
+                Workload.TYPED_SCANS)
             .anyMatch(kind -> has(world, kind));
   }
 
@@ -272,11 +270,6 @@ public record RunParameters(
       return 600_000;
     }
     return migrates ? shortMillis : 10_000;
-  }
-
-  /// Whether somebody calls nodes over HTTP beside each client.
-  boolean hasHttpCallers(SimulatedWorld world) {
-    return strategy.ordersWrites() && has(world, Workload.HTTP_CALLERS);
   }
 
   /// Whether an operator has replicas rebuilt.

@@ -5,6 +5,7 @@ import dev.gamut.base.Version;
 import dev.gamut.checker.history.History;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
+import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.pairs.PairRecorder;
 import java.util.function.Predicate;
 
@@ -14,8 +15,13 @@ import java.util.function.Predicate;
 /// @param mayLose which nodes' disks may lose what they had synced
 /// @param machines for nodes that join and leave
 /// @param pairs which features have met
+/// @param limits of all nodes
 public record RunRecords(
-    History.Builder history, Predicate<NodeId> mayLose, Machines machines, PairRecorder pairs) {
+    History.Builder history,
+    Predicate<NodeId> mayLose,
+    Machines machines,
+    PairRecorder pairs,
+    ReplicaLimits limits) {
   /// Where nodes run.
   public interface Machines {
     /// Returns the latest catalog that a running node has.

@@ -3,7 +3,6 @@ package dev.gamut.simulation.workload;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.model.Key;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -26,7 +25,6 @@ final class SideWorkloads {
   private final LockUsers locks = new LockUsers();
   private final List<GlobalIndexUser> indexed = new ArrayList<>();
   private final GlobalIndexUser.SharedIndex shared = new GlobalIndexUser.SharedIndex();
-  private final @Nullable ExpiringItems expiring;
   private final @Nullable TransactionUsers transactions;
   private final @Nullable TravellingTables travelling;
   private final TypedCalls typed;
@@ -38,7 +36,6 @@ final class SideWorkloads {
     this.shape = shape;
     this.table = table;
     this.records = records;
-    expiring = shape.isIndexed(world) ? new ExpiringItems(world, table) : null;
     transactions = shape.hasTransactions(world) ? new TransactionUsers(table) : null;
     travelling = shape.hasTravellingTables(world) ? new TravellingTables(world, shape) : null;
     boolean isMixed = shape.strategy().ordersWrites() && shape.has(world, Workload.MIXED_ITEMS);
@@ -91,7 +88,6 @@ final class SideWorkloads {
     }
     if (travelling != null) {
       new TableConverter(seat, travelling, world.entropy("converted tables")).start();
-      travelling.new ChangeUser(seat).begin();
     }
     if (shape.isForUsersOnly(world)) {
       new Intruder(seat, table, addresses, world.entropy("intruder")).begin();
@@ -105,9 +101,6 @@ final class SideWorkloads {
     }
     if (shape.hasFlags(world)) {
       flags.new Setter(seat, world.entropy("flags")).begin();
-      if (shape.strategy() == StrategyKind.CONSENSUS) {
-        new DegradedReads(seat, shape.replicas(), world.entropy("degraded reads")).begin();
-      }
     }
   }
 
@@ -123,19 +116,14 @@ final class SideWorkloads {
   private void followByPage(Seat seat, TableSpec table, List<String> addresses) {
     if (table.changesMillis() > 0) {
       String name = seat.process().machine().name() + " by page in " + table.name();
-      List<ClientCore> gateways = HttpCaller.clients(seat, addresses);
+      List<ClientCore> gateways = LogicalProcess.gateways(seat, addresses);
       new ChangeFollower(seat, table, gateways, world.entropy("follower of " + name)).begin();
     }
   }
 
-  /// Those that each client has: who ask an index of the load's table, and write to another table
-  /// whose items expire; who watch flags; and who have locks.
+  /// Starts the workloads that run on every client.
   void beginEach(Seat seat, List<String> addresses) {
     String client = seat.process().machine().name();
-    if (expiring != null) {
-      new IndexUser(seat, table.strategy(), world.entropy("index user of " + client)).begin();
-      expiring.new User(seat, world.entropy("expiring items of " + client)).begin();
-    }
     if (shape.hasFlags(world)) {
       flags.new Watcher(seat).begin();
     }
@@ -185,7 +173,7 @@ final class SideWorkloads {
       travelling.new Counter(seat, "counter of " + client).begin(TravellingTables.NUMBERS);
       RandomSource entropy = world.entropy("travelling session of " + client);
       Supplier<Key> keys = () -> travelling.keyOf("session of " + client, entropy);
-      new TravellingSession(seat, HttpCaller.clients(seat, addresses), keys, entropy).begin();
+      new TravellingSession(seat, LogicalProcess.gateways(seat, addresses), keys, entropy).begin();
     }
     if (shape.focus() == Focus.MIGRATION
         && seat.process().machine() != seat.load().machines().getFirst()) {

@@ -4,6 +4,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.client.core.call.ChangeReader;
@@ -11,8 +12,11 @@ import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.workload.ItemLog.ItemId;
 import dev.gamut.simulation.workload.ItemLog.State;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +27,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every applied write must appear exactly once and in order, with the value that it replaced,
 /// unless the reader is told that changes are gone.
-final class SlowFeedReader extends SlowReader {
+final class SlowFeedReader extends LogicalProcess {
   private static final String READER = "a change feed";
 
+  private final MixedItems items;
+  private final ItemLog log;
+  private final List<String> addresses;
+  private ClientCore client;
   private Progress progress = new Progress(ChangePosition.START);
   private Progress checkpoint = progress;
   private @Nullable ChangeReader reader;
@@ -56,7 +64,44 @@ final class SlowFeedReader extends SlowReader {
   }
 
   SlowFeedReader(Seat seat, MixedItems items, List<String> addresses, RandomSource entropy) {
-    super(seat, items, addresses, entropy);
+    super(seat, entropy);
+    this.items = items;
+    this.log = items.log;
+    this.addresses = new ArrayList<>(addresses);
+    client = connect();
+  }
+
+  private ClientCore connect() {
+    Collections.rotate(addresses, entropy.below(addresses.size()));
+    ClientCore connected =
+        client(
+            seat.process(),
+            ClientConfig.of(List.copyOf(addresses)).withAttemptTimeoutNanos(SECOND / 2),
+            load.dialer(seat.process(), Feature.LIBRARY));
+    // As in an application, this refreshes the catalog, from which a consumer learns of a cutover.
+    connected.prepare();
+    return connected;
+  }
+
+  private void restartClient() {
+    client.close();
+    // All of the original nodes may have been decommissioned by now.
+    load.memberAddresses().stream()
+        .filter(each -> !addresses.contains(each))
+        .forEach(addresses::add);
+    client = connect();
+  }
+
+  /// Pauses, rarely for long. The reader hurries once the load has stopped.
+  private void pause() {
+    if (load.isRunning() && entropy.chance(0.5)) {
+      sleepUpTo(entropy.chance(0.1) ? 4 * SECOND : 100 * MILLI);
+    }
+  }
+
+  /// Returns a limit in bytes that is often less than the size of one item.
+  private int drawPageSize() {
+    return (int) entropy.between(50, entropy.chance(0.5) ? 600 : 6_000);
   }
 
   void start() {
@@ -71,11 +116,11 @@ final class SlowFeedReader extends SlowReader {
   }
 
   private ChangeReader open() {
-    ClientCore client = client();
+    ClientCore current = client;
     int size = drawPageSize() * 2;
     ChangeReader opened =
         new ChangeReader(
-            (call, done) -> client.submit(withPageSize(call, size), done),
+            (call, done) -> current.submit(withPageSize(call, size), done),
             seat.process().loops().getFirst(),
             seat.process().clock(),
             MixedItems.ORDERS,
@@ -192,12 +237,8 @@ final class SlowFeedReader extends SlowReader {
 
   private boolean isNext(Cursor cursor, @Nullable State replaced, @Nullable State written) {
     State last = cursor.state();
-    // Around a cutover, an item may expire in both tables or in neither.
-    boolean isExpiryInexact = items.isConverted && last.mayExpire();
     boolean continues =
-        replaced == null
-            ? cursor.isRemoved() || isExpiryInexact
-            : replaced == last && (!cursor.isRemoved() || isExpiryInexact);
+        replaced == null ? cursor.isRemoved() : replaced == last && !cursor.isRemoved();
     List<State> later = later(last);
     if (written == null) {
       boolean isDeleted = !later.isEmpty() && later.getFirst().content == null;

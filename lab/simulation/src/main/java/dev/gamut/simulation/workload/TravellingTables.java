@@ -10,11 +10,9 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
-import dev.gamut.client.core.call.ChangeReader;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Change;
-import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
@@ -29,7 +27,6 @@ import dev.gamut.model.Value;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /// every one: `journeys` has values, and `tallies` numbers that are added to.
 ///
 /// Each key has one writer, who therefore knows what it holds. A key is left alone once that is in
-/// doubt, and looked at again in the end: in the table, and by those who have followed its changes.
+/// doubt, and looked at again in the end.
 final class TravellingTables {
   static final String VALUES = "journeys";
   static final String NUMBERS = "tallies";
@@ -51,7 +48,6 @@ final class TravellingTables {
 
   private final SimulatedWorld world;
   private final RunParameters shape;
-  private final Map<Key, Expected> expected = new LinkedHashMap<>();
   private int keyCount;
   private @Nullable String fault;
 
@@ -278,7 +274,6 @@ final class TravellingTables {
       key = newKey();
       held = new Expected();
       own.put(key, held);
-      expected.put(key, held);
     }
 
     @Override
@@ -422,56 +417,5 @@ final class TravellingTables {
     return values(item).equals(List.of(last.value()))
         && values(item).getFirst().ttlMillis() == last.value().ttlMillis()
         && (expected.wasRepeated || item.single().version().equals(last.version()));
-  }
-
-  /// Keeps what the changes of `journeys` say, through all tables that have that name.
-  final class ChangeUser extends LogicalProcess {
-    /// Only looked up.
-    private final Map<Key, List<Value>> known = new HashMap<>();
-
-    ChangeUser(Seat seat) {
-      super(seat, world.entropy("follower of journeys"));
-    }
-
-    void begin() {
-      script(this::follow);
-    }
-
-    private void follow() {
-      while (!(await(new Call.GetTable(VALUES, Load.TIMEOUT_NANOS)) instanceof Reply.TableIs)) {
-        sleep(100 * MILLI);
-      }
-      ChangeReader reader = follow(VALUES, ChangePosition.NOW);
-      long endNanos = Long.MAX_VALUE;
-      while (true) {
-        if (!(this.<Reply>await(done -> reader.next(SECOND / 2, done))
-            instanceof Reply.Changes page)) {
-          // The changes of a small feed are gone soon.
-          return;
-        }
-        page.changes().forEach(change -> known.put(change.key(), values(change.after())));
-        endNanos = load.isRunning() ? load.nowNanos() + 8 * SECOND : endNanos;
-        if (load.nowNanos() >= endNanos && page.changes().isEmpty() && page.trouble().isEmpty()) {
-          judge();
-          return;
-        }
-      }
-    }
-
-    private void judge() {
-      expected.forEach(
-          (key, last) -> {
-            List<Value> followed = known.get(key);
-            check(
-                followed == null
-                    || last.isInDoubt
-                    || last.values.size() > 1
-                    || followed.equals(values(new Item(last.values, Frontier.EMPTY))),
-                "the changes of %s end with %s instead of %s",
-                key,
-                String.valueOf(followed),
-                last.values);
-          });
-    }
   }
 }

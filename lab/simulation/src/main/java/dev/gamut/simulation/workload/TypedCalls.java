@@ -15,8 +15,6 @@ import dev.gamut.world.ClientWorld;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /// Applications that use the blocking Java API, unmodified, in virtual time. Each client process
 /// has one [Gamut], which its [TypedUser]s share. In runs with conversions, their tables are
@@ -28,7 +26,6 @@ final class TypedCalls {
   private final RandomSource entropy;
   private final TokenLists carts = new TokenLists("cart");
   private final TokenLists ledgers = new TokenLists("ledger");
-  private final SortedSet<Integer> listings = new TreeSet<>();
   private final TypedLocks.Model lock = new TypedLocks.Model();
   private final TypedFeed feed = new TypedFeed();
 
@@ -53,9 +50,6 @@ final class TypedCalls {
     }
     if (shape.strategy().ordersWrites() && shape.has(world, Workload.TYPED_CONSUMERS)) {
       tables.add(TypedFeed.TABLE);
-    }
-    if (shape.has(world, Workload.TYPED_SCANS)) {
-      tables.add(TypedScans.TABLE);
     }
     if (shape.strategy().ordersWrites() && shape.has(world, Workload.TYPED_LOCKS)) {
       tables.add(TypedLocks.TABLE);
@@ -116,7 +110,6 @@ final class TypedCalls {
     return switch (table) {
       case TypedUpdates.TABLE -> new TypedUpdates(setup, carts, isMerging);
       case TypedTransactions.TABLE -> new TypedTransactions(setup, ledgers);
-      case TypedScans.TABLE -> new TypedScans(setup, listings, shape.strategy().ordersWrites());
       case TypedLocks.TABLE -> new TypedLocks(setup, lock);
       case TypedFeed.TABLE ->
           client == 0 && index == 0 ? feed.new Writer(setup) : feed.new Member(setup);
@@ -146,17 +139,9 @@ final class TypedCalls {
       case TypedFeed.TABLE ->
           specs.partitioned(specs.ordered(table).withChanges(Duration.ofDays(1)), 3);
       case TypedLocks.TABLE -> specs.partitioned(specs.ordered(table), 1);
-      case TypedScans.TABLE -> specs.partitioned(scanned(table), 3);
       default ->
           specs.partitioned(hasQuorums ? withQuorums(table) : specs.orderedOrLocal(table), 2);
     };
-  }
-
-  /// Returns a table on which [TypedScans] can read every acknowledged write.
-  private TableSpec scanned(String table) {
-    return shape.strategy().ordersWrites()
-        ? specs.ordered(table)
-        : specs.withQuorums(table, false).lastWriterWins();
   }
 
   private TableSpec withQuorums(String table) {

@@ -17,7 +17,6 @@ import static dev.gamut.simulation.workload.Workload.CHANGES_BY_PAGE;
 import static dev.gamut.simulation.workload.Workload.CONTRACT;
 import static dev.gamut.simulation.workload.Workload.FLAGS;
 import static dev.gamut.simulation.workload.Workload.GLOBAL_INDEX;
-import static dev.gamut.simulation.workload.Workload.HTTP_CALLERS;
 import static dev.gamut.simulation.workload.Workload.INDEX_AND_EXPIRY;
 import static dev.gamut.simulation.workload.Workload.LOCKS;
 import static dev.gamut.simulation.workload.Workload.RESIZED_TABLES;
@@ -73,16 +72,13 @@ final class ConsensusInjectedBugsTest {
         detect(Defect.READ_BEFORE_APPLIED, NOT_LINEARIZABLE)
             .load(3, 2, 100)
             .at(LEADER, 2_500, stallStore(1_800).onOtherNodes().and(kill(1_000).after(300))),
-        detect(Defect.NAME_FIRST_LEVEL, "a receipt names the step that was given")
-            .with(FLAGS)
-            .seconds(8)
-            .latency(30),
         detect(Defect.TRUST_ANY_BOUND, "guarantees .*\\b7[,\\]]")
             .with(CONTRACT)
             .seconds(8)
             .every(2_000, isolate(1_900)),
         detect(Defect.SKIP_SESSION_MARK, "guarantees .*\\b8[,\\]]").with(CONTRACT).latency(100),
-        detect(Defect.DEGRADE_NAMED_LEVELS, "a linearizable read was given less").with(FLAGS),
+        detect(Defect.DEGRADE_NAMED_LEVELS, "the request did not permit the level")
+            .with(CONTRACT, FLAGS),
         detect(Defect.SCAN_WITHOUT_READ_INDEX, NOT_LINEARIZABLE)
             .load(5, 2, 100)
             .at(LEADER, 2_500, stallStore(1_800).onOtherNodes().and(kill(1_000).after(300))));
@@ -110,7 +106,7 @@ final class ConsensusInjectedBugsTest {
             .shortLogs()
             .seconds(8)
             .every(2_500, requireSnapshot(1_500)),
-        detect(Defect.KNOW_REPETITION_BY_ID, "two writes with the number").with(HTTP_CALLERS),
+        detect(Defect.KNOW_REPETITION_BY_ID, "guarantees .*\\b3[,\\]]").with(CONTRACT),
         detect(Defect.RESTART_DEADLINE_AT_HOP, "was passed on with \\d+ ms left")
             .load(3, 8, 100)
             .seconds(8)
@@ -124,17 +120,15 @@ final class ConsensusInjectedBugsTest {
     return tests(
         detect(Defect.LEAVE_INDEX_ENTRY, "indexes: .* has [{]").with(INDEX_AND_EXPIRY),
         detect(Defect.FORGET_INDEX_IN_SNAPSHOT, "indexes: .* has [{]")
-            .with(INDEX_AND_EXPIRY)
+            .with(CONTRACT)
             .shortLogs()
             .seconds(10)
-            .load(2, 20, 50)
             .every(2_500, requireSnapshot(1_500)),
         detect(Defect.EXPIRE_BY_LOG_ALONE, "indexes: .* keeps Item").with(INDEX_AND_EXPIRY),
         detect(Defect.INDEX_FIRST_PAGE, "indexes: .* has [{]")
             .with(INDEX_AND_EXPIRY)
             .smallReplicas(1 << 20, 2)
-            .seconds(10)
-            .load(1, 20, 20),
+            .seconds(20),
         detect(
                 Defect.FORGET_CHANGES_IN_SNAPSHOT,
                 "change feed: .* with a replica of|applied equality")

@@ -28,9 +28,6 @@ final class PreconditionInjectedBugsTest {
             .leaderless()
             .clients(4)
             .load(4, 6, 400),
-        detect(Defect.EXPIRE_ANY_VERSION, "expiry precondition")
-            .seconds(20)
-            .with(Workload.INDEX_AND_EXPIRY),
         detect(Defect.NEVER_COMMIT_CUTOVER, "liveness: the conversion of table")
             .clients(1)
             .seconds(3)

@@ -19,6 +19,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import java.util.List;
@@ -106,6 +107,31 @@ final class ScriptedInjectedBugsTest {
                   && receipt != null
                   && (item != null || receipt.level() == Level.Kind.EVENTUAL),
               REGULAR + ": " + reply);
+        });
+  }
+
+  /// The read finds the old value expired while the put is being replicated.
+  @Test
+  void anExpirationThatDeletesALaterWriteIsDetected() {
+    assertDetected(
+        Defect.EXPIRE_ANY_VERSION,
+        "expiry precondition",
+        () -> {
+          ConvertingCluster cluster = new ConvertingCluster(3);
+          cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+          write(cluster.client, PUT);
+          cluster.setRoundTrip(SECOND / 10);
+          Value expiring = Value.text("old").withTtl(1);
+          write(
+              cluster.client,
+              new Call.Put("t", KEY, expiring, new Condition.Always(), TIMEOUT_NANOS));
+
+          cluster.client.submit(new Call.Get("t", KEY, ReadTerms.within(TIMEOUT_NANOS)), _ -> {});
+          cluster.world.runFor(SECOND / 20);
+          write(cluster.client, PUT);
+          cluster.world.runFor(SECOND);
+
+          assertEquals("v", cluster.read("t", "k"));
         });
   }
 

@@ -25,13 +25,12 @@ final class WorkloadInjectedBugsTest {
             .with(Workload.TYPED_CALLS)
             .atCallSite(1_500, ScriptedFault.blockIncoming(1_100))
             .seconds(8),
-        detect(Defect.END_SCAN_AT_FULL_PAGE, "a typed scan returns every item")
-            .with(Workload.TYPED_SCANS),
+        detect(Defect.END_SCAN_AT_FULL_PAGE, BugScenario.STALE_READ).with(Workload.TYPED_SCANS),
         detect(Defect.HOLD_CLOSED_LOCK, "a typed lock has one holder").with(Workload.TYPED_LOCKS),
         detect(Defect.CHECKPOINT_BEFORE_HANDLING, "a consumer processes every change")
             .with(Workload.TYPED_CONSUMERS)
             .seconds(20),
-        detect(Defect.DROP_TTL_IN_COPY, "an item keeps its TTL")
+        detect(Defect.DROP_TTL_IN_COPY, "cutover precondition: key")
             .with(Workload.MIXED_ITEMS, Workload.CONVERTED_TABLES)
             .seconds(8),
         detect(Defect.SKIP_READ_AHEAD, "a change feed (has|delivers) every write")
