@@ -15,7 +15,6 @@ import static dev.gamut.simulation.event.FaultKind.CONNECTION_RESET;
 import static dev.gamut.simulation.event.FaultKind.READS_SLOW;
 import static dev.gamut.simulation.workload.Workload.CHANGES_BY_PAGE;
 import static dev.gamut.simulation.workload.Workload.CONTRACT;
-import static dev.gamut.simulation.workload.Workload.FLAGS;
 import static dev.gamut.simulation.workload.Workload.GLOBAL_INDEX;
 import static dev.gamut.simulation.workload.Workload.INDEX_AND_EXPIRY;
 import static dev.gamut.simulation.workload.Workload.LOCKS;
@@ -77,8 +76,6 @@ final class ConsensusInjectedBugsTest {
             .seconds(8)
             .every(2_000, isolate(1_900)),
         detect(Defect.SKIP_SESSION_MARK, "guarantees .*\\b8[,\\]]").with(CONTRACT).latency(100),
-        detect(Defect.DEGRADE_NAMED_LEVELS, "the request did not permit the level")
-            .with(CONTRACT, FLAGS),
         detect(Defect.SCAN_WITHOUT_READ_INDEX, NOT_LINEARIZABLE)
             .load(5, 2, 100)
             .at(LEADER, 2_500, stallStore(1_800).onOtherNodes().and(kill(1_000).after(300))));

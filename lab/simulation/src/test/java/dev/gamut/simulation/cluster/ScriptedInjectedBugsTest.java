@@ -14,15 +14,19 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Flag;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +136,33 @@ final class ScriptedInjectedBugsTest {
           cluster.world.runFor(SECOND);
 
           assertEquals("v", cluster.read("t", "k"));
+        });
+  }
+
+  @Test
+  void aDegradedExplicitLevelIsDetected() {
+    assertDetected(
+        Defect.DEGRADE_NAMED_LEVELS,
+        "the requested level",
+        () -> {
+          ConvertingCluster cluster = new ConvertingCluster(3);
+          cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+          cluster.change(
+              new CatalogChange.AlterTable(
+                  "t",
+                  TableAlteration.parse(Map.of("whenOverloaded", "level=eventual, flag=lite"))));
+          cluster.change(new CatalogChange.SetFlag(Flag.on("lite")));
+          cluster.world.runFor(2 * SECOND);
+
+          Reply reply =
+              cluster.call(
+                  new Call.Get("t", KEY, new ReadTerms(Level.linearizable(), true, TIMEOUT_NANOS)));
+
+          assertTrue(
+              reply instanceof Reply.Read(_, var receipt)
+                  && receipt != null
+                  && receipt.level() == Level.Kind.LINEARIZABLE,
+              "the requested level: " + reply);
         });
   }
 
