@@ -147,7 +147,11 @@ final class FailureRecord {
       expect("fix", HASH + ".*", "the hash of the fixing commit", problems);
     }
     if (get("status").equals("dismissed")) {
-      expect("reason", ".+", "the reason why no fix is needed", problems);
+      expect(
+          "reason",
+          "(Trade-off \\d+|Exception \\(.+?\\)): .+",
+          "a trade-off or an exception",
+          problems);
     }
     return problems;
   }

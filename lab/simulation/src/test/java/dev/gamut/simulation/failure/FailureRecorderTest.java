@@ -144,7 +144,9 @@ final class FailureRecorderTest {
     String head =
         "commit: 5de2f918\nmodified: no\ncommand: ./gamut simulate --seed 1\nmessage: m\nstatus: ";
     for (String valid :
-        List.of("fixed\ncause: c\nfix: 5de2f918 Subject", "dismissed\ncause:\n  c\nreason: r")) {
+        List.of(
+            "fixed\ncause: c\nfix: 5de2f918 Subject",
+            "dismissed\ncause:\n  c\nreason: Trade-off 5: r")) {
       assertEquals(List.of(), FailureRecord.parse(head + valid).problems());
     }
     for (String invalid :
@@ -152,6 +154,7 @@ final class FailureRecorderTest {
             "fixed\nfix: 5de2f918",
             "fixed\ncause: c\nfix: soon",
             "dismissed\ncause: c\nreason:",
+            "dismissed\ncause: c\nreason: Guarantee 30: r",
             "closed\ncause: c",
             "open\nstatus: fixed",
             "open\nnote: n")) {
