@@ -75,11 +75,7 @@ enum Support {
   static boolean isShed(Request.Read read, Settings table) {
     return table.degrades("scans=off")
         && EnumSet.of(
-                Request.Path.SCAN,
-                Request.Path.COUNT,
-                Request.Path.QUERY,
-                Request.Path.EXPORT,
-                Request.Path.SNAPSHOT)
+                Request.Path.SCAN, Request.Path.COUNT, Request.Path.QUERY, Request.Path.EXPORT)
             .contains(read.path());
   }
 

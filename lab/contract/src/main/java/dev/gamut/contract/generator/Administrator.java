@@ -132,7 +132,7 @@ final class Administrator {
     table.target.runAll(callers.stream().<Runnable>map(each -> each::runChain).toList());
   }
 
-  /// Turns scans off only briefly, because snapshots and the final checks wait for them.
+  /// Turns scans off only briefly, because the final checks need them.
   private void alter(Map<String, String> options) {
     change(Verb.ALTER, options);
     if (!new Settings(options).degrades("scans=off")) {

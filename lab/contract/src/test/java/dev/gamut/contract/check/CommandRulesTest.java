@@ -76,7 +76,6 @@ final class CommandRulesTest {
   @Test
   void noScanIsServedWhileScansAreOff() {
     script.command(Verb.ALTER, Map.of("whenOverloaded", "scans=off, flag=" + Request.FLAG));
-    script.status = Status.UNAVAILABLE;
     script.readAll(Path.SNAPSHOT, "");
     script.assertViolatedBy(Guarantee.SETTINGS, () -> script.readAll(Path.SCAN, ""));
   }
