@@ -81,9 +81,11 @@ final class LostAnswerTest {
     // Something else is heard from it, so the connection is good.
     for (int i = 0; i < 6; i++) {
       Asked other = world.ask(get());
-      world.loop.pass(SECOND);
+      world.loop.settle();
       Far far = world.node(1);
-      far.answer(far.unanswered.getLast(), new Result.Missing());
+      Request read = far.unanswered.getLast();
+      world.loop.pass(SECOND);
+      far.answer(read, new Result.Missing());
       assertEquals(new Result.Missing(), other.answer());
     }
     assertEquals(new Result.Written(new Outcome.Unknown(Outcome.Cause.TIMED_OUT)), asked.answer());
@@ -98,5 +100,15 @@ final class LostAnswerTest {
     assertEquals(
         new Result.Written(new Outcome.Unknown(Outcome.Cause.DISCONNECTED)), asked.answer());
     assertTrue(world.node(1).isClosed);
+  }
+
+  @Test
+  void aNodeThatRespondsToTheKeepAliveIsWaitedFor() {
+    Asked asked = world.ask(put());
+    world.loop.pass(SECOND);
+    Far far = world.node(1);
+    far.answer(far.unanswered.getLast(), new Result.Missing());
+    world.loop.pass(3 * SECOND);
+    assertEquals(APPLIED, far.answer(APPLIED, asked));
   }
 }
