@@ -14,6 +14,8 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSwap;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads and writes the fencing tokens that a convergent table retains for a later migration.
 public final class InheritedFences {
+  private static final long STATUS_NANOS = 2_000_000_000L;
+
   private InheritedFences() {}
 
   private static boolean areSupported(Catalog catalog, Table table) {
@@ -48,8 +52,16 @@ public final class InheritedFences {
         table.partitions().stream()
             .map(each -> call(table, each, null, FencingTokens.NONE, calls.timeoutNanos()))
             .toList();
+    List<Reply> replies = new ArrayList<>(calls.askAll(reads));
+    if (table.spec().strategy().hasQuorums()
+        && TableSwap.of(table).anyMatch(swap -> !swap.equals(TableSwap.thatPublished(table)))) {
+      // A replica that was down during an undo lacks the tokens that the others received.
+      calls.askAll(toLiveReplicas(calls, table, FencingTokens.NONE)).stream()
+          .filter(Reply.Part.class::isInstance)
+          .forEach(replies::add);
+    }
     FencingTokens all = FencingTokens.NONE;
-    for (Reply reply : calls.askAll(reads)) {
+    for (Reply reply : replies) {
       if (!(reply instanceof Reply.Part(Result.CopyState found))) {
         return all.merge(readSuccessor(calls, table, reply, missing));
       }
@@ -79,18 +91,34 @@ public final class InheritedFences {
   }
 
   /// Returns the calls that add tokens to a convergent table, and none for another one.
-  public static List<Call> write(
-      Catalog catalog, Table table, FencingTokens tokens, long timeoutNanos) {
-    List<Call> calls = new ArrayList<>();
-    if (areSupported(catalog, table) && !tokens.equals(FencingTokens.NONE)) {
-      FencingTokens retained = tokens.forPartition();
-      for (PartitionDescriptor partition : table.partitions()) {
-        partition.replicas().stream()
-            .filter(node -> !partition.isRebuilding(node))
-            .forEach(node -> calls.add(call(table, partition, node, retained, timeoutNanos)));
+  public static List<Call> write(Calls calls, Table table, FencingTokens tokens)
+      throws InterruptedException {
+    return tokens.equals(FencingTokens.NONE) || !areSupported(calls.catalog(), table)
+        ? List.of()
+        : toLiveReplicas(calls, table, tokens.forPartition());
+  }
+
+  /// Omits the replicas that are down, unless their partition has no other. A staged table needs
+  /// all, because a restore marks those that it omits as rebuilding.
+  private static List<Call> toLiveReplicas(Calls calls, Table table, FencingTokens tokens)
+      throws InterruptedException {
+    List<NodeId> down =
+        TableRestore.isStaged(table.spec())
+            ? List.of()
+            : calls.ask(new Call.GetStatus(STATUS_NANOS), Reply.Statuses.class).members().stream()
+                .filter(each -> each.status() == null)
+                .map(each -> each.member().id())
+                .toList();
+    List<Call> all = new ArrayList<>();
+    for (PartitionDescriptor partition : table.partitions()) {
+      List<NodeId> nodes = new ArrayList<>(partition.replicas());
+      nodes.removeIf(partition::isRebuilding);
+      if (!down.containsAll(nodes)) {
+        nodes.removeAll(down);
       }
+      nodes.forEach(node -> all.add(call(table, partition, node, tokens, calls.timeoutNanos())));
     }
-    return calls;
+    return all;
   }
 
   private static Call call(

@@ -397,9 +397,7 @@ public final class RestoreRun {
         name,
         table -> {
           var _ = calls.askAll(staged(table).fence(tokens));
-          var _ =
-              calls.askAll(
-                  InheritedFences.write(calls.catalog(), table, tokens, calls.timeoutNanos()));
+          var _ = calls.askAll(InheritedFences.write(calls.client(), table, tokens));
         },
         () -> {});
   }

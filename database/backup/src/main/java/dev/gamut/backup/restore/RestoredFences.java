@@ -135,8 +135,7 @@ public final class RestoredFences {
     }
     FencingTokens fences = Snapshots.fences(calls.client(), from);
     if (!to.spec().strategy().ordersWrites()) {
-      var _ =
-          calls.askAll(InheritedFences.write(calls.catalog(), to, fences, calls.timeoutNanos()));
+      var _ = calls.askAll(InheritedFences.write(calls.client(), to, fences));
       return;
     }
     List<Key> keys = keyOfEachPartition(to);

@@ -56,7 +56,12 @@ final class InheritedFencesTest {
     assertRejects("copy", first);
 
     String second = fence();
+    on.cluster.stop(1);
     on.run("restore", "--undo", "t");
+    on.cluster.start(1);
+    on.run("backup", backups, "t");
+    on.run("restore", backups, "t", "--as", "undone");
+    assertRejects("undone", second);
     assertRejects("t", second);
   }
 }
