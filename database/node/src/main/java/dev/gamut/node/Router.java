@@ -468,7 +468,8 @@ final class Router {
       }
     }
     return request instanceof TransactionRequest.Batch batch
-        ? WriteCheck.ofBatch(batch, replica.descriptor(), table, shard.clusterVersion())
+        ? WriteCheck.ofBatch(
+            batch, replica.descriptor(), table, shard::specOf, shard.clusterVersion())
         : null;
   }
 

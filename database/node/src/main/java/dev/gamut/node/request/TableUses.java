@@ -53,6 +53,9 @@ public final class TableUses {
     }
     if (request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)) {
       commit.steps().forEach(step -> of(step.table()).record(code, atNanos));
+    } else if (request.operation()
+        instanceof Operation.OfTransaction(TransactionRequest.Batch batch)) {
+      of(batch.steps().getFirst().table()).record(code, atNanos);
     } else {
       of(table).record(code, atNanos);
     }

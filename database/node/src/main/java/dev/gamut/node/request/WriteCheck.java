@@ -9,6 +9,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
@@ -81,12 +82,14 @@ public final class WriteCheck {
         : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
-  /// Checks a batch at the partition that decides it. A table without transactions is written only
-  /// there, because neither a snapshot nor a drop waits for its unfinished transactions.
+  /// Checks a batch at the partition that decides it. A table without transactions decides only
+  /// writes of that partition, because a drop does not wait for its unfinished transactions. Any
+  /// other can also decide the first write for a local table.
   public static Result.@Nullable Refused ofBatch(
       TransactionRequest.Batch batch,
       PartitionDescriptor home,
       TableSpec table,
+      Function<TableId, @Nullable TableSpec> tables,
       ClusterVersion version) {
     if (batch.spansTables() && !version.isAtLeast(ClusterVersion.V0_6)) {
       return Result.Refused.forNow(Result.Reason.RECOVERING, "the upgrade has not finished");
@@ -101,13 +104,21 @@ public final class WriteCheck {
         } else if (!isStaged || keyFault(step.encodedKey(), table) != null) {
           fault = ofItem(step, table);
         }
-      } else if (step.write() != null || !batch.spansTables()) {
+      } else if (!batch.spansTables()
+          || (step.write() != null
+              && !(i == 0 && mayDecideFor(tables.apply(step.table()), table)))) {
         fault =
             Result.Refused.of(
                 Result.Reason.BAD_REQUEST, "a batch can only read other tables, in its last steps");
       }
     }
     return fault;
+  }
+
+  /// An unknown table is reported when its partition is located.
+  private static boolean mayDecideFor(@Nullable TableSpec written, TableSpec home) {
+    return TransactionTables.fault(home) == null
+        && (written == null || written.strategy() == StrategyKind.LOCAL);
   }
 
   /// Checks one step of a batch that spans tables.
@@ -147,10 +158,11 @@ public final class WriteCheck {
     return switch (operation) {
       case Operation.Update update -> update.within(sizeMax(tables.apply(home)));
       case Operation.OfTransaction(TransactionRequest.Batch batch) when batch.spansTables() -> {
-        int sizeMax = sizeMax(tables.apply(home));
-        yield new Operation.OfTransaction(
-            new TransactionRequest.Batch(
-                batch.steps().stream().map(step -> step.within(sizeMax)).toList()));
+        List<Step> within =
+            batch.steps().stream()
+                .map(step -> step.within(sizeMax(tables.apply(step.table()))))
+                .toList();
+        yield new Operation.OfTransaction(new TransactionRequest.Batch(within));
       }
       case Operation.OfTransaction(TransactionRequest.Commit(List<Step> steps)) -> {
         List<Step> within =

@@ -10,6 +10,8 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.Table;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.data.ItemSource;
@@ -237,7 +239,7 @@ final class KeyTransaction {
             check(
                 slots.getFirst(),
                 foreign.subList(included.size(), foreign.size()),
-                () -> commitWatching(own, included, this::answer));
+                () -> commitWatching(own, included, () -> answerOnceApplied(own.getFirst())));
       }
     }
     List<Call> calls;
@@ -287,6 +289,27 @@ final class KeyTransaction {
             again();
           } else {
             written(List.of(reply));
+          }
+        });
+  }
+
+  /// A watched table decides for a local one, whose snapshots do not wait for the write. A read
+  /// does.
+  private void answerOnceApplied(Call.Part write) {
+    Table table = tables.table(write.table());
+    if (table != null && table.spec().strategy() != StrategyKind.LOCAL) {
+      answer();
+      return;
+    }
+    ReadTerms terms = new ReadTerms(Level.linearizable(), false, tables.timeoutNanos());
+    tables.ask(
+        first.principal(),
+        new Call.Get(write.table(), write.key(), terms),
+        reply -> {
+          if (reply instanceof Reply.Read) {
+            answer();
+          } else {
+            fail(new Resp.Fault("UNKNOWN the node of the key did not confirm the write"));
           }
         });
   }

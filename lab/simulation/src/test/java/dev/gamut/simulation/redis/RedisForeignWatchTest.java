@@ -177,11 +177,36 @@ final class RedisForeignWatchTest {
   }
 
   @Test
-  void aLocalCoordinatorLeavesNoSnapshotInDoubt() {
+  void theLossOfALocalTableLeavesNoReplicatedKeyLocked() {
+    RedisScenario.run(
+        it -> {
+          Gateway lost = it.after(it.leader());
+          create(it, otherTable("local"));
+          WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(Intent.BATCH);
+          Call.Part watch = new Call.Part(TABLE, Key.of("w"), new Condition.Absent(), null);
+          List<Reply> replies = new ArrayList<>();
+          for (int i = 0; replies.size() < 150; i++) {
+            it.admin.submit(
+                new Call.Transact(List.of(Call.Part.of(putWatched("k" + i)), watch), terms),
+                replies::add);
+            it.world.runFor(SECOND / 2_000);
+          }
+          replies.forEach(
+              each ->
+                  assertNotNull(assertInstanceOf(Reply.Written.class, each).outcome().written()));
+          lost.machine().kill();
+          it.world.runFor(10 * SECOND);
+          it.put(watch.key(), Value.document("1"));
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "async"})
+  void aTableWithoutTransactionsLeavesNoSnapshotInDoubt(String kind) {
     RedisScenario.run(
         it -> {
           var _ = it.leader();
-          create(it, otherTable("local"));
+          create(it, otherTable(kind));
           WriteTerms terms = WriteTerms.within(10 * SECOND).withIntent(Intent.BATCH);
           Call.Part watch = new Call.Part(TABLE, Key.of("w"), new Condition.Absent(), null);
           List<Reply> opened = new ArrayList<>();

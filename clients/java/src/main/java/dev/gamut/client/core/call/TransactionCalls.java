@@ -22,6 +22,8 @@ import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
@@ -76,8 +78,7 @@ final class TransactionCalls {
       return;
     }
     // One that its caller names may have been sent before, when other tables had more replicas.
-    int home =
-        name == null && !isBatch ? home(transact, view) : transact.parts().indexOf(transact.home());
+    int home = name == null ? home(transact, view) : transact.parts().indexOf(transact.home());
     TableView table = requireNonNull(view.table(transact.parts().get(home).table()));
     PendingOperation.Spec spec =
         table
@@ -165,23 +166,29 @@ final class TransactionCalls {
 
   /// Where it is decided: the first key that is written, which costs least for one that many want.
   /// But where tables have different numbers of replicas, one with the most of them: a node that
-  /// fails then leaves nobody waiting for the decision.
+  /// fails then leaves nobody waiting for the decision. For the same reason, a watched table
+  /// decides the batch of a local table.
   private static int home(Call.Transact transact, CatalogView view) {
     int home = transact.parts().indexOf(transact.home());
+    boolean isLocal = spec(transact, view, home).strategy() == StrategyKind.LOCAL;
+    if (transact.terms().intent().isBatch() && !isLocal) {
+      return home;
+    }
     for (int i = 0; i < transact.parts().size(); i++) {
-      boolean isWritten = transact.parts().get(i).write() != null;
-      if (isWritten && replicas(transact, view, i) > replicas(transact, view, home)) {
+      TableSpec table = spec(transact, view, i);
+      boolean mayDecide =
+          isLocal
+              ? TransactionTables.fault(table) == null
+              : transact.parts().get(i).write() != null;
+      if (mayDecide && table.replicaCount() > spec(transact, view, home).replicaCount()) {
         home = i;
       }
     }
     return home;
   }
 
-  private static int replicas(Call.Transact transact, CatalogView view, int part) {
-    return requireNonNull(view.table(transact.parts().get(part).table()))
-        .table()
-        .spec()
-        .replicaCount();
+  private static TableSpec spec(Call.Transact transact, CatalogView view, int part) {
+    return requireNonNull(view.table(transact.parts().get(part).table())).table().spec();
   }
 
   private void answered(
