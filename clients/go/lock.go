@@ -29,8 +29,10 @@ type LockOptions struct {
 // NoWait is the value of LockOptions.Wait that fails at once if the lock is held.
 const NoWait time.Duration = -1
 
-// waitMax is below the limit that nodes set for the wait of one request.
+// waitMax is below the limit that nodes set for the wait of one request. Each attempt extends it.
 const waitMax = 4 * time.Minute
+
+const leaseMin = 500 * time.Millisecond
 
 // Lock is a held distributed lock, which is renewed in the background until it is released or lost.
 type Lock struct {
@@ -86,7 +88,7 @@ func (c *Client) Lock(ctx context.Context, name string, options LockOptions) (*L
 
 func (l *Lock) acquire(ctx context.Context, owner string, waitUntil time.Time) error {
 	for time.Since(waitUntil) < l.cluster.timeout() {
-		validUntil, err := l.request(ctx, owner, time.Now().Add(min(time.Until(waitUntil), waitMax)))
+		validUntil, err := l.request(ctx, owner, waitUntil)
 		if l.validUntil.Store(&validUntil); err == nil && l.IsHeld() {
 			return nil
 		}
@@ -155,10 +157,16 @@ func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (
 	r.prepare = func() {
 		sentAt = time.Now()
 		r.body, _ = marshal(map[string]any{ // Valid strings and integers can always be encoded.
-			"claim": claim, "owner": owner, "leaseMillis": l.lease.Milliseconds(), "waitMillis": r.wait().Milliseconds(),
+			"claim": claim, "owner": owner, "leaseMillis": l.lease.Milliseconds(),
+			"waitMillis": min(r.wait(), waitMax).Milliseconds(),
 		})
 	}
 	r.probe = func() { _, _ = l.extend(ctx, l.cluster.timeout()) } // Any response will do.
+	if r.wait() > 0 {
+		waiting, stop := context.WithCancel(ctx)
+		defer stop()
+		go l.keepPlace(waiting)
+	}
 	var held struct{ FencingToken, ValidMillis int64 }
 	if err := l.cluster.call(ctx, r, &held); err != nil {
 		return time.Time{}, err
@@ -170,6 +178,13 @@ func (l *Lock) request(ctx context.Context, owner string, waitUntil time.Time) (
 		return l.extend(ctx, l.lease)
 	}
 	return validUntil, nil
+}
+
+// keepPlace keeps the claim in the queue, in case the node that waits for it is frozen.
+func (l *Lock) keepPlace(ctx context.Context) {
+	for sleep(ctx, max(l.lease, leaseMin)/4) {
+		_, _ = l.extend(ctx, l.lease) // A claim that still waits is renewed, with lock_held.
+	}
 }
 
 // extend renews the claim, which guarantees seven eighths of the lease from when it was sent.

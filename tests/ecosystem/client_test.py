@@ -9,6 +9,7 @@ import traceback
 import unittest
 from email.utils import formatdate
 from functools import wraps
+from itertools import pairwise
 from urllib.parse import parse_qs, urlsplit
 
 import gamutdb
@@ -231,6 +232,36 @@ class SharedTest(unittest.TestCase):
         self.assertEqual(first["claim"], second["claim"])
         # A node releases the claim when the wait of a request ends.
         self.assertGreater(second["waitMillis"], 130_000)
+
+    @each_client()
+    def test_each_attempt_extends_a_long_wait_for_a_lock(self):
+        d, failures = self.driver(), [error(503, "unavailable", "no leader")] * 3
+        self.cluster.script = lambda _: failures.pop() if failures else None
+        d.ok("lock", name="busy", leaseMs=600_000, waitMs=3_600_000)
+        bodies = [json.loads(call.body) for call in self.calls("/busy")]
+        self.assertEqual(bodies, [bodies[0] | {"waitMillis": 240_000}] * 4)
+
+    @each_client()
+    def test_a_waiting_claim_is_renewed_while_its_node_is_frozen(self):
+        d, gate = self.driver(self.cluster.node(), self.cluster.node()), self.cluster.gate()
+        arrivals = []
+
+        def freeze(call):
+            is_frozen = call.port == self.cluster.calls[0].port
+            if call.method == "POST" or not is_frozen:
+                arrivals.append(time.monotonic())
+            if len(arrivals) == 3:
+                gate.set()
+            if is_frozen:
+                gate.wait(4)
+            return error(409, "lock_held", "held by another")
+
+        self.cluster.script = freeze
+        d.rejected("lock_held", "lock", name="busy", leaseMs=3000, waitMs=1500)
+        self.assertLess(max(later - earlier for earlier, later in pairwise(arrivals)), 3)
+        self.cluster.calls.clear()
+        time.sleep(1)
+        self.assertEqual(self.cluster.calls, [], "renewed after the wait")
 
     @each_client()
     def test_a_long_wait_for_changes_is_split_so_that_a_frozen_node_is_noticed(self):

@@ -17,8 +17,9 @@ export interface LockOptions {
 
 // A renewal guarantees the lock for this part of the lease, from when it was sent.
 const GUARANTEED = 7 / 8;
-// Nodes limit the wait of one request.
+// Nodes limit the wait of one request. Each attempt extends it.
 const WAIT_MAX_MS = 240_000;
+const LEASE_MIN_MS = 500;
 
 /** A held distributed lock, which is renewed in the background until it is released or lost. */
 export class Lock {
@@ -103,8 +104,10 @@ export class Lock {
     const waitUntil = performance.now() + (this.options.waitMs ?? 60_000);
     do {
       this.claim = randomBytes(16).toString("hex");
+      const waiting = new AbortController();
+      if (this.options.waitMs !== 0) this.keepPlace(waiting.signal).catch(() => undefined);
       try {
-        await this.request(Math.min(waitUntil, performance.now() + WAIT_MAX_MS));
+        await this.request(waitUntil).finally(() => waiting.abort());
       } catch (error) {
         const isWaiting = hasCode(error, "lock_held") && performance.now() + 10 < waitUntil;
         if (!hasCode(error, "claim_gone") && !isWaiting) throw error;
@@ -137,7 +140,7 @@ export class Lock {
       probe: () => this.extend(this.cluster.timeoutMs, signal),
       prepare: (request) => {
         sentAt = performance.now();
-        const waitMillis = Math.max(0, Math.floor(waitUntil - sentAt));
+        const waitMillis = Math.max(0, Math.floor(Math.min(waitUntil - sentAt, WAIT_MAX_MS)));
         request.body = JSON.stringify({
           claim: this.claim,
           owner,
@@ -152,6 +155,15 @@ export class Lock {
     const validUntil = sentAt + held.validMillis;
     const isShort = validUntil - performance.now() < this.leaseMs / 2;
     this.validUntil = isShort ? await this.extend(this.leaseMs * GUARANTEED, signal) : validUntil;
+  }
+
+  /** Keeps the claim in the queue, in case the node that waits for it is frozen. */
+  private async keepPlace(signal: AbortSignal): Promise<never> {
+    for (;;) {
+      await sleep(Math.max(this.leaseMs, LEASE_MIN_MS) / 4, undefined, { signal, ref: false });
+      // A claim that still waits is renewed, with `lock_held`.
+      await this.extend(this.leaseMs, signal).catch(() => undefined);
+    }
   }
 
   private async extend(timeoutMs: number, signal?: AbortSignal): Promise<number> {

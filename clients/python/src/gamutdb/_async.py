@@ -283,7 +283,7 @@ class AsyncLock(Lease):
     async def __aenter__(self) -> Self:
         self._check_unused()
         try:
-            await self._run(self._acquire())
+            await self._wait_for_lock()
         except GeneratorExit:
             raise  # The event loop no longer runs this coroutine.
         except BaseException as error:
@@ -293,6 +293,19 @@ class AsyncLock(Lease):
             raise
         self._keeper = asyncio.create_task(self._keep())
         return self
+
+    async def _wait_for_lock(self) -> None:
+        renewals = asyncio.create_task(self._keep_place())
+        try:
+            await self._run(self._acquire())
+        finally:
+            if not renewals.get_loop().is_closed():
+                renewals.cancel()
+
+    async def _keep_place(self) -> None:
+        while self._wait > 0:
+            await asyncio.sleep(self._until_waiting_renewal())
+            await self._run(self._renew_waiting())
 
     async def _withdraw(self) -> None:
         self._valid_until = 0

@@ -18,8 +18,9 @@ from ._values import to_bytes
 
 # A renewal guarantees the lock for this part of the lease, from when it was sent.
 _GUARANTEED = 7 / 8
-# Nodes limit the wait of one request.
+# Nodes limit the wait of one request. Each attempt extends it.
 _WAIT_MAX = 240
+_LEASE_MIN = 0.5
 
 
 class Lease:
@@ -71,7 +72,7 @@ class Lease:
         while True:
             self._claim = secrets.token_hex(16)
             try:
-                if (yield from self._request(min(wait_until, monotonic() + _WAIT_MAX))):
+                if (yield from self._request(wait_until)):
                     return
             except GamutError as error:
                 is_waiting = error.code == "lock_held" and monotonic() + 0.01 < wait_until
@@ -91,7 +92,7 @@ class Lease:
         def prepare(request: Request) -> None:
             nonlocal sent_at
             sent_at = monotonic()
-            wait = max(0, int((wait_until - sent_at) * 1000))
+            wait = max(0, int(min(wait_until - sent_at, _WAIT_MAX) * 1000))
             request.body = _json.dumps({**claim, "waitMillis": wait})
 
         request = Request("POST", self._target(), wait_until=wait_until, prepare=prepare)
@@ -103,6 +104,14 @@ class Lease:
         if self._valid_until - monotonic() < self._lease / 2:
             self._valid_until = yield from self._extend(self._lease * _GUARANTEED)
         return self.is_held
+
+    def _renew_waiting(self) -> Operation[None]:
+        """Keeps the claim in the queue, in case the node that waits for it is frozen."""
+        with suppress(GamutError):  # A claim that still waits is renewed, with `lock_held`.
+            yield from self._extend(self._lease)
+
+    def _until_waiting_renewal(self) -> float:
+        return max(self._lease, _LEASE_MIN) / 4
 
     def _extend(self, timeout: float) -> Operation[float]:
         request = Request("PUT", self._target("/" + self._claim), timeout=timeout, is_strict=True)

@@ -263,11 +263,15 @@ class Lock(Lease):
         """Set when the lock is lost."""
         self._run = client._run_concurrently
         self._released = threading.Event()
+        self._wait_ended = threading.Event()
 
     def __enter__(self) -> Self:
         self._check_unused()
         try:
+            if self._wait > 0:
+                threading.Thread(target=self._keep_place, daemon=True).start()
             self._run(self._acquire())
+            self._wait_ended.set()
             threading.Thread(target=self._keep, name=f"gamut-lock-{self.name}", daemon=True).start()
             return self
         except BaseException as error:
@@ -278,7 +282,12 @@ class Lock(Lease):
                 ).start()
             raise
 
+    def _keep_place(self) -> None:
+        while not self._wait_ended.wait(self._until_waiting_renewal()):
+            self._run(self._renew_waiting())
+
     def _withdraw(self) -> None:
+        self._wait_ended.set()
         self._released.set()
         self._run(self._release())
 

@@ -72,8 +72,8 @@ public final class LockClient {
     if (wait < 0 || wait > GatewayClient.TIMEOUT_NANOS_MAX) {
       throw ApiException.invalid(
           Text.format(
-              "the wait is %d ms, but must be from 0 to 300000 ms; repeat the request to"
-                  + " wait longer",
+              "the wait is %d ms, but must be from 0 to 300000 ms; to wait longer, repeat the"
+                  + " request with the same claim before its wait ends",
               wanted.waitMillis()));
     }
     ServiceRequestContext context = ServiceRequestContext.current();

@@ -141,4 +141,21 @@ final class LockRoutesTest {
     send(400, "put", "/v1/locks/a/mine", "");
     send(400, "post", "/v1/locks/a?wait=10", "");
   }
+
+  @Test
+  void aRepeatedRequestExtendsAWaitAndKeepsItsPlace() throws Exception {
+    WebClient client = WebClient.of(gateway.root());
+    String lock = "/v1/locks/queue";
+    String holder = send(200, "post", lock, "{\"leaseMillis\": 60000}").get("claim").stringValue();
+    String claim = "ab".repeat(16);
+    String wanted = "{\"claim\": \"" + claim + "\", \"waitMillis\": ";
+    var first = client.post(lock, wanted + "2000}").aggregate();
+    var repeated = client.post(lock, wanted + "30000}").aggregate();
+    assertEquals(409, first.join().status().code());
+
+    assertEquals(claim, send(200, "get", lock, "").at("/waiters/0/claim").stringValue());
+    send(200, "delete", lock + "/" + holder, "");
+    assertEquals(200, repeated.join().status().code());
+    send(200, "delete", lock + "/" + claim, "");
+  }
 }

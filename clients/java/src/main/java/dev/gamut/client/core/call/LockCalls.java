@@ -232,6 +232,12 @@ final class LockCalls {
     }
 
     private void waitOrGiveUp() {
+      // A claim that outlived this gateway's renewal may have been renewed through another node.
+      isShared |=
+          dispatcher.api() == ClientApi.GATEWAY
+              && dispatcher.now() - questionNanos
+                  > dispatcher.channels().withRoundTrips(claim.leaseMillis() * MILLI, 2)
+              && pollMillis > 0;
       long left = waits ? (untilNanos - dispatcher.now()) / MILLI : 0;
       if (left > 0) {
         renew(Math.min(Math.min(POLL_MILLIS_MAX, claim.leaseMillis() / 3), left));

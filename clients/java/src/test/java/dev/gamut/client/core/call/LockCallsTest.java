@@ -186,8 +186,19 @@ final class LockCallsTest {
     assertInstanceOf(LockRequest.Release.class, request());
   }
 
-  /// Waits to the end, with one renewal that is answered with `renewed`.
+  @Test
+  void aGatewayDoesNotReleaseAClaimThatOutlivedItsOwnRenewal() {
+    waitAtGateway(null, 510);
+    assertTrue(leader().unanswered.isEmpty(), "the claim is released");
+    assertInstanceOf(Reply.LockIs.class, cluster.onlyReply());
+  }
+
   private void waitAtGateway(@Nullable LockView renewed) {
+    waitAtGateway(renewed, 100);
+  }
+
+  /// Waits to the end, with one renewal that is answered with `renewed`.
+  private void waitAtGateway(@Nullable LockView renewed, long delayMillis) {
     answer(LockAnswer.held(7));
     ToyWorld world = cluster.world;
     cluster.core =
@@ -199,11 +210,12 @@ final class LockCallsTest {
             Defects.ESCAPE);
     cluster.warm();
     cluster.replies.clear();
-    cluster.submit(new LockCall.Acquire(another(), 100 * ToyWorld.MILLI, ToyCluster.SECOND));
+    Claim claim = new Claim(new ClaimId(3, 4), "backup", "bob", 1, 500);
+    cluster.submit(new LockCall.Acquire(claim, 100 * ToyWorld.MILLI, ToyCluster.SECOND));
     world.runMillis(1);
     LockView lock = new LockView("backup", 1, List.of(), List.of(), 1);
     answer(new LockAnswer(LockAnswer.State.WAITING, 0, lock));
-    world.runMillis(100);
+    world.runMillis(delayMillis);
     answer(new LockAnswer(LockAnswer.State.WAITING, 0, renewed));
   }
 
