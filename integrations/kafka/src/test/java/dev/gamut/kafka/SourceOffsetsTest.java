@@ -1,6 +1,8 @@
 package dev.gamut.kafka;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
@@ -11,8 +13,10 @@ import dev.gamut.model.Value;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SourceOffsetsTest {
@@ -42,6 +46,35 @@ final class SourceOffsetsTest {
       worker.restart(1);
       worker.pollUntil(() -> worker.published.size() > 1);
       assertEquals(uncommitted.key(), worker.published.get(1).key());
+    }
+  }
+
+  /// A node that has missed a cutover does not know the table of the offsets either.
+  @Test
+  @Tag("slow")
+  void offsetsOfAnUnknownTableFailTheTaskOnlyOnceTheCatalogIsConfirmed() throws Exception {
+    TableSpec spec = TableSpec.consensus("t").withPartitions(1).withChanges(Duration.ofHours(1));
+    try (EmbeddedCluster nodes = Gamut.embedded(EmbeddedConfig.inMemory().withNodes(3));
+        SourceWorker worker =
+            new SourceWorker(
+                Map.of("gamut.addresses", nodes.addresses().getFirst(), "tables", "t"))) {
+      nodes.client().createTable(spec);
+      worker.restart(1);
+      worker.pollUntil(() -> worker.inPhase(Offset.Phase.CHANGES) == 1);
+      worker.stop();
+      nodes.client().dropTable("t");
+      nodes.client().createTable(spec);
+      nodes.stop(2);
+      nodes.stop(3);
+
+      worker.restart(1);
+      long startNanos = System.nanoTime();
+      worker.pollUntil(() -> System.nanoTime() - startNanos > 8e9);
+      nodes.start(2);
+
+      String failure =
+          assertThrows(ConnectException.class, () -> worker.pollUntil(() -> false)).toString();
+      assertTrue(failure.contains("its earlier changes are gone"), failure);
     }
   }
 }
