@@ -30,8 +30,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Back up tables while the cluster is online.",
       "",
-      "Consensus, single-leader and local tables are saved as one consistent snapshot: each"
-          + " transaction is in the backup entirely or not at all. For leaderless and"
+      "Consensus and single-leader tables are saved as one consistent snapshot: each"
+          + " transaction is in the backup entirely or not at all. Each partition of a local"
+          + " table is saved at its own moment. For leaderless and"
           + " multi-leader tables, the backup contains every write acknowledged before it"
           + " started, and possibly later ones. A backup of all tables also contains the feature"
           + " flags, and the users with their token hashes.",
