@@ -42,7 +42,8 @@ public final class LossReports {
     return all.stream().filter(each -> isOrdered(each) == isOrdered(all.getFirst())).toList();
   }
 
-  private static List<Table> sources(Catalog catalog, Table newest) {
+  /// Returns the table and its predecessors that keep reports of either kind, newest first.
+  public static List<Table> sources(Catalog catalog, Table newest) {
     List<Table> tables = new ArrayList<>();
     for (Table table = newest; table != null; table = catalog.replacedBy(table.id())) {
       if (areKeptBy(table.spec())) {

@@ -21,6 +21,8 @@ public record LostValue(Bytes place, Item.Sibling lost, Version winner) {
   public enum Absence {
     /// The key has not been written since the loss.
     UNCHANGED,
+    /// Nor has it been written in the successors of its table. Only clients record this.
+    UNCHANGED_IN_SUCCESSORS,
     /// The later writes of the key were not recorded.
     UNKNOWN,
     /// The key has been written since the loss.
@@ -28,21 +30,29 @@ public record LostValue(Bytes place, Item.Sibling lost, Version winner) {
 
     private static final WriteName LATER_WRITE_ID = new WriteName(Long.MAX_VALUE, 0);
     private static final WriteName UNKNOWN_ID = new WriteName(Long.MAX_VALUE, 1);
+    private static final WriteName SUCCESSORS_ID = new WriteName(Long.MAX_VALUE, 2);
 
     /// Returns what is recorded in a lost value.
     public static Absence of(Item.Sibling lost) {
       if (lost.name().equals(LATER_WRITE_ID)) {
         return LATER_WRITE;
       }
+      if (lost.name().equals(SUCCESSORS_ID)) {
+        return UNCHANGED_IN_SUCCESSORS;
+      }
       return lost.name().equals(UNKNOWN_ID) ? UNKNOWN : UNCHANGED;
     }
 
     /// Returns a lost value that records this, unless its own record takes precedence.
     public Item.Sibling recordIn(Item.Sibling lost) {
-      return compareTo(of(lost)) <= 0
-          ? lost
-          : new Item.Sibling(
-              lost.version(), lost.value(), this == UNKNOWN ? UNKNOWN_ID : LATER_WRITE_ID);
+      WriteName id =
+          switch (this) {
+            case UNCHANGED -> lost.name();
+            case UNCHANGED_IN_SUCCESSORS -> SUCCESSORS_ID;
+            case UNKNOWN -> UNKNOWN_ID;
+            case LATER_WRITE -> LATER_WRITE_ID;
+          };
+      return compareTo(of(lost)) <= 0 ? lost : new Item.Sibling(lost.version(), lost.value(), id);
     }
   }
 

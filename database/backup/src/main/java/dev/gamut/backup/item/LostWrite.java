@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// @param areDeletesKnown false if a delete of the key may have gone unrecorded
 public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKnown) {
   /// Returns a lost write of a table or of one of its predecessors. A loss report records deletes
-  /// only until its table is replaced by a conversion, and the successor keeps no trace of them.
+  /// only until its table is replaced by a migration. Listing a single key adds the later ones.
   public static LostWrite of(Ledger ledger, Reply.Conflict loss, Table table) {
     if (ledger == Ledger.CONFLICTS) {
       return new LostWrite(ledger, loss, Absence.of(loss.lost()) != Absence.UNKNOWN);
@@ -41,7 +41,10 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
         TableCopy.isReplaced(table.spec())
             || (TableCopy.replaced(table.spec()) != null
                 && table.partitions().stream().noneMatch(each -> each.origin() == origin));
-    return new LostWrite(ledger, loss, !isOfReplacedTable);
+    return new LostWrite(
+        ledger,
+        loss,
+        !isOfReplacedTable || Absence.of(loss.lost()) == Absence.UNCHANGED_IN_SUCCESSORS);
   }
 
   /// Returns the terms of the read before a restore: the strategy's default level, even if the

@@ -53,6 +53,9 @@ final class CopyTurn implements Backfill.Target {
   /// Exceeds the retention of a conflict log.
   private static final long WATCH_MILLIS = 25 * 3_600_000L;
 
+  /// Exceeds the retention of a loss report.
+  private static final long LOSS_WATCH_MILLIS = 31 * 24 * 3_600_000L;
+
   private static final int PAGE_COUNT = 1_000;
   private static final int PAGE_SIZE = 256 << 10;
   private static final int WHOLE_PERMILLE = 1_000;
@@ -98,8 +101,8 @@ final class CopyTurn implements Backfill.Target {
 
   private ClusterVersion clusterVersion = ClusterVersion.V0_5;
 
-  /// Whether the conflict log of the table, or of one that it has replaced, may have entries.
-  private boolean hasConflicts;
+  /// How long the table, or one that it has replaced, may list conflicts or lost writes.
+  private long watchMillis;
 
   /// The result of the [CutoverPreparation] for the next attempt; null if there is none yet.
   private @Nullable Map<PartitionId, Long> transferred;
@@ -143,9 +146,9 @@ final class CopyTurn implements Backfill.Target {
           } else {
             members = catalog.members();
             clusterVersion = catalog.clusterVersion();
-            hasConflicts |=
-                LossReports.ofConflicts(catalog, now).stream()
-                    .anyMatch(each -> TableCopy.isReplaced(each.spec()));
+            LossReports.sources(catalog, now).stream()
+                .filter(each -> TableCopy.isReplaced(each.spec()))
+                .forEach(this::watchFor);
             done.accept(catalog, now);
           }
         });
@@ -403,7 +406,9 @@ final class CopyTurn implements Backfill.Target {
   void checkLosses(Cutover cutover, List<Answer> answers, Runnable then, Runnable otherwise) {
     List<LossSummary> losses = answers.stream().map(Answer::losses).toList();
     long keepMillis = losses.stream().mapToLong(LossSummary::keepMillis).max().orElse(0);
-    hasConflicts |= keepMillis > 0 && worker.original.spec().strategy().hasQuorums();
+    if (keepMillis > 0) {
+      watchFor(worker.original);
+    }
     boolean isAwaited =
         losses.stream()
             .flatMap(each -> each.unreported().stream())
@@ -432,10 +437,15 @@ final class CopyTurn implements Backfill.Target {
         : List.of();
   }
 
-  /// Returns until when the copy records removed writes, for restores from a conflict log.
+  private void watchFor(Table source) {
+    boolean isOrdered = source.spec().strategy().ordersWrites();
+    watchMillis = Math.max(watchMillis, isOrdered ? LOSS_WATCH_MILLIS : WATCH_MILLIS);
+  }
+
+  /// Returns until when the copy records removed writes, for restores of lost values.
   long watchUntilMillis(HybridTime locked) {
-    return hasConflicts && clusterVersion.isAtLeast(ClusterVersion.V0_6)
-        ? locked.millis() + WATCH_MILLIS
+    return watchMillis > 0 && clusterVersion.isAtLeast(ClusterVersion.V0_6)
+        ? locked.millis() + watchMillis
         : 0;
   }
 

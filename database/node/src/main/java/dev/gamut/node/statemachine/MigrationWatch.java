@@ -15,8 +15,8 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Records the [RemovedWrites] of all keys of a migrated table, while the conflict log of a table
-/// that it has replaced can have entries.
+/// Records the [RemovedWrites] of all keys of a migrated table, while a table that it has replaced
+/// can list conflicts or lost writes.
 public final class MigrationWatch {
   private final Store store;
   private final TableId table;

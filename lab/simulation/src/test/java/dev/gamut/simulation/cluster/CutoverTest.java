@@ -211,6 +211,40 @@ final class CutoverTest {
     assertEquals(List.of("paid=10"), lostValues(Key.of("paid")));
   }
 
+  private LostWrite.Restoration restorationOfLoss() {
+    Table table = cluster.table("t");
+    String source = LostWrite.Ledger.LOSSES.sources(cluster.catalog(), table).getFirst().name();
+    Key key = Key.of("paid");
+    Reply read =
+        cluster.call(new Call.Get("t", key, LostWrite.readTerms(table.spec(), 5 * SECOND)));
+    Reply listed = cluster.call(new Call.GetConflicts(source, key, 1, 5 * SECOND));
+    Reply.Conflict loss = assertInstanceOf(Reply.Conflicts.class, listed).conflicts().getFirst();
+    return LostWrite.of(LostWrite.Ledger.LOSSES, loss, table)
+        .restorationAfter(assertInstanceOf(Reply.Read.class, read), false, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3})
+  void aLossIsRestorableAfterMigrationsUnlessItsKeyWasDeleted(int migrationsBeforeDelete) {
+    cluster.machine(loseAWrite()).restart();
+    assertTrue(cluster.holdsWithin(() -> !lostValues(null).isEmpty(), 60));
+    List<TableSpec> successors =
+        List.of(
+            CONSENSUS.byRange("m").forNodes(3),
+            LEADERLESS,
+            TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
+    for (TableSpec successor : successors.subList(0, migrationsBeforeDelete)) {
+      cluster.convert(successor);
+      assertInstanceOf(LostWrite.Restoration.Write.class, restorationOfLoss());
+    }
+
+    assertTrue(NodeClient.isApplied(cluster.call(delete("paid"))));
+    cluster.convert(CONSENSUS.withPartitions(1));
+    cluster.world.runFor(70 * SECOND);
+
+    assertEquals(new LostWrite.Restoration.DeletedSince(), restorationOfLoss());
+  }
+
   @Test
   void aFormerLeaderStillReportsAfterAForcedCutover() {
     NodeId former = loseAWrite();

@@ -55,9 +55,7 @@ import picocli.CommandLine.Option;
       "",
       "--restore applies the last lost write of a key again, whether it was a put or a delete. If"
           + " the key has been written or deleted since, this requires --overwrite. The lost"
-          + " write stays listed, with the current state of its key. Deletes after an online"
-          + " migration of the table are not recorded, so restoring a key that is then absent"
-          + " requires --assume-not-deleted.",
+          + " write stays listed, with the current state of its key.",
       "",
       "If a former leader has not returned or has lost its disk, the last line shows the time"
           + " from which its acknowledged writes may be missing."
@@ -105,7 +103,7 @@ public final class LossesCommand extends DataCommand {
       names = "--assume-not-deleted",
       description =
           "With --restore or --restore-all, also restore absent keys that may have been deleted"
-              + " without a record, as after an online migration.")
+              + " without a record, as after a migration by release 0.5.0.")
   private boolean isAssumingNotDeleted;
 
   @Override
@@ -329,7 +327,11 @@ public final class LossesCommand extends DataCommand {
       int expired = 0;
       int undecided = 0;
       for (Reply.Conflict loss : lastOf(told).values()) {
-        switch (restoration(Ledger.LOSSES, loss, read(loss.key()), false)) {
+        Reply.Read read = read(loss.key());
+        boolean isUndecided =
+            read.item() == null && !LostWrite.of(Ledger.LOSSES, loss, table()).areDeletesKnown();
+        Reply.Conflict listed = isUndecided ? listAgain(Ledger.LOSSES, loss) : loss;
+        switch (restoration(Ledger.LOSSES, listed, read, false)) {
           case Restoration.Needless _ -> same++;
           case Restoration.Expired _ -> expired++;
           case Restoration.PossiblyDeleted _ -> undecided++;

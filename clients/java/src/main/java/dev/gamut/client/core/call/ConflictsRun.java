@@ -270,17 +270,24 @@ final class ConflictsRun {
         || LostValue.Absence.of(other.lost()) == LostValue.Absence.UNKNOWN;
   }
 
-  /// Completes a conflict of a replaced table. A restore lists one key, so other lists skip the
+  /// Completes an entry of a replaced table. A restore lists one key, so other lists skip the
   /// lookup.
   private LostValue withLaterWrites(Table table, LostValue value) {
     if (!TableCopy.isReplaced(table.spec())
-        || table.spec().strategy().ordersWrites()
         || LostValue.Absence.of(value.lost()) == LostValue.Absence.LATER_WRITE
         || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return value;
     }
     Version latest =
         laterWrites.computeIfAbsent(table.id(), unused -> findLaterWrite(table)).orElse(null);
+    if (table.spec().strategy().ordersWrites()) {
+      return latest == null
+          ? value
+          : value.with(
+              latest.compareTo(value.lost().version()) > 0
+                  ? LostValue.Absence.LATER_WRITE
+                  : LostValue.Absence.UNCHANGED_IN_SUCCESSORS);
+    }
     if (latest == null) {
       return value.with(LostValue.Absence.UNKNOWN);
     }

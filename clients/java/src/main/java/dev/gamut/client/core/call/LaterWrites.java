@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the writes of a key that migrations have hidden from a conflict log, because they went to
-/// the successors of its table.
+/// Finds the writes of a key that migrations have hidden from a conflict log or loss report,
+/// because they went to the successors of its table.
 record LaterWrites(
     OperationDispatcher dispatcher, Catalog catalog, Key key, Nodes nodes, long deadlineNanos) {
   /// A replica can leave between a read and the request that follows it.
