@@ -221,9 +221,10 @@ final class FaultSchedule {
         };
     long total = nanos + mode.suspendedNanos();
     int split = 1 + random.below(order.size() / 2);
-    switch (random.below(mode == FaultMode.DAYS ? 6 : 7)) {
+    switch (random.below(mode == FaultMode.DAYS ? 6 : 8)) {
       case 0 -> stop(order.getFirst().node(), total);
       case 1 -> cut(order.subList(0, 1), order.subList(1, 2), total);
+      case 7 -> pause(order.getFirst().node(), total);
       case 6 -> changeMajority(order, nanos / 2);
       default -> cut(order.subList(0, split), order.subList(split, order.size()), total);
     }
@@ -273,6 +274,12 @@ final class FaultSchedule {
     return machines;
   }
 
+  /// Freezes a node, whose connections stay open.
+  private void pause(SimulatedMachine node, long nanos) {
+    node.pause(nanos);
+    trackOutage(node, nanos, node::resume);
+  }
+
   private void stop(SimulatedMachine node, long nanos) {
     if (!node.isRunning()) {
       return;
@@ -286,6 +293,10 @@ final class FaultSchedule {
     } else {
       node.kill();
     }
+    trackOutage(node, nanos, node::restart);
+  }
+
+  private void trackOutage(SimulatedMachine node, long nanos, Runnable repair) {
     track(
         new Fault(
             Fault.Kind.NETWORK,
@@ -293,7 +304,7 @@ final class FaultSchedule {
             world.nowNanos() + nanos,
             List.of(node.name()),
             List.of()),
-        node::restart);
+        repair);
   }
 
   /// Repairs a fault at its planned end, or at the end of the load if that comes first.

@@ -41,6 +41,7 @@ import dev.gamut.contract.driver.Request.Write;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Result.Item;
 import dev.gamut.contract.driver.Status;
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -173,6 +174,16 @@ final class GrpcDriver implements Driver {
   }
 
   private static Result feed(GrpcExchange grpc, Read read) {
+    Context.CancellableContext context = Context.current().withCancellation();
+    Context previous = context.attach();
+    try {
+      return feed(grpc, read, grpc.limitPages(context));
+    } finally {
+      context.detachAndCancel(previous, null);
+    }
+  }
+
+  private static Result feed(GrpcExchange grpc, Read read, PageDeadline deadline) {
     WatchChangesRequest.Builder watch =
         WatchChangesRequest.newBuilder()
             .setTable(read.table())
@@ -180,11 +191,16 @@ final class GrpcDriver implements Driver {
     List<Item> items = new ArrayList<>();
     Iterator<WatchChangesResponse> stream = grpc.stub().watchChanges(watch.build());
     int pages = 0;
+    String position = "";
     while (stream.hasNext()) {
       WatchChangesResponse page = stream.next();
       page.getChangesList().forEach(change -> items.add(item(change.getKey(), change.getAfter())));
       if (page.getCaughtUp()) {
         return Result.ok(items, page.getPosition());
+      }
+      if (!page.getPosition().equals(position)) {
+        position = page.getPosition();
+        deadline.restart();
       }
       if (page.getChangesCount() > 0 && ++pages == Items.FEED_PAGES_MAX) {
         return Items.BUSY_FEED;

@@ -8,6 +8,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
@@ -44,6 +45,13 @@ final class GrpcExchange implements ClientInterceptor, AutoCloseable {
 
   void extendTimeout(long millis) {
     timeout = timeout.plusMillis(millis);
+  }
+
+  /// Applies the timeout to each page of the streams in a context, instead of to the whole call.
+  PageDeadline limitPages(Context.CancellableContext context) {
+    PageDeadline deadline = new PageDeadline(timeout, context);
+    timeout = timeout.multipliedBy(Items.FEED_PAGES_MAX);
+    return deadline;
   }
 
   /// Continues a session, or starts one if the token is empty. Does nothing if it is null.

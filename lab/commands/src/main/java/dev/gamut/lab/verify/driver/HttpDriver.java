@@ -19,7 +19,10 @@ import dev.gamut.contract.driver.Result.Item;
 import dev.gamut.contract.driver.Status;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -164,7 +167,10 @@ final class HttpDriver implements Driver {
   /// Reads server-sent events up to an ID without data, which means that the feed has caught up.
   private static Result stream(HttpExchange http, String table, String from) {
     List<Item> items = new ArrayList<>();
-    try (BufferedReader lines = http.events(table + "/changes" + query("from", from))) {
+    try (InputStream body = http.events(table + "/changes" + query("from", from))) {
+      PageDeadline deadline = http.limitPages(body);
+      BufferedReader lines =
+          new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
       String previous = "";
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.isEmpty() && previous.startsWith("id: ")) {
@@ -174,6 +180,7 @@ final class HttpDriver implements Driver {
           throw HttpExchange.failure(200, line.substring("data: ".length()));
         }
         if (previous.equals("event: change")) {
+          deadline.restart();
           JsonNode change = HttpExchange.json(line.substring("data: ".length()));
           items.add(Items.read(text(change, "key"), change.path("after")));
         }

@@ -2,10 +2,8 @@ package dev.gamut.lab.verify.driver;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.contract.driver.Status;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -17,9 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -117,23 +112,22 @@ final class HttpExchange {
     return CallFailure.statusOf(Items.text(error, "outcome"), Items.text(error, "code"));
   }
 
-  /// Opens a stream of server-sent events. It fails after the timeout, unless it is closed earlier.
-  BufferedReader events(String path) throws IOException {
+  /// Opens a stream of server-sent events.
+  InputStream events(String path) throws IOException {
     header("Accept", "text/event-stream");
     HttpResponse<InputStream> response =
         send("GET", path, "", HttpResponse.BodyHandlers.ofInputStream());
     InputStream body = response.body();
-    CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .execute(
-            new FutureTask<>(
-                () -> {
-                  body.close();
-                  return true;
-                }));
+
     if (response.statusCode() != 200) {
+      var _ = limitPages(body);
       throw failure(response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
     }
-    return new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
+    return body;
+  }
+
+  PageDeadline limitPages(InputStream stream) {
+    return new PageDeadline(timeout, stream);
   }
 
   HttpResponse<String> send(String method, String path, String body) {
