@@ -370,7 +370,10 @@ final class Router {
       case Operation.OfCut _ ->
           forCatalog || replica.holdsLocks() || descriptor.isLeaderless() ? notHere() : null;
       case Operation.ReadChanges _ -> table == null ? notHere() : null;
-      case Operation.OfCopy _ -> forCatalog || replica.holdsLocks() ? notHere() : null;
+      case Operation.OfCopy(var step) ->
+          forCatalog || replica.holdsLocks()
+              ? notHere()
+              : RestoreCheck.checkVersion(step, shard.clusterVersion());
       // Leaders ask it of themselves.
       case Operation.KeepChanges _ -> notHere();
       case Operation.Get(Bytes place) ->

@@ -2,6 +2,7 @@ package dev.gamut.node.request;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
@@ -51,6 +52,13 @@ public final class RestoreCheck {
       return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
     }
     return checkNames(request, table, tables);
+  }
+
+  /// Rejects a client's request that replicas of release 0.5.0 could not read from the log.
+  public static Result.@Nullable Refused checkVersion(CopyRequest request, ClusterVersion version) {
+    return request instanceof CopyRequest.MergeFences && !version.isAtLeast(ClusterVersion.V0_6)
+        ? Result.Refused.forNow(Result.Reason.RECOVERING, "the upgrade has not finished")
+        : null;
   }
 
   /// Returns whether a request was routed by a name that one of its tables no longer has.

@@ -10,11 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
+import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
@@ -31,6 +33,7 @@ import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.RestoreStep;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -77,6 +80,14 @@ final class RetriesAcrossUpgradeTest {
     change(new CatalogChange.OfRestore(new RestoreStep.Publish(List.of(staged), true)));
   }
 
+  private void startBeforeUpgrade() {
+    cluster
+        .machines()
+        .forEach(node -> cluster.startup.install(requireNonNull(node.id()), ClusterVersion.V0_5));
+    cluster.start();
+    world.runFor(5 * SECOND);
+  }
+
   private void upgrade() {
     for (SimulatedMachine node : cluster.machines()) {
       cluster.startup.install(requireNonNull(node.id()), ClusterVersion.V0_6);
@@ -97,11 +108,7 @@ final class RetriesAcrossUpgradeTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aReplacedTableAcceptsOnlyNewWrites(boolean isReplacedFirst) {
-    cluster
-        .machines()
-        .forEach(node -> cluster.startup.install(requireNonNull(node.id()), ClusterVersion.V0_5));
-    cluster.start();
-    world.runFor(5 * SECOND);
+    startBeforeUpgrade();
     change(new CatalogChange.CreateTable(TABLE));
     var id = (Reply.Granted) client.await(new Call.GrantClient(3_600_000, TIMEOUT_NANOS));
     assertInstanceOf(Outcome.Applied.class, put(id, 1));
@@ -118,12 +125,20 @@ final class RetriesAcrossUpgradeTest {
   }
 
   @Test
+  void aRequestForFencingTokensIsLoggedOnlyAfterTheUpgrade() {
+    startBeforeUpgrade();
+    change(new CatalogChange.CreateTable(TABLE));
+    var partition = requireNonNull(catalog().table("t")).partitions().getFirst().id();
+    var request = new CopyRequest.MergeFences(FencingTokens.NONE);
+    Call read = new CopyCall.AskOfCopy("t", partition, null, request, TIMEOUT_NANOS);
+    assertInstanceOf(Reply.Failed.class, client.await(read));
+    upgrade();
+    assertInstanceOf(Reply.Part.class, client.await(read));
+  }
+
+  @Test
   void aClientLearnsTheClusterVersionBeforeItsNextWriteIsServed() {
-    cluster
-        .machines()
-        .forEach(node -> cluster.startup.install(requireNonNull(node.id()), ClusterVersion.V0_5));
-    cluster.start();
-    world.runFor(5 * SECOND);
+    startBeforeUpgrade();
     change(
         new CatalogChange.CreateTable(TableSpec.leaderless("t").withPartitions(1).withReplicas(3)));
     var idle = new ProgramClient(world, "idle", ClientConfig.of(cluster.addresses()), _ -> {});
