@@ -1,7 +1,7 @@
 package dev.gamut.node;
 
 import dev.gamut.node.recovery.CatalogRecovery;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.VisibleCatalog;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Result;
@@ -16,7 +16,7 @@ record CatalogResponder(NodeContext node, CatalogRecovery recovery) {
     }
     long nanos = node.shards().first().time().withRoundTrips(0, 1);
     call.answer(
-        Access.answer(node.catalog().get(), call.request(), knownVersion),
+        VisibleCatalog.answer(node.catalog().get(), call.request(), knownVersion),
         RoundTripReport.of(call.request(), node.settings().self(), nanos));
   }
 }

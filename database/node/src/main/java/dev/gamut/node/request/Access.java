@@ -250,21 +250,6 @@ public final class Access {
     return user == null ? NOBODY : user.name();
   }
 
-  /// The catalog as the principal of a request may have it: by its users, so that a version of it
-  /// always shows the same to the same user.
-  ///
-  /// @param knownVersion the version that the caller has; 0 and less for none
-  public static Result.CatalogResult answer(Catalog catalog, Request request, long knownVersion) {
-    String principal = request.envelope().principal();
-    boolean isAllShown = principal.isEmpty() || principal.equals(ADMINISTRATOR);
-    if (knownVersion > 0 && catalog.version() == knownVersion) {
-      return Result.CatalogResult.of(catalog, knownVersion);
-    }
-    Catalog marked = NameGeneration.forClients(catalog.readableIn(request.envelope().use()));
-    return Result.CatalogResult.of(
-        isAllShown ? marked : marked.shownTo(catalog.users().get(principal)), knownVersion);
-  }
-
   private static boolean isForAnyUser(Operation operation) {
     return operation instanceof Operation.GetCatalog
         || operation instanceof CatalogChange.GrantClient
@@ -290,10 +275,8 @@ public final class Access {
       case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
       case Operation.OfLocks(LockRequest asked) -> ofLocks(user, asked);
-      case Operation.OfTransaction(Commit(List<Step> steps)) -> ofSteps(user, partition, steps);
-      case Operation.OfTransaction(Batch batch) when batch.spansTables() ->
-          ofSteps(user, partition, batch.steps());
-      case Operation.KeepChanges _, Operation.ScanStored _, Operation.OfTransaction _ -> NODES_ONLY;
+      case Operation.OfTransaction of -> ofTransaction(user, partition, of);
+      case Operation.KeepChanges _, Operation.ScanStored _ -> NODES_ONLY;
       case CatalogChange.CreateTable(var spec) -> of(user, toCreate(spec), spec.name());
       case CatalogChange.CopyTable(var wanted) -> of(user, Right.ADMINISTER, wanted.name());
       case CatalogChange.ProceedCopy(TableId table, CatalogChange.CopyStep step, _) ->
@@ -333,6 +316,15 @@ public final class Access {
       case Operation.NewestCatalog(_, boolean withUsers) ->
           withUsers && !user.mayBackUp() ? ofCluster(user) : null;
       case Operation.GetCatalog _, Operation.GetStatus _, CatalogChange.GrantClient _ -> null;
+    };
+  }
+
+  private Result.@Nullable Refused ofTransaction(
+      User user, PartitionId home, Operation.OfTransaction operation) {
+    return switch (operation.request()) {
+      case Commit(List<Step> steps) -> ofSteps(user, home, steps);
+      case Batch batch when batch.spansTables() -> ofSteps(user, home, batch.steps());
+      default -> NODES_ONLY;
     };
   }
 

@@ -302,7 +302,7 @@ final class AccessTest {
       Access access, Catalog catalog, Caller caller, Operation asked, String principal)
       throws MalformedException {
     Request request = access.named(caller, request(asked, principal, PartitionId.CATALOG));
-    Catalog answered = Catalog.decode(Access.answer(catalog, request, 1).encoded());
+    Catalog answered = Catalog.decode(VisibleCatalog.answer(catalog, request, 1).encoded());
     assertTrue(answered.users().isEmpty());
     return Objects.requireNonNull(answered.table("people"));
   }

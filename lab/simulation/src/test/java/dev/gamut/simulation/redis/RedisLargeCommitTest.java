@@ -112,7 +112,8 @@ final class RedisLargeCommitTest {
         it -> {
           assertEquals("1", it.leader().ask("incr", "n"));
           String script =
-              "for i = 1, 40 do redis.call('set', 'b' .. i, string.rep('x', 50000)) end redis.call('incr', 'n')";
+              "for i = 1, 40 do redis.call('set', 'b' .. i, string.rep('x', 50000)) end"
+                  + " redis.call('incr', 'n')";
           RedisScenario.Sent sent = it.leader().send("eval", script, "0");
           for (int i = 0; i < 100; i++) {
             it.write(

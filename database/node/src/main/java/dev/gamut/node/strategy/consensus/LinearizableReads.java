@@ -6,7 +6,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.node.request.Access;
+import dev.gamut.node.request.VisibleCatalog;
 import dev.gamut.node.strategy.replica.AppliedStateReader;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Refusals;
@@ -156,7 +156,7 @@ final class LinearizableReads {
                 withUsers
                     ? Result.CatalogResult.withUsers(
                         host.catalog().readableIn(call.request().envelope().use()), known)
-                    : Access.answer(host.catalog(), call.request(), known),
+                    : VisibleCatalog.answer(host.catalog(), call.request(), known),
                 null);
         default -> throw Invariant.unreachable("no read of a group: " + call.request());
       }

@@ -1,0 +1,26 @@
+package dev.gamut.node.request;
+
+import dev.gamut.model.Catalog;
+import dev.gamut.model.NameGeneration;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Result;
+
+/// Restricts the catalog to what a caller may read. The privileges come from the same catalog, so
+/// one version always looks the same to a user.
+public final class VisibleCatalog {
+  private VisibleCatalog() {}
+
+  /// Returns the response to a request for the catalog.
+  ///
+  /// @param knownVersion the version that the caller has; 0 or less for none
+  public static Result.CatalogResult answer(Catalog catalog, Request request, long knownVersion) {
+    if (knownVersion > 0 && catalog.version() == knownVersion) {
+      return Result.CatalogResult.of(catalog, knownVersion);
+    }
+    String principal = request.envelope().principal();
+    Catalog marked = NameGeneration.forClients(catalog.readableIn(request.envelope().use()));
+    return Result.CatalogResult.of(
+        Access.isTrusted(principal) ? marked : marked.shownTo(catalog.users().get(principal)),
+        knownVersion);
+  }
+}
