@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
@@ -16,6 +18,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionToken;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -25,6 +28,7 @@ import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
@@ -122,6 +126,21 @@ final class WrongClockTest {
     ThreeSites.write(client, ConvertingCluster.put("t", "k", "new", new Condition.Always()));
     sites.heal(cut);
     assertEquals("new", sites.read("t", "k"));
+  }
+
+  @Test
+  void aWriteIsRetriedWhileItsSessionIsAheadOfTheClock() {
+    ThreeSites sites = new ThreeSites();
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO));
+    HybridTime ahead = HybridTime.ofMillis(sites.world.wallMillis() + 3_000);
+    var session = new SessionMarks(new SessionToken(ahead, new LinkedHashMap<>(), false, false));
+    WriteTerms terms = WriteTerms.within(10 * SECOND).in(session);
+
+    ThreeSites.write(
+        sites.client,
+        new Call.Put("t", Key.of("k"), Value.text("v"), new Condition.Always(), terms));
+
+    assertTrue(session.token().stamp().compareTo(ahead) > 0);
   }
 
   private static final class Scenario {

@@ -189,8 +189,8 @@ record SessionRequests(
       core.clock().adopt(stamp);
       return false;
     }
-    call.refuse(
-        Result.Reason.BAD_REQUEST,
+    call.refuseForNow(
+        Result.Reason.QUORUM_NOT_REACHED,
         "the session has seen a write whose timestamp is too far ahead of this node's"
             + " clock: a clock is wrong; see `gamut status`");
     return true;
