@@ -225,6 +225,12 @@ final class RecentWrites {
         new HybridTime(entries[from + 2]), new Dot(entries[from + 3], entries[from + 4]));
   }
 
+  /// Returns the fingerprint of the value that an operation wrote, or [#ANY_VALUE].
+  int fingerprintOf(WriteName name, Bytes encodedKey) {
+    int slot = slotOf(name, encodedKey, each -> values[each] != ANY_VALUE);
+    return slot < 0 ? ANY_VALUE : values[slot];
+  }
+
   /// Whether an operation of this name wrote something else there.
   boolean isOfAnother(WriteName name, Bytes encodedKey, int value) {
     return slotOf(name, encodedKey, slot -> values[slot] != ANY_VALUE && values[slot] != value)

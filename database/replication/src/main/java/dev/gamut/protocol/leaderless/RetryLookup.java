@@ -230,7 +230,8 @@ final class RetryLookup {
     Version version = recentWrites.find(question.name(), question.encodedKey());
     if (version != null) {
       Kind kind = seen.covers(version.dot()) ? Kind.STORED : Kind.UNDER_WAY;
-      return new RetryLookupResponse(question.id(), kind, version);
+      int hash = recentWrites.fingerprintOf(question.name(), question.encodedKey());
+      return new RetryLookupResponse(question.id(), kind, version, state.isUpgraded() ? hash : 0);
     }
     long sent = state.nowNanos() - question.ageNanos() - MARGIN_NANOS;
     boolean isNew = recentWrites.isCompleteSince(sent) && !recentWrites.isReplaced(question.name());
@@ -365,7 +366,14 @@ final class RetryLookup {
 
   /// Whether another write has the name, as far as this replica knows by now.
   private boolean isOfAnother(Pending one) {
-    return recentWrites.isOfAnother(one.of.name(), one.of.encodedKey(), fingerprint(one))
+    int own = fingerprint(one);
+    List<Integer> reported =
+        one.answers.values().stream()
+            .map(RetryLookupResponse::valueHash)
+            .filter(hash -> hash != RecentWrites.ANY_VALUE)
+            .toList();
+    return (recentWrites.isOfAnother(one.of.name(), one.of.encodedKey(), own)
+            || !(reported.isEmpty() || reported.contains(own)))
         && !Defect.KNOW_REPETITION_BY_ID.isPlanted();
   }
 

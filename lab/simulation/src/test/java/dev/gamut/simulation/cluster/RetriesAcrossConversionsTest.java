@@ -270,6 +270,29 @@ final class RetriesAcrossConversionsTest {
     ThreeSites.write(idle, ConvertingCluster.put("a", "k", "v", new Condition.Absent()));
   }
 
+  @Test
+  void aRebuiltReplicaRejectsAReusedIdWhoseValueWasDeleted() {
+    ThreeSites sites = new ThreeSites();
+    sites.create(hashed(TableSpec.leaderless("a"), 1));
+    var granted =
+        (Reply.Granted)
+            sites.call(new Call.GrantClient(3_600_000, ConvertingCluster.TIMEOUT_NANOS));
+    OperationId id = new OperationId(granted.client(), 1, 1, granted.expires());
+    long sentNanos = sites.world.nowNanos();
+    Reply first = sites.call(new Call.Named(put("k", "one"), id, AttemptAge.first(0)));
+    ThreeSites.write(sites.client, new Call.Delete("a", Key.of("k"), ALWAYS, TERMS));
+    sites.world.runFor(20 * ConvertingCluster.SECOND);
+    sites.rebuild("a", new NodeId(3));
+    sites.world.runFor(10 * ConvertingCluster.SECOND);
+    ProgramClient pinned = sites.clientOf(new NodeId(3));
+    AttemptAge age = AttemptAge.repeated(sites.world.nowNanos() - sentNanos);
+
+    assertEquals(outcomes(first), outcomes(pinned.await(new Call.Named(put("k", "one"), id, age))));
+    var other =
+        ThreeSites.expect(Reply.Failed.class, pinned, new Call.Named(put("k", "two"), id, age));
+    assertEquals(Failure.Reason.OPERATION_ID_REUSED, other.failure().reason());
+  }
+
   private void retryTransactionsAfterConverting(String table) {
     createAccounts();
     sendTransactions("");

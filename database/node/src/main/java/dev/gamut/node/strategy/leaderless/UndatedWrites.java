@@ -97,7 +97,7 @@ record UndatedWrites(
     @Override
     public void accept(LeaderlessMessage response) {
       isRetry |=
-          response instanceof RetryLookupResponse(_, var kind, _)
+          response instanceof RetryLookupResponse(_, var kind, _, _)
               && (kind == RetryLookupResponse.Kind.STORED
                   || kind == RetryLookupResponse.Kind.UNDER_WAY);
     }

@@ -55,8 +55,12 @@ public final class LeaderlessCodec {
         name.write(out.u8(20).varint(id).bytes(encodedKey));
         out.varint(ageNanos);
       }
-      case LeaderlessMessage.RetryLookupResponse(var id, var kind, var of) ->
-          of.write(out.u8(21).varint(id).u8(kind.ordinal()));
+      case LeaderlessMessage.RetryLookupResponse(var id, var kind, var of, int hash) -> {
+        of.write(out.u8(hash == 0 ? 21 : 24).varint(id).u8(kind.ordinal()));
+        if (hash != 0) {
+          out.i32(hash);
+        }
+      }
       case LeaderlessMessage.FullSyncResponse(long id, List<TransferredItem> items, Bytes next) ->
           out.u8(13).varint(id).list(items, each -> each.write(out)).optional(next, out::bytes);
       case LeaderlessMessage.MerkleTreeRequest(long id, List<Long> groups) ->
@@ -102,11 +106,12 @@ public final class LeaderlessCodec {
           case 20 ->
               new LeaderlessMessage.RetryLookupRequest(
                   in.varint(), in.bytes(), WriteName.read(in), in.varint());
-          case 21 ->
+          case 21, 24 ->
               new LeaderlessMessage.RetryLookupResponse(
                   in.varint(),
                   in.constant("answer", LeaderlessMessage.RetryLookupResponse.Kind.values()),
-                  Version.read(in));
+                  Version.read(in),
+                  kind == 24 ? in.i32() : 0);
           case 14 ->
               new LeaderlessMessage.MerkleTreeRequest(
                   in.varint(), in.repeated(MerkleBuckets.GROUP_COUNT, ByteReader::i64));

@@ -63,7 +63,13 @@ public sealed interface LeaderlessMessage {
       implements LeaderlessMessage {}
 
   /// @param version that it was given; none if it is not known
-  record RetryLookupResponse(long id, Kind kind, Version version) implements LeaderlessMessage {
+  /// @param valueHash of the value that it wrote, or 0 if unknown. From cluster version 1
+  record RetryLookupResponse(long id, Kind kind, Version version, int valueHash)
+      implements LeaderlessMessage {
+    public RetryLookupResponse(long id, Kind kind, Version version) {
+      this(id, kind, version, 0);
+    }
+
     /// The answer of a replica about a write.
     public enum Kind {
       /// Durable and applied here.

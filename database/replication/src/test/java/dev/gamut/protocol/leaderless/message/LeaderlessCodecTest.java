@@ -253,6 +253,16 @@ final class LeaderlessCodecTest {
         new LeaderlessMessage.FullSyncRequest(7, key, 512, filter));
   }
 
+  @Test
+  void retryLookupResponsesMatchTheirSamples() {
+    var stored = LeaderlessMessage.RetryLookupResponse.Kind.STORED;
+    String fields = "0700" + "00".repeat(24);
+    assertBytes("15" + fields, new LeaderlessMessage.RetryLookupResponse(7, stored, Version.NONE));
+    assertBytes(
+        "18" + fields + "05000000",
+        new LeaderlessMessage.RetryLookupResponse(7, stored, Version.NONE, 5));
+  }
+
   private static void assertBytes(String hex, LeaderlessMessage message) {
     ByteWriter out = new ByteWriter();
     LeaderlessCodec.write(out, message);
