@@ -2,6 +2,7 @@ package dev.gamut.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.SequenceWindow;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class SequenceReports {
   private static final int PAGE_BYTES = 64 << 10;
   private static final long RESEND_NANOS = 500_000_000;
+  private static final long LAST_ATTEMPT_NANOS = 1_000_000_000;
 
   private final NodeContext node;
   private final Shard first;
@@ -86,7 +88,7 @@ final class SequenceReports {
         former == null || former.isLoading() || catalog.version() < write.catalogVersion()
             ? null
             : former.find(
-                write, catalog, each -> catalog.member(each) == null || liveness.isDown(each));
+                write, catalog, each -> catalog.member(each) == null || cannotReport(each, call));
     if (verdict == null) {
       call.refuseForNow(
           Result.Reason.RECOVERING,
@@ -94,6 +96,16 @@ final class SequenceReports {
     } else {
       call.answer(new Result.Changed(verdict.ordinal()), null);
     }
+  }
+
+  /// A request can time out before a node counts as down. Its client must then learn that it needs
+  /// a new ID, and that the former table may have applied the write.
+  private boolean cannotReport(NodeId peer, NodeCall call) {
+    long leftNanos = call.deadlineNanos() - first.monotonicNanos();
+    return liveness.isDown(peer)
+        || (leftNanos < first.time().withRoundTrips(LAST_ATTEMPT_NANOS, 2)
+            && !peer.equals(node.settings().self())
+            && first.reachability().isUnreachable(peer, Long.MAX_VALUE));
   }
 
   /// Starts the reports that a new catalog requires. Must precede the removal of replicas.

@@ -293,6 +293,22 @@ final class RetriesAcrossConversionsTest {
     assertEquals(Failure.Reason.OPERATION_ID_REUSED, other.failure().reason());
   }
 
+  @Test
+  void anIdExpiresWithinTheTimeoutIfAReplicaOfADroppedTableHasJustFailed() {
+    cluster.create(hashed(TableSpec.consensus("a"), 1));
+    cluster.world.runFor(15 * ConvertingCluster.SECOND);
+    cluster.machine(new NodeId(3)).pause(60 * ConvertingCluster.SECOND);
+    cluster.change(new CatalogChange.DropTable("a"));
+    cluster.create(hashed(TableSpec.consensus("a"), 1));
+    Call put =
+        new Call.Put("a", Key.of("k"), Value.text("v"), ALWAYS, 2 * ConvertingCluster.SECOND);
+
+    Reply reply =
+        cluster.call(new Call.Named(put, new OperationId(client.client(), 1, 1, client.expires())));
+
+    assertEquals(List.of(new Outcome.Unknown(Outcome.Cause.EXPIRED)), outcomes(reply));
+  }
+
   private void retryTransactionsAfterConverting(String table) {
     createAccounts();
     sendTransactions("");
