@@ -1,61 +1,52 @@
 package dev.gamut.node.strategy.leaderless;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
-import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.base.Version;
-import dev.gamut.model.Item;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.node.statemachine.StoreKeys;
-import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
-import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
-import dev.gamut.protocol.leaderless.message.Write;
-import dev.gamut.storage.Store;
-import java.util.List;
-import org.junit.jupiter.api.Test;
+import dev.gamut.node.Requests;
+import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.wire.Operation;
+import java.time.Duration;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// A rebuild discards the journal, so only the flushed part of the conflict log survives a crash.
+/// A replica that is about to be rebuilt makes no write that the rebuild would discard.
 final class RebuildHandoverTest {
-  private final TableSpec table = LoneHome.table(3, 2).lastWriterWins();
-  private final LoneHome home = new LoneHome(table);
+  private static final TableSpec TABLE = LoneHome.table(3, 1).withChanges(Duration.ofHours(1));
 
-  private void replicateFrom(int node) throws MalformedException {
-    Version version = new Version(HybridTime.ofMillis(node), new Dot(node, 1));
-    Bytes key = Key.of("k").place(PartitionBy.RANGE);
-    Write write =
-        new Write(
-            key, new Item.Sibling(version, Value.text("v" + node)), Frontier.EMPTY, List.of());
-    home.receive(
-        new NodeId(node),
-        out ->
-            LeaderlessCodec.write(
-                out.u8(LoneHome.PLAIN), new LeaderlessMessage.WriteRequest(1, write)));
+  private final LoneHome home = new LoneHome(TABLE);
+
+  private void execute(Operation operation) {
+    home.replica()
+        .handle(
+            new OwnCall(Requests.to(LoneHome.ID).asks(operation), Long.MAX_VALUE, (_, _) -> {}));
+    home.pass();
     home.pass();
   }
 
-  @Test
-  void aValueLosesOnlyOnceItsEntryHasBeenFlushed() throws MalformedException {
-    replicateFrom(2);
-    home.receive(new NodeId(2), out -> out.u8(LeaderlessReplica.HANDOVER));
-
-    replicateFrom(3);
-    assertFalse(home.machine.seen().covers(new Dot(3, 1)));
-
-    home.store.completeFlush();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFeedMarkerIsWrittenOnlyOutsideAHandover(boolean isHandingOver) throws MalformedException {
+    home.replica().alter(TABLE);
     home.pass();
-    assertTrue(home.machine.seen().covers(new Dot(3, 1)));
-    Bytes first = StoreKeys.conflict(LoneHome.partition(table), 1);
-    Store.Range entries = new Store.Range(first, first.successor(), 9, 1 << 10);
-    assertEquals(1, home.store.lookFlushed(entries).entries().size());
+    Bytes key = Key.of("k").place(PartitionBy.RANGE);
+    execute(new Operation.Put(key, new Condition.Always(), Value.text("v")));
+    if (isHandingOver) {
+      home.receive(new NodeId(2), out -> out.u8(LeaderlessReplica.HANDOVER));
+    }
+
+    Bytes ofPeer = new PartitionPosition(1, 0, 2, Frontier.ofRange(2, 1, 1)).encode();
+    execute(new Operation.ReadChanges(ofPeer, 10, 1 << 16, 0));
+
+    assertEquals(isHandingOver ? 1 : 2, home.machine.seen().dotCount());
   }
 }
