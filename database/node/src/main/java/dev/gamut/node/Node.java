@@ -116,6 +116,7 @@ public final class Node {
             settings.requestBudgetBytes() / RequestForwarder.BUDGET_PARTS,
             shards.first().requests());
     forwarder.expectRoundTrip(() -> shards.first().time().withRoundTrips(0, 1));
+    forwarder.avoid(peer -> shards.first().reachability().isUnreachable(peer, Long.MAX_VALUE));
     Router router = new Router(context, registry, forwarder, this::metrics);
     this.causal = new CausalRequests(context, network, proposals::checkNewest, router::route);
     this.clocks = new ClockMonitor(self, world.clock(), shards, catalog);

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,7 @@ public final class RequestForwarder {
   private Map<PartitionId, PartitionDescriptor> partitions = Map.of();
   private Set<TableId> tablesOfSites = Set.of();
   private List<NodeId> site = List.of();
+  private Predicate<NodeId> isUnreachable = _ -> false;
   private long usedBytes;
   private boolean isClosed;
 
@@ -111,6 +113,11 @@ public final class RequestForwarder {
   /// See [RequestChannels#expectRoundTrip].
   public void expectRoundTrip(LongSupplier nanos) {
     channels.expectRoundTrip(nanos);
+  }
+
+  /// Sets the test for the nodes that the failure detector does not reach.
+  public void avoid(Predicate<NodeId> unreachable) {
+    isUnreachable = unreachable;
   }
 
   /// How the nodes look that requests were passed on to.
@@ -196,7 +203,7 @@ public final class RequestForwarder {
   /// The replica that answered last, or else the first that is fit; when none is, one that can at
   /// least be tried.
   private @Nullable NodeId choose(PartitionId partition, long nowNanos) {
-    List<NodeId> replicas = new ArrayList<>(replicas(partition));
+    List<NodeId> replicas = candidates(partition);
     NodeId first = preferred.get(partition);
     if (first != null && replicas.remove(first)) {
       replicas.addFirst(first);
@@ -239,6 +246,17 @@ public final class RequestForwarder {
     }
   }
 
+  /// Omits unreachable replicas, unless all are. A frozen node can still accept a connection, and a
+  /// write that is sent on it has an unknown outcome.
+  private List<NodeId> candidates(PartitionId partition) {
+    List<NodeId> others = new ArrayList<>(replicas(partition));
+    others.remove(self());
+    if (!others.stream().allMatch(isUnreachable)) {
+      others.removeIf(isUnreachable);
+    }
+    return others;
+  }
+
   private List<NodeId> replicas(PartitionId partition) {
     followCatalog();
     PartitionDescriptor descriptor = partitions.get(partition);
@@ -276,8 +294,7 @@ public final class RequestForwarder {
   }
 
   private void turnFrom(PartitionId partition, NodeId by) {
-    List<NodeId> replicas = new ArrayList<>(replicas(partition));
-    replicas.remove(self());
+    List<NodeId> replicas = candidates(partition);
     int index = replicas.indexOf(by);
     if (index >= 0) {
       preferred.put(partition, replicas.get((index + 1) % replicas.size()));

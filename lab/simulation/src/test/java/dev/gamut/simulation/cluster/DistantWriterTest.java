@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
@@ -10,9 +11,11 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
+import dev.gamut.model.Outcome;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -105,5 +108,22 @@ final class DistantWriterTest {
     world.runFor(10 * SECOND);
 
     assertEquals(60, replies.stream().filter(Reply.Read.class::isInstance).count());
+  }
+
+  @Test
+  void anIncrementIsNotForwardedToAFrozenReplica() {
+    ThreeSites sites = new ThreeSites(6);
+    sites.create(TableSpec.leaderless("t").counters().withReplicas(3).withPartitions(1));
+    List<NodeId> replicas = sites.table("t").partitions().getFirst().replicas();
+    NodeId entry =
+        sites.nodes().stream().filter(node -> !replicas.contains(node)).findFirst().orElseThrow();
+    sites.world.runFor(5 * SECOND);
+    sites.machine(replicas.getFirst()).pause(600 * SECOND);
+    sites.world.runFor(15 * SECOND);
+
+    Call add = new Call.Update("t", Key.of("k"), Change.add(1), ALWAYS, TERMS);
+    assertInstanceOf(
+        Outcome.Changed.class,
+        ThreeSites.expect(Reply.Written.class, sites.clientOf(entry), add).outcome());
   }
 }
