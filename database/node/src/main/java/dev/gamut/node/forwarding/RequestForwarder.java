@@ -246,7 +246,7 @@ public final class RequestForwarder {
     }
   }
 
-  /// Omits unreachable replicas, unless all are. A frozen node can still accept a connection, and a
+  /// Omits unreachable replicas, unless all are. A connection to a frozen node can stay open, and a
   /// write that is sent on it has an unknown outcome.
   private List<NodeId> candidates(PartitionId partition) {
     List<NodeId> others = new ArrayList<>(replicas(partition));
