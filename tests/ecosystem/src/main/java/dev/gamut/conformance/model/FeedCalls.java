@@ -135,6 +135,7 @@ record FeedCalls(Request call, Client client) {
         Reply reply =
             call.either(() -> pages.next(waitTime()))
                 .or(() -> pages.nextOrNone(waitTime()))
+                .or(() -> pages.nextOrNone(waitTime(), Duration.ofSeconds(1)))
                 .run()
                 .join();
         Reply.Changes page = (Reply.Changes) Responses.successful(reply);
