@@ -7,7 +7,8 @@ import dev.gamut.world.Caller;
 import java.util.List;
 
 /// One attempt to connect: a request on its way, then the acceptance or refusal on its way back; or
-/// silence, and a timeout, when a machine or a link is gone.
+/// silence, and a timeout, when a machine or a link is gone. A paused process cannot complete the
+/// handshake, so that attempt times out too.
 final class ConnectionAttempt {
   private static final long TIMEOUT_NANOS_MIN = 1_000_000_000L;
   private static final long TIMEOUT_NANOS_MAX = 10_000_000_000L;
@@ -48,7 +49,7 @@ final class ConnectionAttempt {
     later(
         world.nowNanos() + out.delay(REQUEST_BYTES, draws),
         () -> {
-          if (out.checkBlocked() || back.checkBlocked() || !to.isPowered()) {
+          if (out.checkBlocked() || back.checkBlocked() || !to.isPowered() || to.isPaused()) {
             failAfter(timeout, "connecting to " + address + " timed out");
           } else {
             arrive(listeners, back.delay(REQUEST_BYTES, draws), pick);
