@@ -52,10 +52,11 @@ final class Queries implements AutoCloseable {
   private final DuckDb database;
   private final Set<String> warned = new HashSet<>();
   private final Map<String, Definition> definitions = new HashMap<>();
+  private final EvaluatedQueries evaluated = new EvaluatedQueries();
   private boolean isExact = true;
 
-  /// Whether a view or macro may contain casts, which [LossyCasts] would take for DuckDB's own.
-  private boolean hasStoredCasts;
+  /// The views and macros that may contain casts, which [LossyCasts] would take for DuckDB's own.
+  private final Set<String> storedCasts = new HashSet<>();
 
   /// What a statement that uses a view, macro or temporary table needs to know about it.
   ///
@@ -132,7 +133,8 @@ final class Queries implements AutoCloseable {
         boolean isRounded =
             loaded.isRounded()
                 || FloatArithmetic.isIn(
-                    tree.isMissingNode() ? parseQuery(parts) : tree, loaded.floatFields());
+                    tree.isMissingNode() ? parseQuery(analyzable(parts)) : tree,
+                    loaded.floatFields());
         isExact &= missing.isEmpty() && !isRounded;
         if (isRounded) {
           progress.accept(
@@ -237,8 +239,10 @@ final class Queries implements AutoCloseable {
           Result result = rewriteAndRun(statement, fields.contents(), loaded, encoding);
           if (statement.created() != null) {
             definitions.put(statement.created(), new Definition(used.statements(), fields));
-            hasStoredCasts |=
-                statement.sql().matches("(?is)create.*(view|macro|function).*(::|cast).*");
+            evaluated.record(statement);
+            if (statement.sql().matches("(?is)create.*(view|macro|function).*(::|cast).*")) {
+              storedCasts.add(statement.created());
+            }
           }
           return result;
         } catch (SQLException e) {
@@ -258,7 +262,7 @@ final class Queries implements AutoCloseable {
       LoadedTables loaded,
       Result.Encoding encoding)
       throws SQLException {
-    JsonNode tree = parseQuery(statement);
+    JsonNode tree = parseQuery(statement.query());
     if (tree.isMissingNode()) {
       String query = ImplicitCasts.addTo(statement.query(), contents);
       return runExactly(statement.withQuery(query), loaded, encoding);
@@ -310,9 +314,9 @@ final class Queries implements AutoCloseable {
   }
 
   /// Returns the syntax tree of a statement's query, or a missing node.
-  private JsonNode parseQuery(Statement statement) {
+  private JsonNode parseQuery(String query) {
     try {
-      return statement.query().isEmpty() ? MAPPER.missingNode() : parse(statement.query());
+      return query.isEmpty() ? MAPPER.missingNode() : parse(query);
     } catch (SQLException _) {
       // The statement is valid, so its options are mistaken for a part of the query: WITH NO DATA.
       return MAPPER.missingNode();
@@ -321,13 +325,60 @@ final class Queries implements AutoCloseable {
 
   private @Nullable Result runExactly(
       Statement statement, LoadedTables loaded, Result.Encoding encoding) throws SQLException {
-    if (!hasStoredCasts && (loaded.hasDecimals() || loaded.hasJsonFractions())) {
-      JsonNode tree = parseQuery(statement);
-      if (!tree.isMissingNode()) {
-        JsonNode plan = MAPPER.readTree(loaded.planOf(statement.query()));
+    boolean isChecked =
+        !(loaded.hasDecimals() || loaded.hasJsonFractions()) || checkRounding(statement, loaded);
+    Result result = runUnchecked(statement, encoding);
+    if (!isChecked) {
+      warn(List.of("this statement is not checked for DuckDB's implicit rounding of numbers"));
+    }
+    return result;
+  }
+
+  private String analyzable(Statement statement) {
+    String query = evaluated.of(statement);
+    return parseQuery(query).isMissingNode() ? EvaluatedQueries.withoutPivotColumns(query) : query;
+  }
+
+  /// @return whether the statement could be checked
+  private boolean checkRounding(Statement statement, LoadedTables loaded) throws SQLException {
+    String original = analyzable(statement);
+    if (original.isEmpty() || usesStoredCast(original)) {
+      return original.isEmpty();
+    }
+    try (EmptyFiles files = new EmptyFiles(database)) {
+      String query = files.substitute(original);
+      JsonNode tree = parseQuery(query);
+      if (tree.isMissingNode()) {
+        return false;
+      }
+      JsonNode plan = MAPPER.readTree(loaded.planOf(query));
+      try {
         LossyCasts.reject(tree, plan, loaded.hasJsonFractions());
+        return !plan.path("error").asBoolean();
+      } catch (SQLException rounding) {
+        if (query.equals(statement.query()) && storedCasts.isEmpty()) {
+          throw rounding;
+        }
+        // Release 0.5.0 runs the other statements, so they still return their result.
+        if (!loaded.adaptTo(SqlErrors.message(rounding))) {
+          isExact = false;
+          progress.accept(
+              "the result can be rounded; cast the numbers that it combines to one type");
+          return true;
+        }
       }
     }
+    return checkRounding(statement, loaded);
+  }
+
+  private boolean usesStoredCast(String sql) {
+    return withDefinitions(SqlText.tokens(sql)).statements().stream()
+        .flatMap(List::stream)
+        .anyMatch(token -> storedCasts.contains(Identifiers.fold(token.text())));
+  }
+
+  private @Nullable Result runUnchecked(Statement statement, Result.Encoding encoding)
+      throws SQLException {
     if (statement.isQuery()) {
       return Result.of(database, statement.query(), encoding);
     }

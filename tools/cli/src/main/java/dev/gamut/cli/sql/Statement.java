@@ -64,7 +64,7 @@ record Statement(String prefix, String query, String suffix, @Nullable String cr
   }
 
   /// Returns the index of a word outside parentheses, or the number of tokens.
-  private static int find(List<Token> tokens, int from, String word) {
+  static int find(List<Token> tokens, int from, String word) {
     int depth = 0;
     for (int i = from; i < tokens.size(); i++) {
       Token token = tokens.get(i);

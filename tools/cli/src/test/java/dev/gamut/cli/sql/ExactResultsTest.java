@@ -10,11 +10,14 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -98,6 +101,65 @@ final class ExactResultsTest {
     }
     assertEquals(
         "17.991", column("select if(true, sum(price) * 0.9, sum(price)::decimal(38, 3)) from t"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "pivot (select _key, price from t) on _key using TOTAL",
+        "with p as (pivot (select _key, price from t) on _key using TOTAL) from p",
+        "create temp table u (x decimal(38, 3)); insert into u (x) select TOTAL from t; from u",
+        "set variable x = (select TOTAL from t); select getvariable('x')",
+        "prepare q as select TOTAL from t where _key in (?, ?); execute q('a', 'b')",
+        "select TOTAL from t join FILE on keys.k = _key",
+        "select TOTAL from t, read_csv(FILE, header = true) f where f.k = _key",
+        "create macro text_of(x) as x::varchar; select TOTAL from t"
+      })
+  void roundingIsReportedInEveryKindOfStatement(String template, @TempDir Path directory)
+      throws Exception {
+    fill("{'price':19.99}");
+    Path file = Files.writeString(directory.resolve("keys.csv"), "k,n\na,1\n");
+    String sql =
+        template
+            .replace("FILE", SqlText.literal(file.toString()))
+            .replace("create ", "create or replace ");
+    assertEquals("0.125", column(sql.replace("TOTAL", "least(max(price), 0.125)")));
+    assertEquals(List.of(), warnings);
+    assertTrue(queries.isExact());
+    assertTrue(column(sql.replace("TOTAL", "least(sum(price), 0.125)")).startsWith("0.13"));
+    assertFalse(queries.isExact());
+  }
+
+  @Test
+  void aColumnTypeMayRoundButAParameterMayNot() throws Exception {
+    fill("{'price':19.99}");
+    assertEquals(
+        "20.0",
+        column(
+            "create temp table u (x decimal(38, 1)); insert into u select price from t; from u"));
+    assertEquals(
+        "0.50", column("prepare q as select least(sum(price), $1) from t; execute q(0.5)"));
+    assertTrue(queries.isExact());
+    assertEquals("0.13", column("execute q(0.125)"));
+    assertFalse(queries.isExact());
+  }
+
+  @Test
+  void theFieldsOfAnyStatementCanGetACommonScale() throws Exception {
+    fill("{'price':19.99,'rate':0.125}");
+    assertEquals(
+        "0.125", column("prepare q as select least(sum(price), sum(rate)) from t; execute q"));
+    assertTrue(queries.isExact());
+  }
+
+  @Test
+  void onlyAStatementThatCannotBeCheckedHasAWarning() throws Exception {
+    fill("{'price':19.99}");
+    var _ = column("describe t; summarize t; pivot t on _key; explain from t");
+    var _ = column("create view v as select price::decimal(38, 1) p from t");
+    assertEquals(List.of(), warnings);
+    assertEquals("20.0", column("from v"));
+    assertTrue(warnings.toString().contains("not checked"), warnings.toString());
   }
 
   @Test
@@ -218,6 +280,8 @@ final class ExactResultsTest {
       strings = {
         "sum(f) from t",
         "f * 3 from t",
+        "* from (pivot t on n using sum(f))",
+        "1; set variable x = (select sum(f) from t)",
         "g + 1 from (select abs(f) g from t)",
         "sum(t.f) over () from t"
       })

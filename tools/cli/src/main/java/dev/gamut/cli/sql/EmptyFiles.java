@@ -1,0 +1,71 @@
+package dev.gamut.cli.sql;
+
+import dev.gamut.cli.sql.SqlText.Token;
+import dev.gamut.schema.Identifiers;
+import java.sql.SQLException;
+import java.util.List;
+
+/// Empty tables with the columns of a query's CSV and JSON files, because DuckDB cannot serialize a
+/// plan that reads such files. Closing drops the tables.
+final class EmptyFiles implements AutoCloseable {
+  private static final String SCHEMA = "memory.gamut_file_";
+
+  private final DuckDb database;
+  private int count;
+
+  EmptyFiles(DuckDb database) {
+    this.database = database;
+  }
+
+  /// Returns the query with tables in place of its files. Each has the default alias of its file.
+  String substitute(String query) throws SQLException {
+    StringBuilder result = new StringBuilder();
+    List<Token> tokens = SqlText.tokens(query);
+    int copied = 0;
+    for (int i = 1; i < tokens.size(); i++) {
+      Token token = tokens.get(i);
+      int last = lastOfFile(tokens, i);
+      if (last < tokens.size() && token.start() >= copied) {
+        String schema = SCHEMA + count++;
+        String table = schema + "." + Identifiers.quote(token.text().replaceAll(".*/|\\..*", ""));
+        int end = tokens.get(last).end();
+        database.execute("create schema " + schema);
+        try {
+          database.execute(
+              "create table "
+                  + table
+                  + " as from "
+                  + query.substring(token.start(), end)
+                  + " limit 0");
+          result.append(query, copied, token.start()).append(' ').append(table);
+          copied = end;
+        } catch (SQLException _) {
+          // The text is not a file, or the query itself reports the error.
+        }
+      }
+    }
+    return result.append(query, copied, query.length()).toString();
+  }
+
+  /// Returns the last token of the file that starts at an index, or the number of tokens.
+  private static int lastOfFile(List<Token> tokens, int index) {
+    Token token = tokens.get(index);
+    Token previous = tokens.get(index - 1);
+    if (token.isQuoted()) {
+      boolean isFile =
+          (previous.is("from") || previous.is("join"))
+              && token.text().matches("(?i).*\\.(csv|tsv|jsonl?|ndjson)(\\.gz|\\.zst)?");
+      return isFile ? index : tokens.size();
+    }
+    return token.text().matches("(?i)read_(csv|json|ndjson)\\w*")
+        ? Statement.find(tokens, index + 2, ")")
+        : tokens.size();
+  }
+
+  @Override
+  public void close() throws SQLException {
+    for (int i = 0; i < count; i++) {
+      database.execute("drop schema " + SCHEMA + i + " cascade");
+    }
+  }
+}
