@@ -243,6 +243,24 @@ public final class MovingTest {
   }
 
   @Test
+  void tombstonesAreRetainedWhileAHandoffNodeRetires() {
+    assertTrue(collectsTombstones(BEFORE));
+    assertFalse(collectsTombstones(new Members(List.of(A, C, D), List.of(), null, null, false, B)));
+  }
+
+  private static boolean collectsTombstones(Members members) {
+    Leaderless core = core(C, members, 0);
+    Frontier seen = Frontier.ofRange(1, 1, 2);
+    core.start(seen, List.of(), NOW, new ArrayList<>());
+    List<LeaderlessEffect> effects = new ArrayList<>();
+    for (NodeId peer : List.of(B, A, D)) {
+      effects.addAll(
+          receives(core, peer, new LeaderlessMessage.FrontierUpdate(seen, HybridTime.ZERO)));
+    }
+    return effects.stream().anyMatch(LeaderlessEffect.TombstonesCollectable.class::isInstance);
+  }
+
+  @Test
   void whoIsHeardFirstInAnEpochIsToldAgain() {
     Leaderless core = core(C, BEFORE, 0);
     core.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
