@@ -51,8 +51,10 @@ public final class ChangeFeed {
 
   private static final String STATE = "changes";
 
-  /// A frontier that no reader reaches.
+  /// Frontiers that no reader reaches: before the feed transfer, and during it.
   private static final Frontier UNTRANSFERRED = Frontier.ofRange(Long.MAX_VALUE, 1, 1);
+
+  private static final Frontier TRANSFERRING = Frontier.ofRange(Long.MAX_VALUE, 1, 2);
 
   private final Store store;
   private final PartitionDescriptor descriptor;
@@ -205,15 +207,21 @@ public final class ChangeFeed {
 
   /// Returns whether the backfill lacks only the keys from the feeds of other replicas.
   public boolean awaitsTransfer() {
-    return isBackfilling() && UNTRANSFERRED.equals(backfillSince);
+    return isBackfilling() && isUntransferred();
   }
 
-  /// Sets [#backfillSince]. The backfill then expires with its latest change.
-  public void completeBackfill(Frontier since) {
+  private boolean isUntransferred() {
+    return UNTRANSFERRED.equals(backfillSince) || TRANSFERRING.equals(backfillSince);
+  }
+
+  /// Applies a page of the feed transfer. From the first one on, no item is omitted for its age.
+  ///
+  /// @param since [#backfillSince] on the last page; the backfill then expires as a whole
+  public void advanceBackfill(@Nullable Frontier since) {
     if (awaitsTransfer()) {
-      backfillSince = since;
+      backfillSince = since == null ? TRANSFERRING : since;
       changed = true;
-      if (!stretches.isEmpty()) {
+      if (since != null && !stretches.isEmpty()) {
         Stretch all = new Stretch(last(), bytes, lastMillis(), lastMillis());
         stretches.clear();
         stretches.add(all);
@@ -223,7 +231,7 @@ public final class ChangeFeed {
 
   /// Returns the writes after which every changed key is in the backfill or the feed, or null.
   public @Nullable Frontier backfillSince() {
-    return isKept() && !UNTRANSFERRED.equals(backfillSince) ? backfillSince : null;
+    return isKept() && !isUntransferred() ? backfillSince : null;
   }
 
   /// Returns whether a backfill precedes [#from].
@@ -324,7 +332,7 @@ public final class ChangeFeed {
       backfillSince = null;
       changed = true;
     }
-    if (isBackfilling()) {
+    if (isBackfilling() && (backfillSince == null || UNTRANSFERRED.equals(backfillSince))) {
       pending.removeIf(change -> isLoadOlderThan(change, millis - backfillMillis));
     }
     if (!pending.isEmpty()) {

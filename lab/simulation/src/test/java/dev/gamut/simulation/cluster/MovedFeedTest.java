@@ -13,28 +13,26 @@ import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A replica that has moved cannot continue the feed of a site that was isolated before the move.
+/// A replica with a change feed moves while another site is isolated.
 final class MovedFeedTest {
+  private static final TableSpec TABLE =
+      TableSpec.multiLeader("t").lastWriterWins().withReplicas(1).withPartitions(1);
+
   private final ThreeSites sites = new ThreeSites(6);
   private final FeedMirror mirror = new FeedMirror(sites.world);
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aReaderDoesNotStayWithTheIsolatedSite(boolean isFromStart) {
-    sites.create(
-        TableSpec.multiLeader("t")
-            .lastWriterWins()
-            .withReplicas(1)
-            .withPartitions(1)
-            .withChanges(Duration.ofHours(1)));
+    sites.create(TABLE.withChanges(Duration.ofHours(1)));
     PartitionDescriptor partition = sites.table("t").partitions().getFirst();
     NodeId isolated = partition.replicas().getFirst();
     NodeId source = partition.replicas().get(1);
-    // Consecutive nodes share a site.
-    NodeId target = new NodeId(((source.value() - 1) ^ 1) + 1);
+    NodeId target = neighborOf(source);
     put(isolated, "old");
     ChangePosition saved = mirror.catchUp(sites.clientNear(isolated), ChangePosition.START);
     NetworkPartition _ = sites.cutFromPeers(isolated);
@@ -48,6 +46,38 @@ final class MovedFeedTest {
 
     var _ = mirror.catchUp(sites.clientNear(target), isFromStart ? ChangePosition.START : saved);
     assertEquals(Map.of("k", List.of("newest")), mirror.items);
+  }
+
+  @Test
+  void theBackfillHasAWriteThatArrivesLaterThanTheRetentionPeriod() {
+    sites.create(TABLE.withChanges(Duration.ofMinutes(1)));
+    PartitionDescriptor partition = sites.table("t").partitions().getFirst();
+    NodeId isolated = partition.replicas().getLast();
+    NodeId source = partition.replicas().get(1);
+    NodeId target = neighborOf(source);
+    ProgramClient writer = sites.clientOf(isolated);
+    NetworkPartition cut = sites.cutFromPeers(isolated);
+    ThreeSites.write(writer, ConvertingCluster.put("t", "late", "v", new Condition.Always()));
+    sites.world.runFor(70 * SECOND);
+    put(source, "new");
+    ChangePosition saved = mirror.catchUp(sites.clientNear(source), ChangePosition.START);
+
+    HeldMaintenance.COPYING.hold(sites, partition);
+    sites.change(new CatalogChange.MoveReplica(partition.id(), source, target, false));
+    sites.world.runFor(5 * SECOND);
+    sites.heal(cut);
+    HeldMaintenance.release(sites);
+    sites.world.runFor(10 * SECOND);
+    ProgramClient reader = sites.clientNear(target);
+    NetworkPartition _ = sites.isolate(target, reader);
+
+    var _ = mirror.catchUp(reader, saved);
+    assertEquals(Map.of("k", List.of("new"), "late", List.of("v")), mirror.items);
+  }
+
+  /// Consecutive nodes share a site.
+  private static NodeId neighborOf(NodeId node) {
+    return new NodeId(((node.value() - 1) ^ 1) + 1);
   }
 
   private void put(NodeId node, String text) {

@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 /// backfill has the recent values. This adds the other keys in the feeds of its sources, above all
 /// those whose tombstones have been collected.
 ///
+/// An old write can arrive late. The backfill therefore first stops omitting old values, and the
+/// feeds are read only once the sources have every write that it may have omitted.
+///
 ///     request    9 · id varint · start of the backfill ms varint · position bytes
 ///     page       10 · id varint · optional next position bytes · time i64 · backfill record
 ///     position   last index varint · next store key; empty at first
@@ -48,6 +51,11 @@ final class FeedTransfer {
   private @Nullable Frontier current;
 
   private @Nullable Frontier oldest;
+
+  /// Includes the writes that the backfill has omitted; null until it omits no more.
+  private @Nullable Frontier omitted;
+
+  private List<NodeId> sources = List.of();
   private int unappliedPages;
   private boolean isClosed;
 
@@ -76,15 +84,34 @@ final class FeedTransfer {
 
   void begin(List<NodeId> sources) {
     scan.begin(TableCopy.isReplaced(replica.machine().table()) ? List.of() : sources);
+    this.sources = sources;
     current = oldest = null;
   }
 
   /// Requests the next page if it is due, and returns whether the transfer has ended.
   boolean proceed() {
-    if (unappliedPages == 0 && feed.awaitsTransfer() && replica.core().antiEntropy().isCaughtUp()) {
-      scan.proceed();
+    if (unappliedPages == 0 && !isDone() && replica.core().antiEntropy().isCaughtUp()) {
+      if (omitted == null) {
+        stopOmitting();
+      } else if (haveSourcesSeen(omitted)) {
+        scan.proceed();
+      }
     }
-    return unappliedPages == 0 && (scan.isDone() || !feed.awaitsTransfer());
+    return unappliedPages == 0 && isDone();
+  }
+
+  private boolean isDone() {
+    return scan.isDone() || !feed.awaitsTransfer();
+  }
+
+  private void stopOmitting() {
+    if (!replica.machine().hasUnlistedDots()) {
+      append(new CopyRequest.Backfill(List.of(), null), HybridTime.ZERO);
+    }
+  }
+
+  private boolean haveSourcesSeen(Frontier writes) {
+    return sources.stream().allMatch(node -> replica.core().antiEntropy().hasSeen(node, writes));
   }
 
   void receivePage(NodeId from, ByteReader in) throws MalformedException {
@@ -102,8 +129,11 @@ final class FeedTransfer {
     if (next == null && current != null && (oldest == null || oldest.reaches(current))) {
       oldest = current;
     }
+    append(new CopyRequest.Backfill(page.encodedKeys(), scan.isDone() ? oldest : null), time);
+  }
+
+  private void append(CopyRequest.Backfill record, HybridTime time) {
     unappliedPages++;
-    var record = new CopyRequest.Backfill(page.encodedKeys(), scan.isDone() ? oldest : null);
     replica
         .log()
         .append(
@@ -111,6 +141,9 @@ final class FeedTransfer {
             time,
             _ -> {
               unappliedPages--;
+              if (omitted == null && !replica.machine().hasUnlistedDots()) {
+                omitted = replica.machine().applied();
+              }
               var _ = proceed();
             });
   }

@@ -110,9 +110,7 @@ public final class ShownChanges {
                 key -> !isBackfilled(stateOf(items.getOrDefault(key, Item.NOTHING)), sinceMillis))
             .toList();
     announced(entry, missing, items, batch);
-    if (page.since() != null) {
-      feed.completeBackfill(page.since());
-    }
+    feed.advanceBackfill(page.since());
   }
 
   /// @param before what the replica had seen
