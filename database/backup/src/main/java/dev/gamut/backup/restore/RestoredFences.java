@@ -45,7 +45,8 @@ public final class RestoredFences {
 
   private RestoredFences() {}
 
-  static FencingTokens of(TableBackup table) {
+  /// Returns the tokens in the backup of a table.
+  public static FencingTokens of(TableBackup table) {
     return new FencingTokens(table.fences().floor(), new TreeMap<>(table.fences().tokens()));
   }
 
@@ -60,12 +61,19 @@ public final class RestoredFences {
     return new FencingTokens(LocksTable.tokensFrom(origin), new TreeMap<>());
   }
 
-  /// Returns the names of the tables that have had fenced writes.
-  public static List<String> fencedTables(Collection<TableBackup> tables) {
-    return tables.stream()
-        .filter(table -> !table.fences().tokens().isEmpty())
-        .map(TableBackup::name)
-        .toList();
+  /// Returns why the tokens of some tables are not restored, or null if they have none.
+  public static @Nullable String noteOnOmitted(Collection<TableBackup> tables) {
+    List<String> fenced =
+        tables.stream()
+            .filter(table -> !table.fences().tokens().isEmpty())
+            .map(TableBackup::name)
+            .toList();
+    return fenced.isEmpty()
+        ? null
+        : Text.format(
+            "the fencing tokens of %s cannot be restored: they are from another cluster, and"
+                + " this one may issue lower ones",
+            String.join(", ", fenced));
   }
 
   /// Returns a token above all that the backed-up cluster can have issued.

@@ -290,14 +290,13 @@ public final class RestoreCommand extends DataCommand {
       throws IOException, InterruptedException {
     Map<String, TableBackup> targets = targets(backup.manifest());
     // Before anything is staged: building a global index creates the lock table.
-    boolean hasFences = !isOfCluster && acceptsFences(calls, run, backup, targets);
-    if (isOfCluster || hasFences) {
-      backup.manifest().tables().stream()
-          .filter(table -> isOfCluster || names.contains(table.name()))
-          .map(table -> RestoredFences.noteOnForeign(table, skipsFences))
-          .filter(Objects::nonNull)
-          .forEach(run::note);
-    }
+    Map<String, TableBackup> fenced = withRestorableFences(calls, run, backup, targets);
+    backup.manifest().tables().stream()
+        .filter(table -> isOfCluster || names.contains(table.name()))
+        .filter(table -> fenced.containsKey(nameFor(table.name())))
+        .map(table -> RestoredFences.noteOnForeign(table, skipsFences))
+        .filter(Objects::nonNull)
+        .forEach(run::note);
     Map<String, String> kept = Map.of();
     try {
       if (isOfCluster) {
@@ -313,7 +312,10 @@ public final class RestoreCommand extends DataCommand {
           // A concurrent run may have finished between the first check and the staging.
           new RestoreConflicts(run, backup, targets.keySet(), at).requireNoRepeat(calls.catalog());
         }
-        kept = publish(calls, run, targets, hasFences);
+        for (Map.Entry<String, TableBackup> target : fenced.entrySet()) {
+          run.fence(target.getKey(), RestoredFences.of(target.getValue()));
+        }
+        kept = publish(calls, run, targets);
       }
     } catch (BackupException failure) {
       if (failure.file() != null) {
@@ -393,36 +395,37 @@ public final class RestoreCommand extends DataCommand {
     return targets;
   }
 
-  /// Returns whether the fencing tokens of the backup can be restored into this cluster.
-  private boolean acceptsFences(
+  /// Returns the targets whose fencing tokens can be restored into this cluster. A convergent table
+  /// does not enforce its tokens, so they never prevent a restore.
+  private Map<String, TableBackup> withRestorableFences(
       RestoreCalls calls, RestoreRun run, Selection backup, Map<String, TableBackup> targets)
       throws InterruptedException {
-    if (RestoredFences.makeComparable(calls, backup, targets.values())) {
-      return true;
+    if (isOfCluster || RestoredFences.makeComparable(calls, backup, targets.values())) {
+      return targets;
     }
-    List<String> fenced = RestoredFences.fencedTables(targets.values());
-    if (!fenced.isEmpty()) {
-      String omitted =
-          Text.format(
-              "the fencing tokens of %s cannot be restored: they are from another cluster, and"
-                  + " this one may issue lower ones",
-              String.join(", ", fenced));
-      if (!skipsFences) {
+    Map<String, TableBackup> restorable = new LinkedHashMap<>(targets);
+    restorable.values().removeIf(table -> !table.spec().strategy().ordersWrites());
+    if (!RestoredFences.makeComparable(calls, backup, restorable.values())) {
+      String omitted = RestoredFences.noteOnOmitted(restorable.values());
+      if (omitted != null && !skipsFences) {
         throw CommandException.refused(
             omitted, "If no lock holder of that cluster can reach this one, add --skip-fences.");
       }
-      run.note(omitted);
+      restorable.clear();
     }
-    return false;
+    Map<String, TableBackup> others = new LinkedHashMap<>(targets);
+    others.keySet().removeAll(restorable.keySet());
+    String note = RestoredFences.noteOnOmitted(others.values());
+    if (note != null) {
+      run.note(note);
+    }
+    return restorable;
   }
 
   /// Returns the new names of the replaced tables, by their previous names.
   private Map<String, String> publish(
-      RestoreCalls calls, RestoreRun run, Map<String, TableBackup> targets, boolean hasFences)
+      RestoreCalls calls, RestoreRun run, Map<String, TableBackup> targets)
       throws IOException, InterruptedException {
-    if (hasFences) {
-      run.restoreFences();
-    }
     Map<String, TableId> previous = new LinkedHashMap<>();
     Catalog before = calls.catalog();
     for (Map.Entry<String, TableBackup> target : targets.entrySet()) {

@@ -1,5 +1,6 @@
 package dev.gamut.cli.backup;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.client.EmbeddedConfig;
@@ -21,7 +22,7 @@ final class InheritedFencesTest {
     on.close();
   }
 
-  private String token() {
+  private static String token(RestoreFixture on) {
     try (HeldLock lock = on.client().lock("job").acquire(Duration.ofSeconds(30))) {
       return "job:" + lock.fencingToken();
     }
@@ -29,9 +30,9 @@ final class InheritedFencesTest {
 
   /// Makes the table reject a token, which it returns, and leaves the table leaderless.
   private String fence() {
-    String outdated = token();
+    String outdated = token(on);
     on.run("table", "alter", "t", "--strategy", "consensus");
-    on.run("put", "t", "k", "v", "--fenced-by", token());
+    on.run("put", "t", "k", "v", "--fenced-by", token(on));
     on.run("table", "alter", "t", "--strategy", "leaderless", "--force");
     return outdated;
   }
@@ -40,6 +41,25 @@ final class InheritedFencesTest {
     on.run("table", "alter", table, "--strategy", "consensus");
     String error = on.attempt("put", table, "k", "w", "--fenced-by", token).err();
     assertTrue(error.contains("newer holder"), table + ": " + error);
+  }
+
+  @Test
+  void anUnrelatedClusterRestoresAConvergentTableWithoutItsTokens(@TempDir Path folder) {
+    String backups = folder.toString();
+    on.run("table", "create", "t", "--partitions", "1");
+    on.run("put", "t", "k", "v", "--fenced-by", "job:1000000000000");
+    on.run("table", "alter", "t", "--strategy", "leaderless", "--force");
+    on.run("table", "create", "ordered", "--partitions", "1");
+    on.run("put", "ordered", "k", "v", "--fenced-by", "job:1000000000000");
+    on.run("backup", backups);
+    try (var other = new RestoreFixture(EmbeddedConfig.inMemory().withNodes(3))) {
+      String token = token(other);
+      assertEquals(1, other.attempt("restore", backups, "t", "ordered").exit());
+      String notes = other.run("restore", backups, "t").err();
+      assertTrue(notes.contains("fencing tokens of t cannot be restored"), notes);
+      other.run("table", "alter", "t", "--strategy", "consensus");
+      other.run("put", "t", "k", "w", "--fenced-by", token);
+    }
   }
 
   @Test
