@@ -103,6 +103,11 @@ final class PeerState {
       forgotten = false;
       lackedSinceNanos = now.monotonicNanos();
     }
+    trackLag(mine, now);
+  }
+
+  /// Records since when the peer has been missing a write of this node.
+  private void trackLag(Frontier mine, Now now) {
     owed = owed.minus(seen);
     if (owed.isEmpty() && replica) {
       owed = mine.minus(seen);
@@ -117,6 +122,8 @@ final class PeerState {
 
   /// Whether it is to be told again; then it has been.
   boolean sendFrontier(Frontier mine, HybridTime floor, long idleNanos, Now now) {
+    // A handoff node does not compare frontiers periodically.
+    trackLag(mine, now);
     boolean idle =
         toldNanos != NEVER
             && now.monotonicNanos() - toldNanos < idleNanos
