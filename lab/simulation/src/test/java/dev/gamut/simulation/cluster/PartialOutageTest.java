@@ -34,7 +34,6 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.List;
@@ -216,10 +215,9 @@ final class PartialOutageTest {
   @Test
   void aContextFromJustAfterTheCutReplacesTheRetryOfAnUnacknowledgedPut() {
     cluster.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1));
-    ProgramClient isolated = cluster.clientOf(new NodeId(1));
-    ProgramClient majority = cluster.clientOf(new NodeId(2));
-    List.of(isolated, majority).forEach(client -> write(client, put("old", ALWAYS)));
-    cluster.world.runFor(12 * SECOND);
+    var clients = cluster.warmClientsOf(cluster.nodes().subList(0, 2), put("old", ALWAYS));
+    ProgramClient isolated = clients.getFirst();
+    ProgramClient majority = clients.getLast();
     var _ = cluster.cutFromPeers(new NodeId(1));
     long sentNanos = cluster.world.nowNanos();
     OperationId id = new OperationId(9, 1, 1, HybridTime.ofMillis(1L << 44));
@@ -246,14 +244,7 @@ final class PartialOutageTest {
     write(cluster.client, put("k", ALWAYS));
     NodeId handoff = cluster.table("t").partitions().getFirst().participants().getLast();
     ProgramClient client = cluster.clientNear(handoff);
-    cluster.setRoundTrip(ROUND_TRIP_NANOS);
-    cluster
-        .world
-        .network()
-        .between(
-            client.machine(),
-            cluster.machine(handoff),
-            new LinkProfile(100_000, 0, 1L << 30, 1L << 26));
+    cluster.setRoundTripExcept(ROUND_TRIP_NANOS, client, handoff);
     cluster.world.runFor(30 * SECOND);
     return client;
   }

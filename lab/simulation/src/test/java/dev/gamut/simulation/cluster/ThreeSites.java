@@ -11,6 +11,7 @@ import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -63,8 +64,27 @@ final class ThreeSites extends ConvertingCluster {
     return pinned;
   }
 
+  /// Starts a client of each node, executes a write through each, and lets the replicas converge.
+  List<ProgramClient> warmClientsOf(List<NodeId> nodes, Call first) {
+    List<ProgramClient> pinned = new ArrayList<>();
+    for (NodeId node : nodes) {
+      pinned.add(clientOf(node));
+      write(pinned.getLast(), first);
+    }
+    world.runFor(12 * SECOND);
+    return pinned;
+  }
+
   ProgramClient newClient(ClientConfig config) {
     return new ProgramClient(world, "c" + clients++, config, _ -> {});
+  }
+
+  /// Sets the latency between any two machines, except between a client and its node.
+  void setRoundTripExcept(long nanos, ProgramClient local, NodeId node) {
+    setRoundTrip(nanos);
+    world
+        .network()
+        .between(local.machine(), machine(node), new LinkProfile(100_000, 0, 1L << 30, 1L << 26));
   }
 
   /// Separates a node from the other nodes. Clients reach both sides.

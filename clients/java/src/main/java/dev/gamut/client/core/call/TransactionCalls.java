@@ -164,10 +164,10 @@ final class TransactionCalls {
     session.sawTransaction(home.id(), decided.dot(), origins);
   }
 
-  /// Where it is decided: the first key that is written, which costs least for one that many want.
-  /// But where tables have different numbers of replicas, one with the most of them: a node that
-  /// fails then leaves nobody waiting for the decision. For the same reason, a watched table
-  /// decides the batch of a local table.
+  /// Selects the coordinator: the first written key, which minimizes the cost of a contended key.
+  /// If the tables differ in their replica counts, it selects one with the most replicas, so that a
+  /// node failure does not block the participants. For the same reason, a watched table coordinates
+  /// the batch of a local table.
   private static int home(Call.Transact transact, CatalogView view) {
     int home = transact.parts().indexOf(transact.home());
     boolean isLocal = spec(transact, view, home).strategy() == StrategyKind.LOCAL;
