@@ -6,6 +6,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Right;
 import dev.gamut.model.Token;
 import dev.gamut.model.Value;
 import java.security.MessageDigest;
@@ -13,6 +14,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The internal items of a Redis database that matter outside its executor. See
@@ -24,6 +26,9 @@ public final class RedisItems {
   /// The sort key prefix of the stored replies to forwarded commands.
   public static final String REPLIES = "replies/";
 
+  /// The sort key prefix of the chunks, locks and skips of an unfinished commit.
+  public static final String STAGED = "staged/";
+
   /// The sort key prefix of the locks of an unfinished commit.
   public static final String LOCKS = "staged/lock/";
 
@@ -32,6 +37,11 @@ public final class RedisItems {
 
   /// The lock whose fencing token the writes of an executor carry.
   public static final String EXECUTOR_LOCK = "gamut.redis.executor";
+
+  private static final List<Bytes> COMMIT_PREFIXES =
+      Stream.of(PENDING, Key.of("@redis", STAGED))
+          .flatMap(key -> Stream.of(PartitionBy.HASH, PartitionBy.RANGE).map(key::place))
+          .toList();
 
   private static final int HEADER_BYTES_MAX = 1_024;
 
@@ -108,6 +118,17 @@ public final class RedisItems {
         && steps.stream()
             .anyMatch(
                 step -> step.read() instanceof Condition.Present && isPending(step.encodedKey()));
+  }
+
+  /// Returns the privilege that a write requires. An executor applies a staged commit regardless of
+  /// the table's size limit, so only users who may change that limit may store a part of one.
+  public static Right rightFor(Operation.Write write) {
+    for (Bytes prefix : COMMIT_PREFIXES) {
+      if (write.encodedKey().startsWith(prefix) && !(write instanceof Operation.Delete)) {
+        return Right.ADMINISTER;
+      }
+    }
+    return Right.WRITE;
   }
 
   private static boolean isPending(Bytes encodedKey) {

@@ -31,6 +31,7 @@ import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
+import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.Result;
@@ -271,7 +272,7 @@ public final class Access {
       case ReadViewChanges of -> of(user, Right.READ, of.partition());
       case Operation.CloseView of -> of(user, Right.READ, of.partition());
       case Operation.OfCopy(CopyRequest step) -> ofLoad(user, partition, step);
-      case Operation.Write _ -> of(user, Right.WRITE, partition);
+      case Operation.Write write -> of(user, RedisItems.rightFor(write), partition);
       case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
       case Operation.OfLocks(LockRequest asked) -> ofLocks(user, asked);
@@ -426,7 +427,8 @@ public final class Access {
       if (refused != null || Defect.READ_RIGHT_FOR_TRANSACTIONS.isPlanted()) {
         return refused;
       }
-      refused = of(user, step.write() == null ? Right.READ : Right.WRITE, step.table());
+      Operation.Write write = step.write();
+      refused = of(user, write == null ? Right.READ : RedisItems.rightFor(write), step.table());
     }
     return refused;
   }

@@ -19,8 +19,10 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Right;
@@ -28,6 +30,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
+import dev.gamut.model.Value;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.request.AccessSamples.Need;
 import dev.gamut.node.request.AccessSamples.Sample;
@@ -42,6 +45,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowRequest;
 import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.TransactionRequest;
 import dev.gamut.world.Caller;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -158,6 +162,25 @@ final class AccessTest {
           assertEquals(may, own == null, what);
           assertEquals(may, asked == null, what);
           assertTrue(own == null || own.reason() == Result.Reason.FORBIDDEN, what);
+        }
+      }
+    }
+  }
+
+  /// An executor would apply the staged values, whatever the table's size limit.
+  @Test
+  void onlyWhoMayAlterATableMayWriteAStagedRedisCommit() {
+    Condition always = new Condition.Always();
+    Caller writer = new Caller.User(User.digest("writer"));
+    for (PartitionBy order : PartitionBy.values()) {
+      for (String name : List.of("pending", "staged/0000000000000000", "data/1")) {
+        Bytes key = Key.of("@redis", name).place(order);
+        Operation.Put put = new Operation.Put(key, always, Value.text("x"), 0);
+        var steps = List.of(new TransactionRequest.Step(0, CARTS, key, always, put));
+        for (Operation each :
+            List.of(put, new Operation.OfTransaction(new TransactionRequest.Commit(steps)))) {
+          assertEquals(name.equals("data/1"), check(access(false), writer, each) == null, name);
+          assertNull(check(access(false), new Caller.User(User.digest("owner")), each));
         }
       }
     }

@@ -16,9 +16,9 @@ import java.util.Set;
 /// time to fail over, and stalls while the table accepts no writes, as a `sync` table does without
 /// one of its replicas. The executor keeps the reads too, and the first reply counts.
 final class DelayedReads {
-  private static final long DELAY_NANOS = 2_000_000_000L;
-  private static final int DELAY_ROUND_TRIPS = 4;
-  private static final long RETRY_NANOS = 500_000_000;
+  static final long DELAY_NANOS = 2_000_000_000L;
+  static final int DELAY_ROUND_TRIPS = 4;
+  static final long RETRY_NANOS = 500_000_000;
   private static final int BATCH_COUNT_MAX = 32;
 
   private final RedisService service;

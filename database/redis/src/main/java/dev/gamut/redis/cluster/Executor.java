@@ -186,7 +186,10 @@ final class Executor {
   private void run() {
     Table current = host.catalog().table(table.name());
     if (stopReason != null || current == null || !current.id().equals(table.id())) {
-      end(Objects.requireNonNullElse(stopReason, "the table was dropped or replaced"), false);
+      end(
+          Objects.requireNonNullElse(stopReason, "the table was dropped or replaced"),
+          false,
+          List.of());
       return;
     }
     long waited = host.nanos() - maintainedNanos;
@@ -239,6 +242,7 @@ final class Executor {
       Engine.Result result, List<Queued> taken, Map<NodeId, Attachment> recipients) {
     isRunning = false;
     hasBacklog = result.hasBacklog();
+    List<Queued> unstarted = result.isInDoubt() ? List.copyOf(queue) : List.of();
     taken.subList(result.count(), taken.size()).reversed().stream()
         .filter(each -> isAttached(each.from()))
         .forEach(queue::addFirst);
@@ -259,7 +263,7 @@ final class Executor {
     // They have waited longer than any queued task, which must not take their elements.
     woken.reversed().forEach(queue::addFirst);
     if (result.resignation() != null) {
-      end(result.resignation(), result.isInDoubt());
+      end(result.resignation(), result.isInDoubt(), unstarted);
       return;
     }
     if (hasFailures) {
@@ -301,16 +305,21 @@ final class Executor {
     peers.send(to.session.node(), message);
   }
 
-  private void end(String reason, boolean isInDoubt) {
+  private void end(String reason, boolean isInDoubt, List<Queued> unstarted) {
     isRunning = true;
     if (isStarted) {
       Message.Handover handover = new Message.Handover(table.name(), engine.handover());
       owner.handedOver(handover);
       peers.broadcast(handover);
     }
-    attachments
-        .values()
-        .forEach(each -> send(each, new Message.Moved(each.number, successor, reason, isInDoubt)));
+    for (Attachment to : attachments.values()) {
+      List<Long> numbers =
+          unstarted.stream()
+              .filter(it -> it.from().equals(to))
+              .map(it -> it.task().number)
+              .toList();
+      send(to, new Message.Moved(to.number, successor, reason, isInDoubt, numbers));
+    }
     owner.ended(this);
   }
 }

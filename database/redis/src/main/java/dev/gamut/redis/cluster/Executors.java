@@ -76,7 +76,9 @@ final class Executors implements Shared {
   private void open(NodeId node, Message.Open open) {
     Table table = host.catalog().table(open.table());
     if (table == null || !supportsExecutor(table)) {
-      peers.send(node, new Message.Moved(open.attachment(), null, "the table has changed", false));
+      peers.send(
+          node,
+          new Message.Moved(open.attachment(), null, "the table has changed", false, List.of()));
       return;
     }
     Set<Long> pending = opening.computeIfAbsent(node, _ -> new HashSet<>());
@@ -90,7 +92,8 @@ final class Executors implements Shared {
           if (!host.self().equals(leader)) {
             peers.send(
                 node,
-                new Message.Moved(open.attachment(), leader, "the partition has no leader", false));
+                new Message.Moved(
+                    open.attachment(), leader, "the partition has no leader", false, List.of()));
             return;
           }
           Executor executor = running.get(table.name());

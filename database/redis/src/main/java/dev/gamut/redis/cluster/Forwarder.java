@@ -42,6 +42,7 @@ final class Forwarder implements Route.Listener {
   private final String table;
   private final MissingTable missing;
   private final DelayedReads reads;
+  private final DetachedReads detached;
 
   /// All unfinished jobs by number, in order.
   private final Map<Long, Ticket> tickets = new LinkedHashMap<>();
@@ -67,6 +68,7 @@ final class Forwarder implements Route.Listener {
     this.route = new Route(host, service.peers, service.identity, table, this);
     this.missing = new MissingTable(service, table, this);
     this.reads = new DelayedReads(service, table, this, tickets.values());
+    this.detached = new DetachedReads(service, table, this, tickets.values());
   }
 
   void submit(Ticket ticket) {
@@ -74,6 +76,7 @@ final class Forwarder implements Route.Listener {
     ticket.submittedNanos = host.nanos();
     ticket.waitingNanos = ticket.submittedNanos;
     ticket.nextReadNanos = ticket.submittedNanos;
+    ticket.graceNanos = ticket.submittedNanos;
     tickets.put(ticket.number, ticket);
     unsent.add(ticket);
     if (hasFailed(ticket)) {
@@ -168,6 +171,7 @@ final class Forwarder implements Route.Listener {
 
   void tick() {
     if (route.executor() == null) {
+      detached.start();
       expire();
     } else {
       route.look();
@@ -183,7 +187,9 @@ final class Forwarder implements Route.Listener {
           ticket.isInDoubt
               ? Math.min(host.withRoundTrips(DOUBT_NANOS, 20), DOUBT_NANOS_MAX)
               : host.withRoundTrips(TIMEOUT_NANOS, 20);
-      if (now - ticket.waitingNanos > limit && (ticket.isInDoubt || !missing.isBusy())) {
+      if (now - ticket.waitingNanos > limit
+          && now - ticket.graceNanos > 0
+          && (ticket.isInDoubt || !missing.isBusy())) {
         fail(ticket, route.trouble);
       }
     }
@@ -281,7 +287,7 @@ final class Forwarder implements Route.Listener {
   void receive(Message.ToGateway message) {
     switch (message) {
       case Message.Opened _ -> route.opened();
-      case Message.Moved moved -> route.moved(moved);
+      case Message.Moved moved -> moved(moved);
       case Message.Replied replied -> {
         Ticket ticket = tickets.get(replied.number());
         if (ticket != null && ticket.isSent) {
@@ -301,6 +307,25 @@ final class Forwarder implements Route.Listener {
     if (!unsent.isEmpty()) {
       proceed();
     }
+  }
+
+  /// Keeps unstarted scripts free of doubt, for [DetachedReads]. That shortens their timeout, which
+  /// would also fail the earlier jobs of their pipeline, so there must be none in doubt.
+  private void moved(Message.Moved moved) {
+    Set<Long> unstarted = new HashSet<>(moved.unstarted());
+    Set<Long> inDoubt = new HashSet<>();
+    for (Ticket ticket : unstarted.isEmpty() ? List.<Ticket>of() : tickets.values()) {
+      if (unstarted.contains(ticket.number)
+          && !ticket.isInDoubt
+          && ticket.job.commands().stream().anyMatch(each -> each.command().isScript())
+          && !inDoubt.contains(ticket.connection)) {
+        ticket.isSent = false;
+        ticket.waitingNanos = host.nanos();
+      } else if (ticket.isSent) {
+        inDoubt.add(ticket.connection);
+      }
+    }
+    route.moved(moved);
   }
 
   private void replied(Ticket ticket, Message.Replied message) {
@@ -336,7 +361,8 @@ final class Forwarder implements Route.Listener {
     }
   }
 
-  private void await(Ticket ticket, List<Bytes> words, long timeoutMillis) {
+  /// Records that a command is blocked, and starts its timeout.
+  void await(Ticket ticket, List<Bytes> words, long timeoutMillis) {
     ticket.job = service.commands.job(words);
     if (ticket.timer == null && timeoutMillis > 0 && timeoutMillis < Limits.TTL_MILLIS_MAX) {
       ticket.timer =

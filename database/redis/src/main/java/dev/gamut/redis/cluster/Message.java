@@ -68,7 +68,13 @@ sealed interface Message {
   ///
   /// @param leader where to try next, if known
   /// @param isInDoubt whether jobs without a reply may have been committed
-  record Moved(long attachment, @Nullable NodeId leader, String reason, boolean isInDoubt)
+  /// @param unstarted the numbers of jobs that this executor has certainly not committed
+  record Moved(
+      long attachment,
+      @Nullable NodeId leader,
+      String reason,
+      boolean isInDoubt,
+      List<Long> unstarted)
       implements ToGateway {}
 
   /// See [dev.gamut.redis.executor.Output.Replied].

@@ -10,6 +10,7 @@ import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.Publication;
 import dev.gamut.redis.executor.WatchHandover;
 import dev.gamut.redis.protocol.RespCodec;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes a [Message] as a type byte followed by its fields. See
@@ -44,7 +45,8 @@ final class MessageCodec {
               .varint(it.attachment())
               .optional(it.leader(), node -> out.varint(node.value()))
               .text(it.reason())
-              .bool(it.isInDoubt());
+              .bool(it.isInDoubt())
+              .list(it.unstarted(), out::varint);
       case Message.Replied it -> {
         RespCodec.write(it.reply(), out.u8(8).varint(it.attachment()).varint(it.number()));
         out.bool(it.isFailure());
@@ -100,7 +102,8 @@ final class MessageCodec {
               in.varint(),
               in.bool() ? in.valid("node", it -> new NodeId(it.natural())) : null,
               in.text(),
-              in.bool());
+              in.bool(),
+              in.remaining() == 0 ? List.of() : in.list(1, ByteReader::varint));
       case 8 -> new Message.Replied(in.varint(), in.varint(), RespCodec.read(in), in.bool());
       case 9 ->
           new Message.Blocked(

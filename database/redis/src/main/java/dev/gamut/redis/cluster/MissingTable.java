@@ -168,7 +168,7 @@ final class MissingTable {
   }
 
   private TableSpec specification() {
-    return RedisService.defaultTable(table, host.catalog());
+    return Database.defaultTable(table, host.catalog());
   }
 
   /// @param onError returns the job's reply if the table cannot be created

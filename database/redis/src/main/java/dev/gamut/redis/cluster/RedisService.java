@@ -7,10 +7,8 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableSpec;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.Tuning;
 import dev.gamut.redis.command.CommandTable;
@@ -80,11 +78,6 @@ public final class RedisService {
     this.executors = new Executors(host, peers, commands, broker, tuning);
     databases.forEach(table -> forwarders.put(table, new Forwarder(this, table)));
     ports.put(host.self(), port);
-  }
-
-  /// Returns the table that the first write to a database creates.
-  public static TableSpec defaultTable(String name, Catalog catalog) {
-    return TableSpec.consensus(name).withPartitions(1).forMembers(catalog.members());
   }
 
   /// Returns the error for the reply to the creation of a table, or null if the table exists now.

@@ -41,8 +41,14 @@ public final class Ticket {
 
   long submittedNanos;
 
-  /// When [DelayedReads] may next try it.
+  /// When [DelayedReads] or [DetachedReads] may next try it.
   long nextReadNanos;
+
+  /// Until when [DetachedReads] keeps it from timing out.
+  long graceNanos;
+
+  /// Whether [DetachedReads] has found that it writes or publishes.
+  boolean hasEffects;
 
   boolean isFinished;
 
@@ -114,6 +120,19 @@ public final class Ticket {
         && !(command.isScript() && (isSent || isInDoubt))
         && !(command.mayBlock()
             && each.words().stream().anyMatch(word -> word.toUtf8().equalsIgnoreCase("block")));
+  }
+
+  /// Returns whether the job may turn out to only read, and has had no effect so far.
+  boolean mayOnlyRead() {
+    return !hasEffects
+        && job.foreign().isEmpty()
+        && job.commands().stream()
+            .map(Job.Command::command)
+            .allMatch(
+                each ->
+                    each.isScript()
+                        ? !isSent && !isInDoubt
+                        : !each.writes() && !each.name().equals("script"));
   }
 
   boolean mayPop() {

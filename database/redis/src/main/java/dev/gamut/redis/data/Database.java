@@ -1,5 +1,6 @@
 package dev.gamut.redis.data;
 
+import dev.gamut.model.Catalog;
 import dev.gamut.model.Limits;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
@@ -36,5 +37,10 @@ public record Database(
   public int valueSizeMax() {
     Integer ofTable = TableOptions.MAX_VALUE_SIZE.of(table);
     return ofTable == null ? Limits.VALUE_SIZE_MAX : ofTable;
+  }
+
+  /// Returns the table that the first write to a database creates.
+  public static TableSpec defaultTable(String name, Catalog catalog) {
+    return TableSpec.consensus(name).withPartitions(1).forMembers(catalog.members());
   }
 }

@@ -26,7 +26,7 @@ public final class InternalKeys {
   public static final String RECEIPTS = RedisItems.REPLIES;
 
   /// The sort key prefix of the chunks of a staged commit.
-  public static final String STAGED = "staged/";
+  public static final String STAGED = RedisItems.STAGED;
 
   /// Exists while a staged commit is being applied.
   public static final Key PENDING = RedisItems.PENDING;

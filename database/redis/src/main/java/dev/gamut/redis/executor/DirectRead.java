@@ -10,12 +10,14 @@ import dev.gamut.redis.Tuning;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.command.WouldBlock;
 import dev.gamut.redis.data.Database;
 import dev.gamut.redis.data.Elements;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
+import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.redis.protocol.RespCodec;
 import dev.gamut.wire.RedisItems;
@@ -39,6 +41,24 @@ public final class DirectRead {
   /// The log position at the end of the previous attempt; -1 if it is unknown.
   private long position = -1;
 
+  /// What the last attempt has found instead of a reply.
+  private WouldBlock.@Nullable Wait wait;
+
+  private boolean hasEffects;
+
+  /// The outcome of a job that may block or write.
+  public sealed interface Result {
+    record Replied(Resp reply) implements Result {}
+
+    record Blocked(WouldBlock.Wait details) implements Result {}
+
+    /// The job writes or publishes.
+    record NeedsExecutor() implements Result {}
+
+    /// Another attempt may succeed.
+    record Failed() implements Result {}
+  }
+
   /// Must be called on the loop.
   public DirectRead(RedisHost host, CommandTable commands, Tuning tuning, Table table) {
     this.host = host;
@@ -55,10 +75,25 @@ public final class DirectRead {
   ///
   /// @param reserve waits for the node's memory reserve
   public List<Resp> run(List<Job> jobs, Runnable reserve) {
+    return attempts(jobs, null, reserve);
+  }
+
+  /// Runs one job of any kind, without committing its effects.
+  ///
+  /// @param writeDenial the error for commands that write; null if the user may write
+  public Result runOne(Job job, @Nullable RedisError writeDenial, Runnable reserve) {
+    List<Resp> replies = attempts(List.of(job), writeDenial, reserve);
+    if (replies.isEmpty()) {
+      return hasEffects ? new Result.NeedsExecutor() : new Result.Failed();
+    }
+    return wait == null ? new Result.Replied(replies.getFirst()) : new Result.Blocked(wait);
+  }
+
+  private List<Resp> attempts(List<Job> jobs, @Nullable RedisError writeDenial, Runnable reserve) {
     try {
-      List<Resp> replies = jobs.size() > 1 ? attempt(jobs, reserve) : List.of();
+      List<Resp> replies = jobs.size() > 1 ? attempt(jobs, writeDenial, reserve) : List.of();
       for (int i = 0; i < SINGLE_ATTEMPTS && replies.isEmpty(); i++) {
-        replies = attempt(jobs.subList(0, 1), reserve);
+        replies = attempt(jobs.subList(0, 1), writeDenial, reserve);
       }
       return replies;
     } catch (Resignation _) {
@@ -66,7 +101,8 @@ public final class DirectRead {
     }
   }
 
-  private List<Resp> attempt(List<Job> jobs, Runnable reserve) {
+  private List<Resp> attempt(List<Job> jobs, @Nullable RedisError writeDenial, Runnable reserve) {
+    wait = null;
     GroupSource source = new GroupSource(access, reserve, database.commandBytes(), 0, true);
     Keyspace keys =
         new Keyspace(database, host.clock(database.table()), source, random, host.meter());
@@ -78,10 +114,12 @@ public final class DirectRead {
               && bytes < REPLY_BYTES_MAX
               && keys.chargedBytes() < Keyspace.UNRESERVED_BYTES_MAX;
           bytes += replies.getLast().weight()) {
-        Execution execution = new Execution(keys, commands, Execution.Environment.NONE, null);
+        Execution execution =
+            new Execution(keys, commands, Execution.Environment.NONE, writeDenial);
         keys.beginJob();
         Resp reply = execution.run(jobs.get(replies.size()));
         if (keys.changeCount() > 0 || !execution.published().isEmpty()) {
+          hasEffects = true;
           return List.of();
         }
         replies.add(
@@ -89,6 +127,9 @@ public final class DirectRead {
                 ? RespCodec.TOO_LARGE
                 : reply);
       }
+    } catch (WouldBlock blocked) {
+      wait = blocked.details();
+      replies.add(Resp.NIL_ARRAY);
     } catch (AttemptAborted
         | Elements.Inconsistent
         | RuntimeException
@@ -97,7 +138,10 @@ public final class DirectRead {
       // A concurrent commit can be the cause. The executor reports any other.
       return List.of();
     }
-    return isConsistent(keys.itemsRead(), source) ? replies : List.of();
+    boolean isValid =
+        isConsistent(keys.itemsRead(), source)
+            && !(source.hasUnprovenAbsence() && jobs.stream().anyMatch(Job::isTransactional));
+    return isValid ? replies : List.of();
   }
 
   private static void prefetch(List<Job> jobs, Keyspace keys, GroupSource source) {

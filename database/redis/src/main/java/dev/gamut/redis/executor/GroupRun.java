@@ -181,7 +181,7 @@ final class GroupRun {
     }
     // A pop can take what the same group has pushed, and then only its reply is written.
     if (attempt.keys.changeCount() == 0 && !attempt.needsFence && !tasks.isEmpty()) {
-      return source.confirm(attempt.keys.itemsRead(), isDivisible(attempt)) || conflict(attempt);
+      return confirm(attempt, set) || conflict(attempt);
     }
     boolean isDiskFull = state.access.isDiskFull();
     if (isDiskFull && set.writes().stream().anyMatch(write -> write.value() != null)) {
@@ -199,6 +199,16 @@ final class GroupRun {
       case TableAccess.Commit.WatchChanged _ -> reject(attempt, Resp.NIL_ARRAY);
       case TableAccess.Commit.Rejected rejected -> reject(attempt, notExecuted(rejected));
     };
+  }
+
+  /// Returns whether the reads of an attempt were current. A transaction may need the log for this.
+  private boolean confirm(Attempt attempt, WriteSet set) {
+    return source.confirm(attempt.keys.itemsRead(), isDivisible(attempt))
+        && !(source.hasUnprovenAbsence()
+            && tasks.stream().limit(attempt.count).anyMatch(task -> task.job.isTransactional())
+            && set.size() + ItemWrite.OVERHEAD * 2 <= state.tuning.entryBytes()
+            && state.access.commit(List.of(), set.conditions())
+                instanceof TableAccess.Commit.Conflict);
   }
 
   private static Resp notExecuted(TableAccess.Commit.Rejected rejected) {

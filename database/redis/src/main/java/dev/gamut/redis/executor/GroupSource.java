@@ -38,6 +38,7 @@ final class GroupSource implements ItemSource {
   private long fetchedBytes;
   private boolean hasScanned;
   private boolean hasListedKeys;
+  private boolean hasUnprovenAbsence;
 
   /// Null while reads wait. Otherwise the keys that a trial run has missed.
   private @Nullable Set<Key> missed;
@@ -170,8 +171,8 @@ final class GroupSource implements ItemSource {
     reserve.run();
   }
 
-  /// Returns whether the items that a read-only group has used were all current at one moment since
-  /// it started.
+  /// Returns whether the items that a read-only group has used form a consistent snapshot, taken
+  /// since it started.
   ///
   /// @param isDivisible whether each item may have its own moment
   boolean confirm(Map<Key, Item.@Nullable Sibling> used, boolean isDivisible) {
@@ -198,7 +199,7 @@ final class GroupSource implements ItemSource {
     return (isStrict && !hasScanned && isDivisible) || isSnapshot(used);
   }
 
-  /// Returns whether the items were all current at one moment since they were requested.
+  /// Returns whether the items form a consistent snapshot, taken since they were requested.
   boolean isSnapshot(Map<Key, Item.@Nullable Sibling> used) {
     return used.isEmpty() || (isStrict && !hasScanned && used.size() == 1) || isUnchanged(used);
   }
@@ -208,7 +209,8 @@ final class GroupSource implements ItemSource {
     return entry != null && entry.isSettled();
   }
 
-  /// If a second read finds the same versions, all items had them at one moment between the two.
+  /// If a second read finds the same versions, they form a consistent snapshot, but see
+  /// [#hasUnprovenAbsence].
   private boolean isUnchanged(Map<Key, Item.@Nullable Sibling> used) {
     List<Key> keys = List.copyOf(used.keySet());
     List<TableAccess.Read> again = access.read(keys, Level.linearizable(), fetchedBytesMax);
@@ -218,7 +220,15 @@ final class GroupSource implements ItemSource {
         return false;
       }
     }
+    hasUnprovenAbsence =
+        again.stream().mapToLong(TableAccess.Read::position).distinct().count() > 1
+            && again.stream().anyMatch(read -> read.item() == null);
     return true;
+  }
+
+  /// Returns whether a snapshot has a missing key that may have existed between its two reads.
+  boolean hasUnprovenAbsence() {
+    return hasUnprovenAbsence;
   }
 
   private static Version version(Item.@Nullable Sibling item) {

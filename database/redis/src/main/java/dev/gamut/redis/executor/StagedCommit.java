@@ -18,6 +18,7 @@ import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.WriteSet;
 import dev.gamut.wire.RedisItems;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,10 @@ import java.util.stream.Collectors;
 final class StagedCommit {
   static final Bytes UNDECIDED =
       new ByteWriter().u8(StagedWrites.FORMAT_WITH_LOCKS).varint(0).varint(0).take();
+
+  /// Undecided too, but the commit may take effect before its decision, so reads must wait.
+  private static final Bytes VALIDATING =
+      new ByteWriter().u8(StagedWrites.FORMAT_WITH_LOCKS).varint(0).varint(1).take();
 
   private final TableAccess access;
   private final int entryBytes;
@@ -130,6 +135,18 @@ final class StagedCommit {
         : outcome;
   }
 
+  /// Checks watched keys that do not fit into the deciding entry. The written keys are locked, so
+  /// the commit takes effect with the first slice. That has the missing keys, because only a
+  /// version shows that a key has not changed in the meantime.
+  private TableAccess.Commit validate(List<ForeignWatch> watches) {
+    TableAccess.Commit marked =
+        access.commit(
+            List.of(ItemWrite.put(InternalKeys.PENDING, VALIDATING)), ForeignWrites.IS_PENDING);
+    List<ForeignWatch> missingFirst =
+        watches.stream().sorted(Comparator.comparing(ForeignWatch::existed)).toList();
+    return isApplied(marked) ? check(missingFirst, ForeignWrites.IS_PENDING) : marked;
+  }
+
   /// Checks watched keys of other databases, a slice at a time.
   private TableAccess.Commit check(List<ForeignWatch> watches, Map<Key, Condition> conditions) {
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
@@ -156,7 +173,11 @@ final class StagedCommit {
   /// Returns whether a commit is decided, and not completely applied.
   boolean isPending() {
     Bytes marker = access.readValue(InternalKeys.PENDING);
-    return marker != null && !marker.equals(UNDECIDED);
+    return marker != null && !isUndecided(marker);
+  }
+
+  private static boolean isUndecided(Bytes marker) {
+    return marker.equals(UNDECIDED) || marker.equals(VALIDATING);
   }
 
   private ItemWrite marker(int chunks, int applied) {
@@ -181,6 +202,7 @@ final class StagedCommit {
   private long spareBytes(List<ItemWrite> writes) {
     return entryBytes
         - ItemWrite.OVERHEAD * 2L
+        - ItemWrite.sizeOf(RedisItems.HAS_SKIPS)
         - marker(Integer.MAX_VALUE, 0).size()
         - writes.stream().mapToLong(write -> write.size() + ItemWrite.OVERHEAD).sum();
   }
@@ -191,14 +213,18 @@ final class StagedCommit {
       Map<Key, Condition> conditions,
       List<ForeignWatch> watches,
       int chunks) {
-    List<ForeignWatch> included = ForeignWatch.within(watches, spareBytes(writes));
-    TableAccess.Commit checked =
-        check(watches.subList(included.size(), watches.size()), ForeignWrites.IS_PENDING);
+    boolean watchesFit = ForeignWatch.within(watches, spareBytes(writes)).size() == watches.size();
+    List<ForeignWatch> included = watchesFit ? watches : List.of();
+    TableAccess.Commit checked = watchesFit ? new TableAccess.Commit.Applied() : validate(watches);
     if (!isApplied(checked)) {
       return checked;
     }
     Set<Key> written = writes.stream().map(ItemWrite::key).collect(Collectors.toSet());
     Map<Key, Condition> last = new LinkedHashMap<>(hasLocks ? ForeignWrites.IS_PENDING : Map.of());
+    if (!watchesFit && !writes.isEmpty()) {
+      // A write of another interface may follow the validation, and must not be overwritten.
+      last.put(RedisItems.HAS_SKIPS, new Condition.Absent());
+    }
     Map<Key, Condition> slice = new LinkedHashMap<>();
     long spare = spareBytes(writes) - included.stream().mapToLong(ForeignWatch::size).sum();
     long size = 0;
@@ -272,7 +298,7 @@ final class StagedCommit {
   /// @throws MalformedException if its chunks are incomplete or damaged; they remain
   void recover(Runnable reserveMemory) throws MalformedException {
     Bytes marker = access.readValue(InternalKeys.PENDING);
-    if (UNDECIDED.equals(marker)) {
+    if (marker != null && isUndecided(marker)) {
       abort();
     } else if (marker != null) {
       reserveMemory.run();

@@ -28,6 +28,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.ForeignWatch;
+import dev.gamut.redis.data.Database;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
@@ -385,20 +386,28 @@ final class TableAccess {
     if (isFailed(reply, Failure.Reason.NO_SUCH_TABLE)) {
       List<String> missing =
           foreign.stream().map(ForeignWatch::table).distinct().filter(this::isMissing).toList();
-      if (!missing.isEmpty()) {
-        return foreign.stream().anyMatch(each -> missing.contains(each.table()) && each.existed())
-            ? new Commit.WatchChanged()
-            : commitParts(
-                own,
-                foreign.stream().filter(each -> !missing.contains(each.table())).toList(),
-                writes);
+      if (foreign.stream().anyMatch(each -> missing.contains(each.table()) && each.existed())) {
+        return new Commit.WatchChanged();
       }
+      // Keys that are only read, or already locked, let a transaction take effect at this moment.
+      if (!missing.isEmpty() && writes.stream().allMatch(it -> InternalKeys.isInternal(it.key()))) {
+        return commitParts(
+            own, foreign.stream().filter(each -> !missing.contains(each.table())).toList(), writes);
+      }
+      missing.forEach(this::create);
     } else if (!isFailed(reply, Failure.Reason.UNAVAILABLE)) {
       return outcome(reply, writes);
     }
     // The executor resigns only if its own table is the cause.
     requireFence();
     return new Commit.Conflict();
+  }
+
+  /// Creates a watched table, so that the next attempt can lock its keys.
+  private void create(String name) {
+    long nanos = host.withRoundTrips(TIMEOUT_NANOS, 10);
+    Call call = new Call.CreateTable(Database.defaultTable(name, host.catalog()), nanos);
+    Reply _ = host.steps().await(done -> host.call(RedisHost.NODE, call, done));
   }
 
   private boolean isMissing(String name) {

@@ -53,6 +53,16 @@ final class JobRouter {
     return node.tables.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
+  /// Returns whether a command behaves the same in a transaction that also reads its keys.
+  boolean canRunInTransaction(String table, Job.Command job) {
+    RedisCommand command = job.command();
+    return !command.mayBlock()
+        && (!command.writes()
+            || !node.tables.lacksExecutor(table)
+            || job.keys().size() == 1
+            || (!command.isDivisible() && node.tables.hasTransactions(table)));
+  }
+
   /// Returns the command `EXISTS` for some keys.
   Job.Command exists(List<Bytes> keys) {
     return node.shared.commands.job(

@@ -10,8 +10,10 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
+import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.data.ItemSource;
@@ -63,6 +65,9 @@ final class KeyTransaction {
   /// The tables that the latest attempt did not find.
   private final Set<String> missingTables = new HashSet<>();
 
+  /// The log position at which the latest attempt last found each key missing.
+  private final Map<KeyName, Long> missingAt = new HashMap<>();
+
   private long heldBytes;
   private int attempts;
   private boolean hasCreated;
@@ -80,6 +85,7 @@ final class KeyTransaction {
 
   void begin() {
     missingTables.clear();
+    missingAt.clear();
     release();
     if (first.reads() || first.names().isEmpty()) {
       read(namesToRead(), this::run);
@@ -151,7 +157,8 @@ final class KeyTransaction {
       return;
     }
     List<KeyName> some = left.subList(0, Math.min(READ_COUNT, left.size()));
-    ReadTerms terms = new ReadTerms(Level.linearizable(), false, leftNanos());
+    boolean wantsReceipt = first.names().size() > 1 && first.job().isTransactional();
+    ReadTerms terms = new ReadTerms(Level.linearizable(), wantsReceipt, leftNanos());
     List<Call> calls = new ArrayList<>(some.size());
     some.forEach(name -> calls.add(new Call.Get(name.table(), name.key(), terms)));
     tables.askAll(
@@ -189,9 +196,11 @@ final class KeyTransaction {
   private @Nullable Resp take(
       List<KeyName> names, List<Reply> replies, Map<KeyName, Item.Sibling> found) {
     for (int i = 0; i < names.size(); i++) {
-      if (replies.get(i) instanceof Reply.Read(Item item, _)) {
+      if (replies.get(i) instanceof Reply.Read(Item item, Receipt receipt)) {
         if (item != null) {
           found.put(names.get(i), item.latest().single());
+        } else if (receipt != null && first.job().isTransactional()) {
+          missingAt.put(names.get(i), receipt.position());
         }
       } else if (Tables.isFailed(replies.get(i), Failure.Reason.NO_SUCH_TABLE)) {
         missingTables.add(names.get(i).table());
@@ -218,6 +227,12 @@ final class KeyTransaction {
     List<ForeignWatch> foreign = watches();
     if (written.isEmpty()) {
       return slots.size() <= (foreign.isEmpty() ? 1 : 0) ? this::answer : () -> confirm(slots);
+    }
+    // A watched key can be locked only in a table that exists.
+    for (String missing : missingTables) {
+      if (!missing.equals(first.table()) && tables.mayWrite(first.principal(), first.table())) {
+        return () -> tables.create(RedisHost.NODE, missing, _ -> again());
+      }
     }
     WriteTerms terms = WriteTerms.within(leftNanos());
     Function<KeySlot, Call.ItemWrite> plain = slot -> slot.toCall(new Condition.Always(), terms);
@@ -328,16 +343,41 @@ final class KeyTransaction {
         name.table(), name.key(), slot.condition(), slot.needsWrite() ? write.apply(slot) : null);
   }
 
-  /// If a second read finds the same versions, all keys had them at one moment between the two.
+  /// If a second read finds the same versions, all keys had them at one moment between the two. A
+  /// missing key has no version, so the log of its partition must not have advanced.
   private void confirm(List<KeySlot> slots) {
+    Map<KeyName, Long> before = new HashMap<>(missingAt);
     read(
         slots.stream().map(this::name).toList(),
         again -> {
           boolean isSame = slots.stream().allMatch(slot -> slot.isAsRead(again.get(name(slot))));
           if (isSame
+              && !before.equals(missingAt)
+              && slots.size() > 1
+              && slots.size() <= Limits.TRANSACTION_KEY_COUNT_MAX
+              && tables.hasTransactions(first.table())) {
+            confirmInLog(slots);
+          } else if (isSame
               || (first.isDivisible()
                   && System.nanoTime() - begunNanos
                       > tables.withRoundTrips(SNAPSHOT_NANOS_MAX, 8))) {
+            check(slots.getFirst(), watches(), this::answer);
+          } else {
+            again();
+          }
+        });
+  }
+
+  private void confirmInLog(List<KeySlot> slots) {
+    List<Call.Part> parts =
+        slots.stream()
+            .map(slot -> new Call.Part(first.table(), name(slot).key(), slot.condition(), null))
+            .toList();
+    tables.ask(
+        first.principal(),
+        new Call.Transact(parts, WriteTerms.within(leftNanos()).withIntent(Intent.INTERNAL)),
+        reply -> {
+          if (Tables.isDone(reply)) {
             check(slots.getFirst(), watches(), this::answer);
           } else {
             again();

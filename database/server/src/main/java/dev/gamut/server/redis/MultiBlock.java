@@ -120,7 +120,7 @@ final class MultiBlock {
     Map<Bytes, Job.Watched> states = watched.get(table);
     RedisCommand command = job.command();
     List<Bytes> missing =
-        states == null || command.writes() || command.isScript() || command.mayBlock()
+        states == null || !router.canRunInTransaction(table, job)
             ? List.of()
             : job.keys().stream().filter(key -> isMissing(states.get(key))).toList();
     if (missing.isEmpty()) {
@@ -179,12 +179,14 @@ final class MultiBlock {
       done.accept(Resp.NIL_ARRAY);
       return;
     }
+    if (spansTables(table) && foreign.isEmpty() && canCheckAfterward(table)) {
+      Job own = new Job.Transaction(takeWatched(table), queued);
+      router.submit(table, own, size, reply -> checkAfterward(router, reply, done));
+      return;
+    }
     String next =
         watched.keySet().stream().filter(each -> !each.equals(table)).findFirst().orElse(table);
-    List<Job.Watched> keys =
-        List.copyOf(
-            Objects.requireNonNullElse(watched.remove(next), Map.<Bytes, Job.Watched>of())
-                .values());
+    List<Job.Watched> keys = takeWatched(next);
     if (next.equals(table)) {
       router.submit(table, new Job.Transaction(keys, queued, foreign), size, done);
     } else {
@@ -206,5 +208,35 @@ final class MultiBlock {
             }
           });
     }
+  }
+
+  private List<Job.Watched> takeWatched(String table) {
+    Map<Bytes, Job.Watched> keys = watched.remove(table);
+    return keys == null ? List.of() : List.copyOf(keys.values());
+  }
+
+  /// Returns whether the transaction has no effects, and the watched keys of other tables have
+  /// versions. It then needs no two-phase commit, and thus no write quorum.
+  private boolean canCheckAfterward(String table) {
+    return queued.stream()
+            .map(Job.Command::command)
+            .noneMatch(each -> each.writes() || each.isScript() || each.name().equals("script"))
+        && watched.entrySet().stream()
+            .filter(each -> !each.getKey().equals(table))
+            .flatMap(each -> each.getValue().values().stream())
+            .noneMatch(MultiBlock::isMissing);
+  }
+
+  private void checkAfterward(JobRouter router, Resp result, Consumer<Resp> done) {
+    if (watched.isEmpty() || !(result instanceof Resp.Aggregate)) {
+      done.accept(result);
+      return;
+    }
+    String next = watched.keySet().iterator().next();
+    router.submit(
+        next,
+        new Job.Transaction(takeWatched(next), List.of()),
+        size,
+        reply -> checkAfterward(router, reply instanceof Resp.Aggregate ? result : reply, done));
   }
 }

@@ -5,6 +5,7 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
@@ -59,7 +60,7 @@ final class Tables implements AutoCloseable {
   /// Returns the keyspace for one attempt on a table without an executor.
   Keyspace keyspace(String name, ItemSource source) {
     Table table = table(name);
-    TableSpec spec = table == null ? RedisService.defaultTable(name, node.catalog()) : table.spec();
+    TableSpec spec = table == null ? Database.defaultTable(name, node.catalog()) : table.spec();
     Database database =
         new Database(
             spec, restriction(name), false, Database.Layout.DEFAULT, shared.tuning.commandBytes());
@@ -123,6 +124,10 @@ final class Tables implements AutoCloseable {
     }
   }
 
+  boolean mayWrite(String principal, String name) {
+    return shared.host.may(principal, Right.WRITE, name);
+  }
+
   boolean hasTransactions(String name) {
     Table table = table(name);
     return table == null || TransactionTables.fault(table.spec()) == null;
@@ -173,7 +178,7 @@ final class Tables implements AutoCloseable {
   ///
   /// @param done hears why it is not there; null when it is
   void create(String principal, String name, Consumer<@Nullable Resp> done) {
-    TableSpec spec = RedisService.defaultTable(name, node.catalog());
+    TableSpec spec = Database.defaultTable(name, node.catalog());
     ask(
         principal,
         new Call.CreateTable(spec, withRoundTrips(GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT, 20)),

@@ -1,14 +1,23 @@
 package dev.gamut.server.redis;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -88,7 +97,13 @@ final class RedisTransactionsTest {
 
   /// Database 2 has no executor.
   @ParameterizedTest
-  @CsvSource({"redis, 0, get brief", "redis, 0, mget other brief", "carts, 2, strlen brief"})
+  @CsvSource({
+    "redis, 0, get brief",
+    "redis, 0, mget other brief",
+    "carts, 2, strlen brief",
+    "redis, 0, eval return(redis.call(unpack(ARGV))) 1 brief get brief",
+    "carts, 2, getex brief"
+  })
   void aWatchedKeyThatWasReadWhileItExistedIsAConflict(String table, int database, String read)
       throws IOException {
     List<String> exec = List.of("multi", "set copy 1", "exec");
@@ -194,5 +209,56 @@ final class RedisTransactionsTest {
   void aTransactionCanHaveThousandsOfServerCommands() throws IOException {
     String reply = lastReply(("multi," + "role,".repeat(5_000) + "exec").split(",", -1));
     assertEquals(5_001, reply.split("master", -1).length);
+  }
+
+  @Test
+  void aWriteWithoutAnExecutorCreatesAWatchedTable(@TempDir Path directory) throws IOException {
+    try (RealRedisNode own = RealRedisNode.start(directory);
+        RespClient client = own.connect()) {
+      own.gamut().createTable(TableSpec.consensus("carts").withPartitions(2));
+      own.gamut().createTable(TableSpec.consensus("cache").withPartitions(2));
+      client.pipeline(List.of("select 1", "watch w", "select 2", "multi", "set k 1"));
+      own.gamut().dropTable("cache");
+      assertEquals("[+OK]", client.ask("exec"));
+      assertNotNull(own.node().catalog().table("cache"));
+    }
+  }
+
+  @Test
+  void aReadOnlyTransactionChecksTheWatchedKeysOfAnotherDatabase() throws IOException {
+    assertEquals("[:0]", lastReply("set r 1", "watch r", "select 1", "multi", "exists r", "exec"));
+    assertEquals(
+        CONFLICT, lastReply("watch r", "set r 2", "select 1", "multi", "exists r", "exec"));
+  }
+
+  /// Another interface moves an item between two keys, which many other reads separate.
+  @ParameterizedTest
+  @CsvSource({"redis, 0", "carts, 2"})
+  void aReadOnlyTransactionFindsAMovingItem(String table, int database) throws IOException {
+    String others = IntStream.range(0, 130).mapToObj(i -> " gap" + i).collect(joining());
+    List<String> exec = List.of("multi", "exists end0" + others + " end1", "exec");
+    try (RespClient client = node.connect()) {
+      client.pipeline(List.of("select " + database, "set end0 1"));
+      CompletableFuture<?> moves = CompletableFuture.completedFuture(null);
+      for (int i = 0; i < 1_500; i++) {
+        Call move = move(table, Key.of("end" + i % 2), Key.of("end" + (i + 1) % 2));
+        moves = moves.thenCompose(_ -> node.gamut().send(move));
+      }
+      while (!moves.isDone()) {
+        String reply = client.pipeline(exec).getLast();
+        assertTrue(reply.equals("[:1]") || reply.startsWith("-TRYAGAIN"), reply);
+      }
+      assertEquals("[:1]", client.pipeline(exec).getLast());
+    }
+  }
+
+  private static Call move(String table, Key from, Key to) {
+    WriteTerms terms = WriteTerms.within(5_000_000_000L);
+    Condition always = new Condition.Always();
+    return new Call.Transact(
+        List.of(
+            Call.Part.of(new Call.Delete(table, from, always, terms)),
+            Call.Part.of(new Call.Put(table, to, Value.text("x"), always, terms))),
+        terms);
   }
 }

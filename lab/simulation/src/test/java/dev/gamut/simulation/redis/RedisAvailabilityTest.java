@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Acknowledgement;
@@ -13,6 +14,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.Ticket;
+import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
@@ -120,6 +122,60 @@ final class RedisAvailabilityTest {
           assertEquals("1", other.ask("eval_ro", "return redis.call('get', 'created')", "0"));
           String denied = other.send("guest", other.command("get", "created")).received();
           assertTrue(denied.startsWith("NOPERM") || denied.startsWith("TRYAGAIN"), denied);
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 2", "false, 2", "true, 400"})
+  void watchesScriptsAndBlockingReadsNeedNoWrites(boolean killsLeader, int roundTripMillis) {
+    RedisScenario.run(
+        it -> {
+          Gateway leader = create(it, "sync");
+          Gateway node = it.after(leader);
+          assertEquals("1-1", node.ask("xadd", "s", "1-1", "f", "v"));
+          separate(it, roundTripMillis);
+          SimulatedMachine victim = (killsLeader ? leader : it.after(node)).machine();
+          victim.supervise(false);
+          victim.kill();
+          it.world.runFor(20 * SECOND);
+          var write = node.send("eval", "return redis.call('incr', 'n')", "0");
+          it.world.runFor(SECOND);
+          long limitNanos = 5 * SECOND + roundTripMillis * 20_000_000L;
+          probe(it, node, limitNanos, "", "eval", "return redis.call('get', 'created')", "0");
+          probe(it, node, limitNanos, "", "xread", "block", "0", "streams", "s", "0");
+          var blocked = node.send("xread", "block", "0", "streams", "s", "$");
+          Job watch = new Job.Watch(List.of(Bytes.utf8("created"), Bytes.utf8("missing")));
+          Resp versions = node.send(RedisHost.NODE, watch).reply();
+          it.await(() -> pendingCount == 0);
+          assertEquals(List.of(), failures);
+          Job exec =
+              new Job.Transaction(
+                  Job.Watch.result(assertInstanceOf(Resp.Bulk.class, versions).bytes()),
+                  List.of(node.command("get", "created")));
+          assertEquals("[1]", node.send(RedisHost.NODE, exec).received());
+          assertEquals("nil", node.ask("xread", "block", "15000", "streams", "s", "$"));
+          assertInstanceOf(Resp.Fault.class, write.reply());
+          victim.restart();
+          it.world.runFor(15 * SECOND);
+          assertEquals("2-1", node.ask("xadd", "s", "2-1", "f", "v"));
+          assertEquals("[s, [[2-1, [f, v]]]]", blocked.received());
+        });
+  }
+
+  @Test
+  void aScriptThatOnlyReadsOutlastsAStalledCommit() {
+    RedisScenario.run(
+        it -> {
+          Gateway leader = create(it, "sync");
+          Gateway node = it.after(leader);
+          it.world.runFor(3 * SECOND);
+          injection(it, Fault.PAUSE, it.after(node)).run();
+          var write = node.send("eval", "return redis.call('setnx', 'k', 1)", "0");
+          it.world.runFor(SECOND / 2);
+          probe(it, node, 5 * SECOND, "", "eval", "return redis.call('get', 'created')", "0");
+          it.await(() -> pendingCount == 0);
+          assertEquals(List.of(), failures);
+          assertTrue(write.received().startsWith("UNKNOWN"));
         });
   }
 

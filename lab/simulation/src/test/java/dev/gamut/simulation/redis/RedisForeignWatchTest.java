@@ -7,6 +7,7 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -19,12 +20,17 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.Tuning;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.data.Database;
+import dev.gamut.redis.executor.DirectRead;
+import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
 import dev.gamut.wire.CatalogChange;
@@ -249,6 +255,64 @@ final class RedisForeignWatchTest {
   void aWatchedKeyIsMissingWhileItsTableIs() {
     RedisScenario.run(
         it -> assertEquals("[OK]", exec(it.leader(), TABLE, 1, "set", "k", "1").received()));
+  }
+
+  @Test
+  void onlyATransactionThatWritesCreatesAWatchedTable() {
+    RedisScenario.run(
+        it -> {
+          Gateway node = it.leader();
+          assertEquals("[nil]", exec(node, TABLE, 1, "get", "k").received());
+          assertNull(node.host.catalog().table(OTHER_TABLE));
+          assertEquals("[OK]", exec(node, TABLE, 1, "set", "k", "1").received());
+          assertNotNull(node.host.catalog().table(OTHER_TABLE));
+        });
+  }
+
+  /// A client that has changed a watched key too late must come after the transaction.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void watchedKeysBeyondOneLogEntryAreCheckedAtomically(boolean overwrites) {
+    RedisScenario.run(
+        it -> {
+          create(it, otherTable("consensus"));
+          Gateway node = it.leader();
+          Table table = requireNonNull(node.host.catalog().table(TABLE));
+          Tuning tuning = new Tuning(Database.Layout.DEFAULT, 1 << 20, 128 << 10, 1 << 20);
+          Set<String> replies = new HashSet<>();
+          for (int round = 0; round < 12; round++) {
+            String key = "k" + round;
+            String prefix = key + "x".repeat(4_000);
+            List<ForeignWatch> watches =
+                IntStream.range(0, 200)
+                    .mapToObj(i -> Bytes.utf8(prefix + i))
+                    .map(each -> new ForeignWatch(OTHER_TABLE, each, Version.NONE, Bytes.EMPTY))
+                    .toList();
+            List<Job.Command> set = List.of(node.command("set", key, "1"));
+            Sent sent = node.send(RedisHost.NODE, new Job.Transaction(List.of(), set, watches));
+            it.world.runFor(SECOND / 500 * round * round);
+            it.write(putWatched(prefix + 35));
+            List<List<Resp>> reads = new ArrayList<>();
+            if (overwrites) {
+              it.put(Key.of(key), Value.document("2"));
+            } else {
+              List<Job> get = List.of(node.command("get", key));
+              DirectRead read = new DirectRead(node.host, node.commands, tuning, table);
+              node.host
+                  .loop()
+                  .post(() -> node.host.steps().start(() -> read.run(get, () -> {}), reads::add));
+              it.await(() -> !reads.isEmpty());
+            }
+            String reply = sent.received();
+            replies.add(reply);
+            if (overwrites) {
+              assertEquals("2", node.ask("get", key));
+            } else if (reads.getFirst().contains(Resp.NIL)) {
+              assertEquals("nil", reply);
+            }
+          }
+          assertEquals(Set.of("nil", "[OK]"), replies);
+        });
   }
 
   @Test

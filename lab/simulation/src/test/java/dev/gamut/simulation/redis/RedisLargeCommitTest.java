@@ -106,6 +106,29 @@ final class RedisLargeCommitTest {
         });
   }
 
+  /// Users can send such a batch, whereas only nodes can send one of a single table.
+  @Test
+  void aBatchThatSpansTablesIsNeverExemptFromTheValueLimit() {
+    RedisScenario.run(
+        it -> {
+          var _ = it.leader();
+          TableSpec other = TableSpec.consensus("other").withPartitions(1).withReplicas(3);
+          var _ = it.admin.await(new Call.CreateTable(other, SECOND));
+          it.limitValues(1_000);
+          it.put(RedisItems.PENDING, Value.text("forged"));
+          Condition always = new Condition.Always();
+          Condition fence = new Condition.Fenced(RedisItems.EXECUTOR_LOCK, 1 << 20, always);
+          Value large = Value.text("x".repeat(2_000));
+          List<Call.Part> parts =
+              List.of(
+                  Call.Part.of(new Call.Put(TABLE, UNAPPLIED, large, fence, TERMS)),
+                  new Call.Part(TABLE, RedisItems.PENDING, new Condition.Present(), null),
+                  new Call.Part("other", UNAPPLIED, new Condition.Absent(), null));
+          var _ = it.admin.await(new Call.Transact(parts, TERMS.withIntent(Intent.BATCH)));
+          assertNull(it.get(UNAPPLIED));
+        });
+  }
+
   @Test
   void aCommitSucceedsAlthoughConditionalWritesKeepChangingItsKey() {
     RedisScenario.run(
