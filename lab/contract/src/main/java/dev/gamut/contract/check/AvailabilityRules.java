@@ -10,19 +10,22 @@ import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
 import java.util.Collections;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/// Checks that a request succeeds if its quorum is connected (guarantee 30). The deadlines of the
-/// drivers enforce the time limit.
+/// Checks that a request succeeds in time if its quorum is connected (guarantee 30). Where the
+/// round trip is not known, only the deadlines of the drivers enforce the [TimeLimit].
 final class AvailabilityRules {
   private final Timeline timeline;
   private final Accesses accesses;
   private final Findings findings;
   private final RejectionRules rejections;
+  private final @Nullable TimeLimit limit;
 
   AvailabilityRules(Timeline timeline, Accesses accesses, Findings findings) {
     this.accesses = accesses;
     this.timeline = timeline;
     this.findings = findings;
+    limit = TimeLimit.of(timeline);
     rejections = new RejectionRules(timeline, findings);
   }
 
@@ -47,8 +50,9 @@ final class AvailabilityRules {
               + timeline.settings(call).getFirst().strategy()
               + (hasFailed ? ".failed" : ".served"));
     }
+    boolean isServed = !hasFailed && (limit == null || !limit.isExceededBy(call));
     if (timeline.durability().isExceeded(call)
-        || (hasFailed
+        || (!isServed
             && (mayBeRetry(call)
                 || mayLackLossReport(call)
                 || isContended(call)
@@ -57,10 +61,10 @@ final class AvailabilityRules {
                 || accesses.mayHaveLostPast(call)))) {
       return;
     }
-    String failure = "the " + kind(call) + " failed ";
+    String failure = "the " + kind(call) + (hasFailed ? " failed " : " took too long ");
     if (faults.isEmpty()) {
       findings.require(
-          !hasFailed, Guarantee.AVAILABILITY, failure + "without a fault", item.key(), call);
+          isServed, Guarantee.AVAILABILITY, failure + "without a fault", item.key(), call);
     } else if (usesTable || call.usesLock() || call.request() instanceof Request.NewClient) {
       boolean isStable =
           faults.stream()
@@ -71,7 +75,7 @@ final class AvailabilityRules {
         findings.coveredIf(call.usesLock(), Situation.LOCK_DURING_FAULTS);
         findings.coveredIf(call.queriesGlobalIndex(), Situation.GLOBAL_INDEX_DURING_FAULTS);
         findings.require(
-            !hasFailed,
+            isServed,
             Guarantee.AVAILABILITY,
             failure
                 + (isStable ? "" : "just after a fault began, ")

@@ -1,6 +1,7 @@
 package dev.gamut.contract.driver;
 
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 
@@ -41,6 +42,11 @@ public interface Target {
   /// Returns the largest difference between the clocks of two nodes.
   default long skewNanos() {
     return 1_000_000_000L;
+  }
+
+  /// Returns the longest round trip, if only the cluster and the network can delay a call.
+  default OptionalLong roundTripNanos() {
+    return OptionalLong.empty();
   }
 
   /// Returns whether the load should end before its planned duration.

@@ -69,7 +69,7 @@ public final class Generator {
       target.runAll(finalReads());
       return new Recording(
           tables.keySet().stream().map(ScratchTable::history).toList(),
-          new Environment(target.sites(), faults, target.skewNanos()));
+          new Environment(target.sites(), faults, target.skewNanos(), target.roundTripNanos()));
     } finally {
       target.progress("dropping tables");
       target.runAll(tables.values().stream().<Runnable>map(each -> each::drop).toList());

@@ -3,10 +3,17 @@ package dev.gamut.contract.history;
 import dev.gamut.contract.driver.Fault;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /// What the checker knows besides the calls: the sites of the nodes, the faults and the clock skew.
-public record Environment(SortedMap<String, String> sites, List<Fault> faults, long skewNanos) {
+///
+/// @param roundTripNanos the longest round trip, if the durations of calls are to be checked
+public record Environment(
+    SortedMap<String, String> sites,
+    List<Fault> faults,
+    long skewNanos,
+    OptionalLong roundTripNanos) {
   /// A time after every call, to which durations can be added without overflow.
   public static final long NEVER = Long.MAX_VALUE / 4;
 

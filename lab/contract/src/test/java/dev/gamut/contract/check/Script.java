@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +33,7 @@ final class Script {
   long session;
   long time;
   long duration = 1;
+  OptionalLong roundTripNanos = OptionalLong.empty();
   int quorum;
   String version = "";
   Status status = Status.OK;
@@ -172,7 +174,10 @@ final class Script {
     return ContractChecker.check(
         new TableHistory("t", settings, calls),
         new Environment(
-            new TreeMap<>(Map.of("n1", "a", "n2", "b", "n3", "c")), faults, 1000 * MILLI));
+            new TreeMap<>(Map.of("n1", "a", "n2", "b", "n3", "c")),
+            faults,
+            1000 * MILLI,
+            roundTripNanos));
   }
 
   /// Asserts that the history is correct so far, and that the given calls violate a guarantee.

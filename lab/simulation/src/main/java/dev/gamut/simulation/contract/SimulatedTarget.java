@@ -34,6 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -239,6 +240,11 @@ final class SimulatedTarget implements Target {
   @Override
   public long skewNanos() {
     return (skewMillis + 82) * MILLI;
+  }
+
+  @Override
+  public OptionalLong roundTripNanos() {
+    return OptionalLong.of(topology.roundTripNanos());
   }
 
   @Override

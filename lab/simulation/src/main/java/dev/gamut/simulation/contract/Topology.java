@@ -65,6 +65,10 @@ record Topology(Shape shape, int nodes, int sites, int special, long delayNanos,
     return LinkProfile.remote(LOCAL_NANOS + nanos);
   }
 
+  long roundTripNanos() {
+    return 2 * (LOCAL_NANOS + delayNanos);
+  }
+
   /// Returns the time within which an available request succeeds: five seconds and 20 round trips.
   Duration deadline() {
     return Duration.ofSeconds(5).plusNanos(40 * delayNanos);
