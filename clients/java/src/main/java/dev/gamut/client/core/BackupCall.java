@@ -113,6 +113,10 @@ public sealed interface BackupCall extends Call {
       TableId table, Bytes from, long epoch, NodeId node, ReadChangedKeys read, long timeoutNanos)
       implements BackupCall {}
 
+  /// Like [Call.GetStatus], but waits only briefly for each node, because a frozen one would use up
+  /// the whole timeout. A node without a status may therefore only be slow.
+  record ProbeMembers(long timeoutNanos) implements BackupCall {}
+
   /// Reads the backup schedule and its status. The reply is a catalog that contains them.
   record GetSchedule(long timeoutNanos) implements BackupCall {}
 

@@ -119,8 +119,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   /// Takes the snapshot like [#openNamed], within the given time.
   public void openCurrent(@Nullable List<String> names, long openNanos)
       throws InterruptedException {
-    // An incremental backup does not ask a node again that was down at the start.
-    List<Reply.MemberStatus> members = isBackup ? client.members() : client.responsiveMembers();
+    List<Reply.MemberStatus> members = client.responsiveMembers();
     requireSupported(members);
     long cut = client.randomId() | 1;
     Reply reply = client.ask(new BackupCall.OpenViews(names, cut, isBackup, openNanos));
@@ -134,6 +133,10 @@ public final class ClusterSnapshot implements AutoCloseable {
       if (table(name) == null) {
         omissions.add(name, null, DROPPED);
       }
+    }
+    // An incremental backup does not ask a node again that was down at the start.
+    if (isBackup && ReplicaScans.needsOthers(selected(opened.catalog(), names), members)) {
+      members = client.members();
     }
     replicas = new ReplicaScans(client, members, omissions);
     var unused =

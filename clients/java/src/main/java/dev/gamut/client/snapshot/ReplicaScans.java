@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.ReplicaCoverage;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
 import dev.gamut.model.Catalog;
@@ -59,6 +60,21 @@ public final class ReplicaScans implements AutoCloseable {
         .toList();
   }
 
+  /// Returns whether a complete read of the tables needs a node that did not report its status.
+  static boolean needsOthers(List<Table> tables, List<Reply.MemberStatus> members) {
+    List<NodeId> down = down(members);
+    for (Table table : tables) {
+      for (PartitionDescriptor partition : table.partitions()) {
+        if (partition.isLeaderless()
+            && !new ReplicaCoverage(table.spec(), partition)
+                .isComplete(down, partition.replicas())) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
   public List<NodeId> down() {
     return down;
   }
@@ -71,7 +87,8 @@ public final class ReplicaScans implements AutoCloseable {
     }
     if (ofAllSites == null) {
       ofAllSites = client.openForAllSites();
-      down = down(ofAllSites.members());
+      List<Reply.MemberStatus> members = ofAllSites.responsiveMembers();
+      down = down(needsOthers(List.of(table), members) ? ofAllSites.members() : members);
     }
     return ofAllSites;
   }
@@ -117,7 +134,8 @@ public final class ReplicaScans implements AutoCloseable {
           if (isGone(through, table)) {
             break;
           }
-          down = down(through.members());
+          boolean isComplete = merged != null && merged.isComplete();
+          down = down(isComplete ? through.responsiveMembers() : through.members());
         }
         if (merged == null || !(merged.isComplete() || isIncomplete)) {
           boolean maySettle =

@@ -1,5 +1,6 @@
 package dev.gamut.client.snapshot;
 
+import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /// The connection through which a snapshot is taken and read. Thread-safe.
 public interface SnapshotCalls extends AutoCloseable {
@@ -33,11 +33,9 @@ public interface SnapshotCalls extends AutoCloseable {
 
   List<Reply.MemberStatus> members() throws InterruptedException;
 
-  /// Like [#members], but waits only briefly, because a frozen node would use up the whole timeout.
-  /// A node without a status may therefore only be slow.
+  /// Like [#members], but a node without a status may only be slow: see [BackupCall.ProbeMembers].
   default List<Reply.MemberStatus> responsiveMembers() throws InterruptedException {
-    long nanos = Math.min(timeoutNanos(), TimeUnit.SECONDS.toNanos(2));
-    return ask(new Call.GetStatus(nanos)) instanceof Reply.Statuses found
+    return ask(new BackupCall.ProbeMembers(timeoutNanos())) instanceof Reply.Statuses found
         ? found.members()
         : members();
   }

@@ -160,7 +160,9 @@ public final class BackupRun {
   private void warnOfFailovers(List<Table> tables, Consumer<String> progress)
       throws InterruptedException {
     List<Reply.MemberStatus> members =
-        tables.stream().anyMatch(ClusterSnapshot::isAsynchronous) ? client.members() : List.of();
+        tables.stream().anyMatch(ClusterSnapshot::isAsynchronous)
+            ? client.responsiveMembers()
+            : List.of();
     for (Table table : tables) {
       ClusterSnapshot.failovers(table, members)
           .forEach(loss -> progress.accept("warning: table " + table.name() + ": " + loss));

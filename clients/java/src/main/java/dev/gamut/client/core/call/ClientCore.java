@@ -361,6 +361,7 @@ public final class ClientCore {
       case BackupCall.GetSchedule unused ->
           changes.readUsers(asked, Operation.NewestCatalog.WITH_BACKUPS);
       case Call.GetStatus unused -> StatusRun.start(dispatcher, asked, view);
+      case BackupCall.ProbeMembers unused -> StatusRun.start(dispatcher, asked, view);
       case BackupCall.OpenViews of -> CutRun.start(dispatcher, loop, asked, of, this::submit);
       case BackupCall.ReadView of -> ViewCalls.read(dispatcher, asked, of);
       case BackupCall.ReadViewAt of -> ViewCalls.read(dispatcher, asked, of);

@@ -86,6 +86,7 @@ final class CutPlan {
 
   void note(List<Reply.MemberStatus> members) {
     hasStatuses = true;
+    statuses.clear();
     for (Reply.MemberStatus each : members) {
       NodeStatus status = each.status();
       if (status != null) {

@@ -70,6 +70,9 @@ final class CutRun {
   private final long deadlineNanos;
   private final BiConsumer<Call, Consumer<Reply>> client;
 
+  /// Whether homes in other tables are waited for. They matter only if a transaction is in doubt.
+  private boolean awaitsHomes;
+
   private CutRun(
       OperationDispatcher dispatcher,
       Loop loop,
@@ -167,6 +170,7 @@ final class CutRun {
     private Reply.@Nullable Failed rejection;
 
     private boolean mayImprove;
+    private boolean isInDoubt;
 
     Attempt(CutPlan plan, long cut) {
       this.plan = plan;
@@ -174,13 +178,18 @@ final class CutRun {
     }
 
     @Nullable Reply run(boolean isLast) {
-      if (!areAllLed()) {
-        Reply statuses = ask(new Call.GetStatus(Math.min(STATUS_NANOS_MAX, timeLeft() / 4 + 1)));
-        if (!(statuses instanceof Reply.Statuses(List<Reply.MemberStatus> members))) {
+      awaitsHomes |= isLast;
+      if (!areNeededLed()) {
+        Reply statuses = noteStatuses(new BackupCall.ProbeMembers(timeLeft() / 4 + 1));
+        if (needed().stream().anyMatch(each -> plan.outage(each.descriptor()) != null)) {
+          // An outage ends the call, so slow nodes get more time.
+          statuses =
+              noteStatuses(new Call.GetStatus(Math.min(STATUS_NANOS_MAX, timeLeft() / 4 + 1)));
+        }
+        if (!(statuses instanceof Reply.Statuses)) {
           return statuses;
         }
-        plan.note(members);
-        probe(plan.all());
+        probe(reachable(plan.all()));
       }
       if (probeNanos > STEP_NANOS / 2) {
         // The first probe may have waited for a connection or an election, and would prolong the
@@ -198,6 +207,7 @@ final class CutRun {
               ? newest
               : null;
       verify(after == null ? null : new CutPlan(after, call.tables()));
+      awaitsHomes |= isInDoubt;
       if (rejection == null && (isLast || !mayImprove)) {
         return new Reply.Views(plan.catalog, views, gaps);
       }
@@ -210,11 +220,34 @@ final class CutRun {
       return rejection;
     }
 
-    /// Returns whether all leaders respond promptly, so that no other node has to be waited for.
-    private boolean areAllLed() {
+    private List<Partition> needed() {
+      return awaitsHomes ? plan.all() : plan.viewed;
+    }
+
+    private Reply noteStatuses(Call request) {
+      Reply reply = ask(request);
+      if (reply instanceof Reply.Statuses(List<Reply.MemberStatus> members)) {
+        plan.note(members);
+      }
+      return reply;
+    }
+
+    /// Returns whether the needed leaders respond promptly. Other homes that do not are not held.
+    private boolean areNeededLed() {
       long nanos =
           steps.await(answer -> answer.accept(dispatcher.channels().withRoundTrips(STEP_NANOS, 3)));
-      return sendProbes(plan.all(), nanos).stream().allMatch(Reply.Read.class::isInstance);
+      List<Partition> all = plan.all();
+      List<Reply> replies = sendProbes(all, nanos);
+      Set<PartitionId> needed = new TreeSet<>(ids(needed()));
+      boolean areLed = true;
+      for (int i = 0; i < all.size(); i++) {
+        if (needed.contains(all.get(i).id())) {
+          areLed &= replies.get(i) instanceof Reply.Read;
+        } else {
+          check(all.get(i), replies.get(i));
+        }
+      }
+      return areLed;
     }
 
     /// Sends a step that has no effect, and that only a leader with a majority responds to.
@@ -354,7 +387,8 @@ final class CutRun {
               failures.containsKey(home)
                   ? "is unavailable: " + failures.get(home)
                   : "belongs to a table that was recently created, dropped or replaced");
-      gap(partition, reason, down.contains(home));
+      gap(partition, reason, awaitsHomes && down.contains(home));
+      isInDoubt = true;
     }
 
     private void gap(Partition partition, String reason, boolean isLasting) {

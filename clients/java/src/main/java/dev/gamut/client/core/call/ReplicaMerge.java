@@ -46,7 +46,7 @@ final class ReplicaMerge {
   private final TableSpec spec;
   private final PartitionDescriptor partition;
   private final EpochCheck epoch;
-  private final List<Result.ReplicaPage> pages = new ArrayList<>();
+  private final Map<NodeId, Result.ReplicaPage> pages = new TreeMap<>();
   private final List<NodeId> unread = new ArrayList<>();
   private final Set<NodeId> settled = new TreeSet<>();
   private Reply failure = Reply.Failed.of(Failure.Reason.UNAVAILABLE, "no replica responded");
@@ -164,7 +164,10 @@ final class ReplicaMerge {
     }
     try {
       return new Reply.MergedPage(
-          merged(), unread, List.copyOf(settled), coverage.isComplete(unread, settled));
+          merged(List.copyOf(pages.values())),
+          unread,
+          List.copyOf(settled),
+          coverage.isComplete(unread, settled));
     } catch (MalformedException e) {
       return Reply.Failed.of(
           Failure.Reason.UNAVAILABLE, "a node sent an invalid key: " + e.getMessage());
@@ -177,23 +180,35 @@ final class ReplicaMerge {
       (call.skipped().contains(node) || partition.isRebuilding(node) ? unread : nodes).add(node);
     }
     ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
-    List<Reply> replies =
-        steps.awaitAll(
-            nodes,
-            (node, answer) ->
-                dispatcher.submit(
-                    table.spec(call.from(), scan(node), terms, deadlineNanos).at(node), answer));
-    for (int i = 0; i < nodes.size(); i++) {
-      if (replies.get(i) instanceof Reply.Part(Result.ReplicaPage page)) {
-        pages.add(page);
-        if (page.isSettled()) {
-          settled.add(nodes.get(i));
-        }
-      } else {
-        unread.add(nodes.get(i));
-        failure = replies.get(i) instanceof Reply.Failed failed ? failed : failure;
+    List<NodeId> omitted =
+        steps.await(
+            done ->
+                new ReplicaRound(dispatcher, this::hasEnoughPages, done)
+                    .start(
+                        nodes,
+                        node -> table.spec(call.from(), scan(node), terms, deadlineNanos).at(node),
+                        this::received));
+    unread.addAll(omitted);
+    unread.sort(null);
+  }
+
+  private void received(NodeId node, Reply reply) {
+    if (reply instanceof Reply.Part(Result.ReplicaPage page)) {
+      pages.put(node, page);
+      if (page.isSettled()) {
+        settled.add(node);
       }
+    } else {
+      unread.add(node);
+      failure = reply instanceof Reply.Failed failed ? failed : failure;
     }
+  }
+
+  /// Returns whether the pages so far have every acknowledged write.
+  private boolean hasEnoughPages() {
+    List<NodeId> missing =
+        partition.participants().stream().filter(node -> !pages.containsKey(node)).toList();
+    return new ReplicaCoverage(spec, partition).isComplete(missing, settled);
   }
 
   private Operation scan(NodeId node) {
@@ -209,11 +224,11 @@ final class ReplicaMerge {
         withMarkers);
   }
 
-  private Reply.Page merged() throws MalformedException {
+  private Reply.Page merged(List<Result.ReplicaPage> all) throws MalformedException {
     Bytes end = null;
     Set<Bytes> keys = new TreeSet<>();
     List<Map<Bytes, Item>> stored = new ArrayList<>();
-    for (Result.ReplicaPage page : pages) {
+    for (Result.ReplicaPage page : all) {
       end = ScanPlan.earlier(end, page.page().next());
       SortedMap<Bytes, Item> items = new TreeMap<>();
       page.page().items().forEach(each -> items.put(each.encodedKey(), each.item()));
@@ -226,8 +241,8 @@ final class ReplicaMerge {
         break;
       }
       Item item = Item.NOTHING;
-      for (int i = 0; i < pages.size(); i++) {
-        item = item.merge(filled(stored.get(i).get(key), pages.get(i).known()));
+      for (int i = 0; i < all.size(); i++) {
+        item = item.merge(filled(stored.get(i).get(key), all.get(i).known()));
       }
       ConflictPolicy policy = spec.quorums().conflict();
       Item shown = policy.shown(policy == ConflictPolicy.LAST_WRITER_WINS ? item.latest() : item);

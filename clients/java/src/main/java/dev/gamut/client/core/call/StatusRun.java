@@ -1,6 +1,7 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.channel.RequestChannel;
+import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.ErrorMessages;
@@ -12,6 +13,11 @@ import java.util.function.Consumer;
 
 /// Asks every node of the catalog how it is.
 final class StatusRun {
+  private static final long PROBE_NANOS = 1_500_000_000;
+
+  /// The timeout for a node that has not responded since it last failed to.
+  private static final long REPEATED_PROBE_NANOS = 250_000_000;
+
   private StatusRun() {}
 
   static void start(OperationDispatcher dispatcher, ClientCore.Asked asked, CatalogView view) {
@@ -22,12 +28,18 @@ final class StatusRun {
       Member member = members.get(i);
       Consumer<Reply.MemberStatus> part = statuses.part(i);
       RequestChannel channel = dispatcher.channels().at(member.address());
-      boolean isNew = !channel.isOpen() && channel.isInReach(dispatcher.now());
+      boolean isInReach = channel.isInReach(dispatcher.now());
+      boolean isNew = !channel.isOpen() && isInReach;
+      long deadline = asked.deadlineNanos();
+      if (asked.call() instanceof BackupCall.ProbeMembers) {
+        long nanos = isInReach ? PROBE_NANOS : REPEATED_PROBE_NANOS;
+        deadline = Math.min(deadline, dispatcher.now() + nanos);
+      }
       dispatcher.askNode(
           channel,
           new Operation.GetStatus(),
           // Callers choose a short timeout for unresponsive nodes, which distant ones would miss.
-          dispatcher.channels().withRoundTrips(asked.deadlineNanos(), isNew ? 4 : 1),
+          dispatcher.channels().withRoundTrips(deadline, isNew ? 4 : 1),
           reply -> part.accept(ErrorMessages.statusOf(member, reply)));
     }
   }

@@ -1,0 +1,109 @@
+package dev.gamut.client.core.call;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.channel.RequestChannel;
+import dev.gamut.channel.TimedTask;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.operation.CatalogView;
+import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.wire.Operation;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Sends a read to several nodes, and waits for all of them, except for those that are not needed
+/// and do not respond to a probe either. A node that is only slow to read its page is waited for.
+final class ReplicaRound extends TimedTask {
+  private static final long PAUSE_NANOS = 500_000_000;
+  private static final long PROBE_NANOS = 1_000_000_000;
+
+  private final OperationDispatcher dispatcher;
+  private final BooleanSupplier hasEnough;
+  private final Consumer<List<NodeId>> done;
+  private final Map<NodeId, PendingOperation> awaited = new TreeMap<>();
+
+  /// @param hasEnough whether the replies so far suffice
+  /// @param done receives the nodes that were omitted
+  ReplicaRound(
+      OperationDispatcher dispatcher, BooleanSupplier hasEnough, Consumer<List<NodeId>> done) {
+    this.dispatcher = dispatcher;
+    this.hasEnough = hasEnough;
+    this.done = done;
+  }
+
+  void start(
+      List<NodeId> nodes,
+      Function<NodeId, PendingOperation.Spec> read,
+      BiConsumer<NodeId, Reply> received) {
+    for (NodeId node : nodes) {
+      Consumer<Reply> answer =
+          reply -> {
+            awaited.remove(node);
+            received.accept(node, reply);
+            proceed();
+          };
+      awaited.put(node, dispatcher.prepare(read.apply(node), answer));
+    }
+    proceed();
+    List.copyOf(awaited.values()).forEach(dispatcher::submit);
+  }
+
+  private void proceed() {
+    if (awaited.isEmpty()) {
+      finish();
+    } else if (!dispatcher.isClosed() && hasEnough.getAsBoolean()) {
+      dispatcher.queue().set(this, fromNow(PAUSE_NANOS, 1));
+    }
+  }
+
+  @Override
+  public void fire(long nowNanos) {
+    List<NodeId> nodes = List.copyOf(awaited.keySet());
+    ResponseCollector<Boolean> responded = new ResponseCollector<>(nodes.size(), this::probed);
+    for (int i = 0; i < nodes.size(); i++) {
+      probe(nodes.get(i), responded.part(i));
+    }
+  }
+
+  private void probe(NodeId node, Consumer<Boolean> responded) {
+    CatalogView view = dispatcher.catalog().view();
+    RequestChannel channel = ViewCalls.node(dispatcher, node);
+    if (view == null || channel == null) {
+      responded.accept(false);
+      return;
+    }
+    dispatcher.askNode(
+        channel,
+        new Operation.GetCatalog(view.catalog().version()),
+        fromNow(PROBE_NANOS, channel.isOpen() ? 2 : 4),
+        reply -> responded.accept(reply instanceof Reply.Part));
+  }
+
+  private void probed(List<Boolean> responded) {
+    if (awaited.isEmpty()) {
+      return;
+    }
+    if (responded.contains(true)) {
+      proceed();
+    } else {
+      finish();
+    }
+  }
+
+  private long fromNow(long nanos, int roundTrips) {
+    return dispatcher.now() + dispatcher.channels().withRoundTrips(nanos, roundTrips);
+  }
+
+  private void finish() {
+    List<NodeId> omitted = List.copyOf(awaited.keySet());
+    dispatcher.queue().remove(this);
+    awaited.values().forEach(dispatcher::cancel);
+    awaited.clear();
+    done.accept(omitted);
+  }
+}
