@@ -34,16 +34,21 @@ final class ScanRun {
   /// The rows per request when those from before a reordering are skipped.
   private static final int FILTERED_COUNT_MIN = 1_000;
 
+  private static final long SLOW_PAGE_NANOS = 1_000_000_000;
+  private static final int WIDTH_MAX = 32;
+
   private final OperationDispatcher dispatcher;
   private final ScanPlan plan;
   private final ReadTerms terms;
   private final RequestShape stated;
+  private final long startNanos;
   private final long deadlineNanos;
   private final Consumer<Reply> done;
   private final List<PartitionId> without;
   private final boolean keysOnly;
   private final ArrayDeque<Step> steps = new ArrayDeque<>();
   private final List<Reply.Row> rows = new ArrayList<>();
+  private int completedSteps;
   private int countLeft;
   private long sizeLeft;
   private final int readers;
@@ -106,6 +111,7 @@ final class ScanRun {
             : RequestShape.Kind.SCAN;
     this.stated = RequestShape.of(kind, RequestShape.Guard.NONE, terms.level(), terms.quorum());
     this.readers = QuorumPage.readers(plan.table().table(), scan.terms());
+    this.startNanos = dispatcher.now();
     this.deadlineNanos = asked.deadlineNanos();
     this.done = asked.done();
     this.without = scan.page().without();
@@ -129,7 +135,7 @@ final class ScanRun {
   }
 
   private void proceed() {
-    while (steps.size() < plan.width() && unplanned != null) {
+    while (steps.size() < width() && unplanned != null) {
       plan(unplanned);
     }
     if (steps.isEmpty()) {
@@ -137,7 +143,7 @@ final class ScanRun {
       return;
     }
     Step head = steps.getFirst();
-    for (Step step : steps) {
+    for (Step step : List.copyOf(steps)) {
       // One behind the first asks once; what more it has may not be wanted on this page.
       if (step.isOpen() && (step == head || step.items.isEmpty())) {
         ask(step);
@@ -146,6 +152,13 @@ final class ScanRun {
         return;
       }
     }
+  }
+
+  /// A slow page reads ahead as many partitions as it has exhausted. Otherwise a sparse table would
+  /// cost it a round trip for each partition.
+  private int width() {
+    boolean isSlow = dispatcher.now() - startNanos > SLOW_PAGE_NANOS;
+    return Math.max(plan.width(), isSlow ? Math.min(completedSteps, WIDTH_MAX) : 1);
   }
 
   private void plan(Bytes from) {
@@ -274,6 +287,7 @@ final class ScanRun {
         break;
       }
       steps.removeFirst();
+      completedSteps++;
     }
     proceed();
   }
@@ -343,9 +357,9 @@ final class ScanRun {
     end(new Reply.Page(rows, next == null ? null : plan.token(position(next))));
   }
 
-  /// With how far the partitions got that were asked along with the first.
+  /// With how far the partitions got that were planned along with the first.
   private ScanPlan.Position position(Bytes next) {
-    for (Step step : steps) {
+    for (Step step : steps.stream().limit(plan.width()).toList()) {
       if (step.begin.compareTo(next) >= 0) {
         searched.add(step.begin, step.searchedTo());
       }
