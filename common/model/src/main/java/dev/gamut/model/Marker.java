@@ -35,9 +35,14 @@ public sealed interface Marker {
       return time.value() > 0 ? Frontier.ofRange(TIME_ORIGIN, 1, time.value()) : Frontier.EMPTY;
     }
 
+    /// Returns the timestamp that [#until] has put into a session's past, or zero.
+    public static HybridTime time(Frontier past) {
+      return new HybridTime(past.last(TIME_ORIGIN));
+    }
+
     /// Returns the [NameDots] in a session's past.
     public static Frontier names(Frontier past) {
-      return NameDots.among(past.minus(until(new HybridTime(past.last(TIME_ORIGIN)))));
+      return NameDots.among(past.minus(until(time(past))));
     }
 
     boolean supersedes(Item.Sibling sibling) {

@@ -103,16 +103,17 @@ final class ClockMonitor {
     List<NodeId> members = members();
     clocks.readOwn(ClockReading.own(clock.wall(), clock.monotonicNanos()), members);
     ClockReading agreed = clocks.agreed(members.size());
+    boolean isCertain = agreed != null && clocks.isCertain(agreed, members.size());
     long roundTripNanos = clocks.roundTripNanos();
     shards.forEach(
         shard -> {
           if (agreed != null) {
-            shard.time().follow(agreed);
+            shard.time().follow(agreed, isCertain);
           }
           shard.time().setRoundTrip(roundTripNanos);
         });
     if (agreed != null) {
-      say(clocks.wrong(agreed), clocks.isCertain(agreed, members.size()));
+      say(clocks.wrong(agreed), isCertain);
     }
   }
 

@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// @param ledger where it is listed
 /// @param areDeletesKnown false if a delete of the key may have gone unrecorded
 public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKnown) {
+  private static final long SKEW_MILLIS = 3_000;
+
   /// Returns a lost write of a table or of one of its predecessors. A loss report records deletes
   /// only until its table is replaced by a migration. Listing a single key adds the later ones.
   public static LostWrite of(Ledger ledger, Reply.Conflict loss, Table table) {
@@ -64,6 +66,12 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
   /// Returns whether an absent key was deleted after the loss, not by the write that won.
   private boolean wasDeletedSince() {
     return loss.wasDeletedSince() || Absence.of(loss.lost()) == Absence.LATER_WRITE;
+  }
+
+  /// Returns whether a wrong clock gave the winner its timestamp. Later writes can then have
+  /// earlier ones, after the key was deleted or the table was migrated.
+  private static boolean hasFutureWinner(Reply.Conflict loss) {
+    return loss.winner().time().millis() - loss.foundMillis() > SKEW_MILLIS;
   }
 
   /// Returns whether a later write has removed the winner, and revealed a value that add-wins hid.
@@ -115,7 +123,9 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
     private boolean isWrittenSince(Item.Sibling current, Reply.Conflict loss) {
       return switch (this) {
         case LOSSES -> isLater(current, loss.lost());
-        case CONFLICTS -> current.version().compareTo(loss.winner()) > 0;
+        case CONFLICTS ->
+            current.version().compareTo(loss.winner()) > 0
+                || (hasFutureWinner(loss) && !current.dot().equals(loss.winner().dot()));
       };
     }
   }
@@ -205,7 +215,7 @@ public record LostWrite(Ledger ledger, Reply.Conflict loss, boolean areDeletesKn
     if (!isOverwriting && current == null && wasDeletedSince()) {
       return new Restoration.DeletedSince();
     }
-    if (!isOverwriting && current == null && !areDeletesKnown) {
+    if (!isOverwriting && current == null && (!areDeletesKnown || hasFutureWinner(loss))) {
       return new Restoration.PossiblyDeleted();
     }
     Value value = lost.value().isTombstone() ? lost.value() : kept.writtenAt(nowMillis);

@@ -53,13 +53,15 @@ public final class CachedClock {
   }
 
   /// Goes by what the cluster's clocks show from now on.
-  public void follow(ClockReading agreed) {
+  ///
+  /// @param isCertain whether most clocks show that time
+  public void follow(ClockReading agreed, boolean isCertain) {
     corrected.follow(agreed, clock.wall(), clock.monotonicNanos());
     isRead = false;
-    isVerified = true;
+    isVerified = isCertain;
   }
 
-  /// Returns whether the clock has been compared with those of most nodes since the start.
+  /// Returns whether most nodes agreed on the time at the last comparison.
   public boolean isVerified() {
     return isVerified;
   }

@@ -155,6 +155,9 @@ public final class Leaderless {
 
   public void step(LeaderlessEvent event, Now now, List<LeaderlessEffect> effects) {
     state.begin(now, effects);
+    if (clock.correct(now)) {
+      antiEntropy.clockReset();
+    }
     switch (event) {
       case LeaderlessEvent.Put put -> put(put);
       case LeaderlessEvent.LookUpRetry recall -> deduplication.lookups().begin(recall, seen());
@@ -212,9 +215,7 @@ public final class Leaderless {
       state.add(LeaderlessEffect.WriteRefused.beginning(put.call()));
       return;
     }
-    Context context = put.context();
-    HybridTime after = context == null ? HybridTime.ZERO : context.time();
-    Version version = clock.acceptsFromClient(after, state.now()) ? give(after, state.now()) : null;
+    Version version = TokenStamps.assign(put, seen(), state);
     if (version == null) {
       state.add(LeaderlessEffect.WriteRefused.clockAhead(put.call()));
       return;
@@ -389,7 +390,7 @@ public final class Leaderless {
       state.send(from, new LeaderlessMessage.ClockSkewRejected(id, ahead));
       return;
     }
-    clock.adopt(stamp);
+    clock.observe(stamp, state.now());
     boolean isSeen = seen().covers(write.dot());
     if (isSeen || Defect.STORED_BEFORE_APPLIED.isPlanted()) {
       state.send(from, new LeaderlessMessage.WriteResponse(id));
@@ -429,6 +430,7 @@ public final class Leaderless {
               new LeaderlessEffect.WriteRefused(
                   of.call(), LeaderlessEffect.Reason.TOO_MANY_SIBLINGS));
         } else {
+          deduplication.applied(coordinated);
           writing.begin(of, coordinated);
         }
       }

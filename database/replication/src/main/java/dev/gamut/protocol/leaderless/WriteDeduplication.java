@@ -185,6 +185,15 @@ final class WriteDeduplication {
     return recentWrites.find(name, encodedKey);
   }
 
+  /// Records the final version of this replica's write, if its timestamp was raised.
+  void applied(Write write) {
+    Version version = write.sibling().version();
+    Version known = known(write.encodedKey(), write.sibling().name());
+    if (known != null && known.dot().equals(version.dot()) && !known.equals(version)) {
+      noteKept(write.encodedKey(), write.sibling());
+    }
+  }
+
   /// A write of this replica was not applied. Another attempt at it may have come meanwhile.
   void forget(Continuation.Write refused) {
     if (!Defect.COUNT_REFUSED_ATTEMPT.isPlanted()) {

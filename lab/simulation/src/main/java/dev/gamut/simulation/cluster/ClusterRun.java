@@ -254,9 +254,6 @@ public final class ClusterRun {
       }
     }
     nemesis.heal();
-    if (shape.mayHaveConvergentTables()) {
-      settling.passStampsAhead();
-    }
     String stuck = progress();
     // Conversion workers run on client machines here, and must reach every replica.
     clientPartitions.forEach(world.network()::mend);

@@ -20,7 +20,7 @@ record CompletionWait(
   /// Failed cutover attempts are retried with a backoff of up to 30 seconds.
   private static final long BOUND_SECONDS = 90;
 
-  /// A cutover waits until the target's clock has passed every timestamp of the source. It cannot
+  /// A cutover waits until the target's clock has passed the log of an ordered source. It cannot
   /// meet the bound if a wrong clock has shown a time that is still further ahead than this.
   private static final long CLOCK_AHEAD_MILLIS_MAX = 20_000;
 
@@ -33,7 +33,9 @@ record CompletionWait(
     List<String> pending = cluster.preconditions.pendingOperations();
     if (world.machines().stream()
         .anyMatch(each -> each.shownMillis() - world.wallMillis() > CLOCK_AHEAD_MILLIS_MAX)) {
-      pending.removeIf(operation -> operation.startsWith(PendingOperations.CONVERSION));
+      cluster.latest().tables().values().stream()
+          .filter(table -> !table.spec().strategy().hasQuorums())
+          .forEach(table -> pending.remove(PendingOperations.conversionOf(table)));
     }
     boolean converts = pending.stream().anyMatch(op -> op.startsWith(PendingOperations.CONVERSION));
     boolean hasSmallPages = limits.pageCount() < ReplicaLimits.DEFAULT.pageCount();

@@ -1,11 +1,15 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.Table;
 import dev.gamut.simulation.invariant.CatalogRules;
 import dev.gamut.simulation.invariant.FeedEquality;
 import dev.gamut.simulation.invariant.FrontierGrowth;
 import dev.gamut.simulation.invariant.IndexEquality;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -66,19 +70,32 @@ final class ConvergenceWait {
 
   /// Waits for the replicas of a leaderless table to converge.
   @Nullable String convergence() {
-    return waitFor(cluster::divergence, CONVERGED_WITHIN_NANOS);
+    return waitForCollection(
+        table ->
+            table.spec().strategy().hasQuorums() ? cluster.convergence.difference(table) : null);
   }
 
-  /// A stamp of a leaderless table that is ahead of the true time, because a clock was wrong, is
-  /// believed only when its time has come: until then it holds up its key, or the replica that gave
-  /// it. So the time of day passes the latest that any clock has shown. Who waits for something
-  /// else is found out.
-  void passStampsAhead() {
-    long ahead = 0;
-    for (SimulatedMachine machine : world.machines()) {
-      ahead = Math.max(ahead, machine.shownMillis() - world.wallMillis());
+  /// If only garbage remains that may be waiting for a future timestamp, passes that time.
+  private @Nullable String waitForCollection(Function<Table, @Nullable String> look) {
+    String wrong = waitFor(() -> cluster.inAnyTable(look), CONVERGED_WITHIN_NANOS);
+    long shownMillis =
+        world.machines().stream().mapToLong(SimulatedMachine::shownMillis).max().orElse(0);
+    Function<Table, @Nullable String> withoutGarbage =
+        table ->
+            mayRetainGarbage(table) ? cluster.convergence.disagreement(table) : look.apply(table);
+    if (wrong == null
+        || shownMillis - world.wallMillis() < 1_000
+        || cluster.inAnyTable(withoutGarbage) != null) {
+      return wrong;
     }
-    world.skip(ahead);
+    world.skip(shownMillis - world.wallMillis());
+    return waitFor(() -> cluster.inAnyTable(look), CONVERGED_WITHIN_NANOS);
+  }
+
+  private static boolean mayRetainGarbage(Table table) {
+    Quorums quorums = table.spec().quorums();
+    return quorums.conflict() == ConflictPolicy.ADD_WINS
+        || (quorums.sloppy() && quorums.conflict() == ConflictPolicy.LAST_WRITER_WINS);
   }
 
   /// Waits until nothing is locked or recorded of transactions any more.
@@ -88,11 +105,7 @@ final class ConvergenceWait {
 
   /// Waits until indexes are built, and what has expired is gone.
   @Nullable String indexes() {
-    return waitFor(this::unfinishedIndex, CONVERGED_WITHIN_NANOS);
-  }
-
-  private @Nullable String unfinishedIndex() {
-    return cluster.inAnyTable(table -> indexes.unfinished(table, world.wallMillis()));
+    return waitForCollection(table -> indexes.unfinished(table, world.wallMillis()));
   }
 
   /// Which index is not what its items say, which replica has lost what it had seen, or what no

@@ -78,7 +78,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
   final StoredReplicas replicas;
   final Preconditions preconditions;
   private final ReplicaEquality equality;
-  private final Convergence convergence;
+  final Convergence convergence;
   final ForwardedRequests forwarded;
 
   private final NodeExits exits = new NodeExits(this::latest);

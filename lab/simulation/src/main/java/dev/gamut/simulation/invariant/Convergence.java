@@ -61,6 +61,26 @@ public record Convergence(StoredReplicas replicas, boolean lossy) {
     return null;
   }
 
+  /// Returns how the replicas differ apart from garbage collection, or null.
+  public @Nullable String disagreement(Table table) {
+    return StoredReplicas.first(
+        table,
+        (partition, node) -> {
+          Home first = home(partition.replicas().getFirst(), partition);
+          Home other = home(node, partition);
+          return first == null || other == null
+              ? "a replica of " + partition.id() + " is down"
+              : between(permanentValues(first), permanentValues(other), partition);
+        });
+  }
+
+  private static Home permanentValues(Home home) {
+    SortedMap<Bytes, Item> items = new TreeMap<>(home.items());
+    items.replaceAll((_, item) -> new Item(item.at(Long.MAX_VALUE - 1).live(), Frontier.EMPTY));
+    items.values().removeIf(Item::isNothing);
+    return new Home(home.node(), home.seen(), items);
+  }
+
   /// What a handoff node still holds.
   private @Nullable String kept(PartitionDescriptor partition) {
     for (NodeId node : partition.peers().fallbacks()) {

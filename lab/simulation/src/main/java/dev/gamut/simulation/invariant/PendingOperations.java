@@ -24,6 +24,11 @@ public final class PendingOperations {
     return operation.matches("(a replica move|the join|the resize|the removal) of .*");
   }
 
+  /// Returns the description of a table's conversion.
+  public static String conversionOf(Table source) {
+    return CONVERSION + name(source);
+  }
+
   static List<String> in(Catalog catalog) {
     List<String> pending = new ArrayList<>();
     catalog.dropped().forEach(table -> pending.add("the drop of table " + name(table)));
@@ -35,7 +40,7 @@ public final class PendingOperations {
     for (Table table : catalog.tables().values()) {
       Table target = catalog.copyOf(table);
       if (target != null && !mayAwaitConsent(table, target)) {
-        pending.add(CONVERSION + name(table));
+        pending.add(conversionOf(table));
       }
       if (TableCopy.unlocking(table.spec()) != 0) {
         pending.add("the unlocking of table " + name(table) + " after an aborted cutover");

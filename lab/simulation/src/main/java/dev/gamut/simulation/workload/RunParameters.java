@@ -130,13 +130,6 @@ public record RunParameters(
     return strategy.isReplicated() && nodes > replicas * sites() && !serverTimes;
   }
 
-  /// Returns whether some workload can create a leaderless or multi-leader table.
-  public boolean mayHaveConvergentTables() {
-    return strategy.hasQuorums()
-        || Stream.of(Workload.CHANGING_TABLES, Workload.CONVERTED_TABLES, Workload.HASTY_OPERATOR)
-            .anyMatch(beside::contains);
-  }
-
   /// Whether nodes join and leave.
   public boolean hasNodesThatJoin(SimulatedWorld world) {
     return strategy.isReplicated() && has(world, Workload.NODES_THAT_JOIN);

@@ -76,7 +76,7 @@ final class WrongClockTest {
   }
 
   @Test
-  void aReplicaWithAFutureTimestampRedirectsWrites() {
+  void aReplicaWithAFutureTimestampAcceptsWrites() {
     ThreeSites sites = new ThreeSites();
     Quorums one = TWO.with(3, 1);
     List<TableSpec> tables =
@@ -129,7 +129,7 @@ final class WrongClockTest {
   }
 
   @Test
-  void aWriteIsRetriedWhileItsSessionIsAheadOfTheClock() {
+  void aWriteSucceedsWhileItsSessionIsAheadOfTheClock() {
     ThreeSites sites = new ThreeSites();
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO));
     HybridTime ahead = HybridTime.ofMillis(sites.world.wallMillis() + 3_000);
@@ -140,7 +140,7 @@ final class WrongClockTest {
         sites.client,
         new Call.Put("t", Key.of("k"), Value.text("v"), new Condition.Always(), terms));
 
-    assertTrue(session.token().stamp().compareTo(ahead) > 0);
+    assertEquals("v", sites.read("t", "k"));
   }
 
   private static final class Scenario {

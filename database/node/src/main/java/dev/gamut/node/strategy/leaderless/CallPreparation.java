@@ -52,9 +52,12 @@ final class CallPreparation {
     this.undated = new UndatedWrites(host, polls, core, machine.sequences(), machine.copyRecords());
     this.unseen = new UnseenAttempts(host, shared, items, polls);
     this.execute = execute;
-    this.pastReads = new SessionPastReads(host, machine, replica, polls, this::resume);
+    this.pastReads =
+        new SessionPastReads(host, machine, core.clock(), replica, polls, this::resume);
     core.antiEntropy().leases().watch(machine::crowdedWrites);
     core.clock().setVerification(host::isClockVerified);
+    core.clock().setStored(machine.stamps()::latest);
+    shared.log().limitTime(core.clock()::last);
     core.setRoundTrip(() -> host.withRoundTrips(0, 1));
     core.setUsedNumbers(
         name ->

@@ -8,15 +8,14 @@ import dev.gamut.protocol.leaderless.state.HybridClock;
 import dev.gamut.wire.Operation;
 import java.util.List;
 
-/// Redirects the writes of a replica that stores a future timestamp. It cannot coordinate them,
-/// because their timestamps would be later still.
+/// Redirects the writes of a replica whose hybrid clock is in the future, until it is reset.
 final class ClockRedirect {
   private ClockRedirect() {}
 
   /// Redirects a write to a reachable replica of the same site, or returns false.
   static boolean turnAway(NodeCall call, HybridClock clock, ReplicaHost host, QuorumRounds rounds) {
     if (!(call.request().operation() instanceof Operation.Write)
-        || clock.aheadMillis(clock.last(), host.now()) <= 0) {
+        || clock.excessMillis(clock.last(), host.now()) <= 0) {
       return false;
     }
     List<NodeId> peers =

@@ -137,7 +137,7 @@ final class CopyParticipant {
         stamp = item == null ? stamp : later(stamp, item.time());
       }
     }
-    replica.core().clock().adopt(stamp);
+    replica.core().clock().observe(stamp, host.now());
     replica
         .log()
         .ask(

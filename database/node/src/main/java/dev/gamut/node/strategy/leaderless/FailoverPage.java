@@ -23,6 +23,7 @@ import dev.gamut.node.strategy.replica.KeyListReader;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,9 @@ final class FailoverPage {
 
   /// The first records of the page, as far as they are below the floor.
   private final List<ChangeRecord> records = new ArrayList<>();
+
+  /// The records of writes that this replica coordinated after the failover.
+  private final BitSet ownLaterRecords = new BitSet();
 
   private final SortedSet<Bytes> suspect = new TreeSet<>();
   private final Map<Bytes, Item> current = new HashMap<>();
@@ -93,6 +97,10 @@ final class FailoverPage {
       // Such a record can be that of a marker, which must not cause another one.
       boolean isNewOwnWrite =
           isNew(record.time()) && addsOwnDot(requireNonNull(record.seen()), after.dots());
+      ownLaterRecords.set(
+          records.size() - 1,
+          record.time().millis() >= floor.failoverMillis()
+              && addsOwnDot(requireNonNull(record.seen()), after.dots()));
       if (!isNewOwnWrite) {
         record.changes().stream().filter(this::isOld).forEach(old -> suspect.add(old.encodedKey()));
       }
@@ -104,8 +112,13 @@ final class FailoverPage {
         .anyMatch(own -> after.last(own) > before.last(own));
   }
 
+  /// A future timestamp does not show when its write happened.
+  private boolean isFuture(HybridTime time) {
+    return markers.core().clock().isFuture(time, markers.host().now());
+  }
+
   private boolean isNew(HybridTime time) {
-    return time.millis() - SKEW_MILLIS > floor.failoverMillis();
+    return time.millis() - SKEW_MILLIS > floor.failoverMillis() && !isFuture(time);
   }
 
   /// A newer write changes its key on every replica, after all positions from before the failover.
@@ -172,7 +185,7 @@ final class FailoverPage {
         boolean fits = current.containsKey(key) && growth <= Math.max(0, room);
         room -= fits ? growth : 0;
         changes.add(fits ? latest : change);
-        if (!(fits && hasFloor) && !isDeliveredAgain(item)) {
+        if (!(fits && hasFloor) && !isDeliveredAgain(item, ownLaterRecords.get(i))) {
           redelivered.add(key);
         }
       }
@@ -184,11 +197,12 @@ final class FailoverPage {
   }
 
   /// Returns whether an item has a write or marker that follows the reader's earlier positions.
-  private boolean isDeliveredAgain(Item item) {
+  private boolean isDeliveredAgain(Item item, boolean isOwnLaterRecord) {
     for (Version marker : Markers.redeliveries(item)) {
       boolean isOwnAndLater =
           Origins.owner(marker.dot().origin()) == origin
-              && marker.time().millis() >= floor.failoverMillis();
+              && marker.time().millis() >= floor.failoverMillis()
+              && (isOwnLaterRecord || !isFuture(marker.time()));
       if (isOwnAndLater || isNew(marker.time()) || !floor.dots().covers(marker.dot())) {
         return true;
       }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /// The log of one replica of a leaderless partition: its own, which nobody else sees. What is
 /// appended in a turn is durable as one batch, then applied, and then whoever appended it goes on.
@@ -41,6 +42,7 @@ final class LeaderlessLog {
   private List<LogEntry> turn = new ArrayList<>();
   private long lastIndex;
   private HybridTime lastTime;
+  private Supplier<HybridTime> timeLimit = () -> new HybridTime(Long.MAX_VALUE);
   private long firstIndex;
   private long backlogBytes;
   private boolean closed;
@@ -70,6 +72,7 @@ final class LeaderlessLog {
     LogEntry last = start.unapplied().isEmpty() ? null : start.unapplied().getLast();
     lastIndex = last == null ? start.applied().index() : last.index();
     lastTime = last == null ? start.applied().time() : last.time();
+    machine.stamps().applying(start.applied().time());
     recoveredIndex = lastIndex;
     firstIndex = start.firstIndex();
     turn.addAll(start.unapplied());
@@ -88,6 +91,11 @@ final class LeaderlessLog {
   /// Has somebody hear each time more is applied, after those who had appended it.
   void listen(Runnable newListener) {
     listener = newListener;
+  }
+
+  /// Limits the time of new entries, so that a future timestamp ends no retention period.
+  void limitTime(Supplier<HybridTime> clock) {
+    timeLimit = clock;
   }
 
   /// Applies what the last process left.
@@ -157,6 +165,8 @@ final class LeaderlessLog {
 
   private LogEntry next(HybridTime stamp, Bytes payload) {
     lastTime = stamp.compareTo(lastTime) > 0 ? stamp : lastTime;
+    HybridTime limit = timeLimit.get();
+    lastTime = lastTime.compareTo(limit) > 0 ? limit : lastTime;
     return new LogEntry(++lastIndex, 1, lastTime, payload);
   }
 

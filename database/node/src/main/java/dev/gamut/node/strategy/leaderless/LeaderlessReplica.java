@@ -139,7 +139,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   private void recovered() {
     List<LeaderlessEffect> effects = new ArrayList<>();
-    left = left.stream().filter(each -> !machine.refused().contains(each.sibling().dot())).toList();
+    left = left.stream().filter(each -> machine.isAppliedAsLogged(each.sibling())).toList();
     core.setPermits(new WritePermits(this::writesMarkers, this::mayWrite));
     core.antiEntropy().restore(machine.sync());
     core.start(machine.seen(), left, host.now(), effects);
@@ -217,9 +217,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     applied(new Continuation.Housekeeping(), null);
   }
 
-  private void applied(Continuation purpose, @Nullable Write coordinated) {
-    Frontier unlisted = machine.sync().unlisted();
-    step(new LeaderlessEvent.Applied(purpose, coordinated, machine.seen(), unlisted));
+  private void applied(Continuation purpose, @Nullable Write write) {
+    step(new LeaderlessEvent.Applied(purpose, write, machine.seen(), machine.sync().unlisted()));
   }
 
   @Override

@@ -145,7 +145,7 @@ public final class LeaderlessStarter {
   }
 
   private void take(LogEntry entry) {
-    lastTime = entry.time().compareTo(lastTime) > 0 ? entry.time() : lastTime;
+    lastTime = entry.time();
     try {
       note(entry.payload());
     } catch (MalformedException e) {

@@ -7,7 +7,7 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.protocol.leaderless.state.HybridClock;
+import dev.gamut.protocol.leaderless.message.WriteStamps;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
@@ -80,7 +80,7 @@ final class PaxosOperation {
   /// Returns whether the view of a sloppy table contains a conditional write.
   boolean seesConditionalWrite() {
     return view.siblings().stream()
-        .anyMatch(each -> HybridClock.isConditional(each.version().time()));
+        .anyMatch(each -> WriteStamps.isConditional(each.version().time()));
   }
 
   /// Answers the caller, if there is one that was not answered.

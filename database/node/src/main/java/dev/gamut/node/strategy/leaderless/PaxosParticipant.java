@@ -246,7 +246,7 @@ final class PaxosParticipant implements PaxosHost {
             instanceof LogRecord.ReplicatedWrite(Write write)) {
       replica.core().decided(write, now());
     }
-    replica.core().clock().adopt(stamp);
+    replica.core().clock().observe(stamp, now());
     replica
         .log()
         .append(
@@ -376,7 +376,7 @@ final class PaxosParticipant implements PaxosHost {
 
   private Version ofProposal(Version version) {
     return terms().table().quorums().sloppy()
-        ? replica.core().clock().asConditional(version)
+        ? replica.core().clock().asConditional(version, now())
         : version;
   }
 
@@ -424,7 +424,7 @@ final class PaxosParticipant implements PaxosHost {
 
   private void merge(TransferredItem item, Runnable done) {
     LogRecord.Merge record = new LogRecord.Merge(List.of(item));
-    replica.core().clock().adopt(record.time());
+    replica.core().clock().observe(record.time(), now());
     replica
         .log()
         .append(

@@ -1,8 +1,11 @@
 package dev.gamut.node.strategy.leaderless;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
@@ -20,6 +23,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.leaderless.state.HybridClock;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
@@ -35,10 +39,14 @@ import org.jspecify.annotations.Nullable;
 /// the session's mark, or when all nodes have responded. Deletes and add-wins puts need it only
 /// after a token overflow, because they can carry the mark instead; see [SessionRequests#past].
 ///
+/// Under last-writer-wins, a write needs it if the session's timestamp is in the future. Following
+/// that timestamp instead would spread it to every key that the session writes.
+///
 /// @param resume receives a call once the item is stored
 record SessionPastReads(
     ReplicaHost host,
     LeaderlessStateMachine machine,
+    HybridClock clock,
     PaxosHost replica,
     PartitionPolls polls,
     Consumer<NodeCall> resume) {
@@ -46,11 +54,12 @@ record SessionPastReads(
   private enum Need {
     NONE,
     IF_REACHABLE,
+    INSTEAD_OF_STAMP,
     REQUIRED
   }
 
-  /// An add-wins put of a session whose token has overflowed. If it may be a retry, it replaces
-  /// only what it lists, and merely hides the other recent values.
+  /// A write for which the session's past was read. If an add may be a retry, it replaces only what
+  /// it lists, and merely hides the other recent values.
   ///
   /// @param past the key's writes up to the session's timestamp, which include all that it has seen
   record PutWithPast(NodeCall call, Frontier past) implements DelegatingCall {}
@@ -59,6 +68,12 @@ record SessionPastReads(
   boolean start(NodeCall call) {
     SessionNeed session = call.sessionNeed();
     PartitionDescriptor partition = replica.terms().descriptor();
+    if (session != null
+        && hasFutureStamp(call, session)
+        && call.request().operation() instanceof Operation.Write write) {
+      readInsteadOfStamp(call, session, write.encodedKey(), partition);
+      return true;
+    }
     if (session == null || !partition.replicas().contains(host.self())) {
       return false;
     }
@@ -82,7 +97,29 @@ record SessionPastReads(
     SessionMark mark = session.mark();
     Read read = new Read(call, key, mark, need, partition);
     boolean isOptional = need == Need.IF_REACHABLE || (mark == null && quorumSuffices(call));
+    if (mark == null
+        && partition.participants().size() == 1
+        && clock.isFuture(session.stamp(), host.now())) {
+      // Without a read, an add would rely on the timestamp.
+      read.finish(true);
+      return true;
+    }
     return polls.start(call, partition, !isOptional, read);
+  }
+
+  private boolean hasFutureStamp(NodeCall call, SessionNeed session) {
+    return clock.isFuture(session.stamp(), host.now())
+        && SessionRequests.needsStamp(call, machine.rules().conflict());
+  }
+
+  private void readInsteadOfStamp(
+      NodeCall call, SessionNeed session, Bytes key, PartitionDescriptor partition) {
+    Read read = new Read(call, key, session.mark(), Need.INSTEAD_OF_STAMP, partition);
+    if (!partition.replicas().contains(host.self()) || partition.isRebuilding(host.self())) {
+      read.end(false);
+    } else if (!polls.start(call, partition, false, read)) {
+      resume.accept(new PutWithPast(call, Frontier.EMPTY));
+    }
   }
 
   private boolean lacksWriteQuorum(NodeCall call) {
@@ -244,7 +281,7 @@ record SessionPastReads(
       Runnable stored =
           () -> {
             limit.cancel();
-            end(hasPast(isComplete));
+            end(need == Need.INSTEAD_OF_STAMP ? isComplete : hasPast(isComplete));
           };
       replica.item(
           key,
@@ -282,7 +319,11 @@ record SessionPastReads(
         return;
       }
       hasEnded = true;
-      if (isComplete || need == Need.IF_REACHABLE) {
+      if (need == Need.INSTEAD_OF_STAMP) {
+        HybridTime stamp = requireNonNull(call.sessionNeed()).stamp();
+        Frontier past = isComplete ? Frontier.EMPTY : Marker.SessionPast.until(stamp);
+        resume.accept(new PutWithPast(delayed(call), past));
+      } else if (isComplete || need == Need.IF_REACHABLE) {
         NodeCall resumed = mark == null ? withPast(delayed(call), isComplete) : call;
         resume.accept(
             isComplete || !replica.terms().isDecided(call) ? resumed : withoutPast(resumed));

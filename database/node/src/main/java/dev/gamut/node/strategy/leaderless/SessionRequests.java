@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -27,9 +28,9 @@ import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Requests of sessions to a leaderless replica. What a session writes is stamped later than all
-/// that it has seen, in any table; and a replica that lacks something of that turns its reads away:
-/// another one may have it, and soon this one will.
+/// Checks the requests of sessions on a leaderless replica. A write gets a later timestamp than its
+/// session has seen in any table, unless that is in the future ([SessionPastReads]). A replica that
+/// lacks some of those writes rejects the session's reads.
 record SessionRequests(
     ReplicaHost host,
     PartitionDescriptor descriptor,
@@ -91,6 +92,14 @@ record SessionRequests(
         && (write instanceof Operation.Delete
             ? policy != ConflictPolicy.LAST_WRITER_WINS
             : policy == ConflictPolicy.ADD_WINS);
+  }
+
+  /// Returns whether a write relies on its session's timestamp to replace the session's past.
+  static boolean needsStamp(NodeCall call, ConflictPolicy policy) {
+    return policy == ConflictPolicy.LAST_WRITER_WINS
+        && call.request().operation() instanceof Operation.Write write
+        && (write.condition() instanceof Condition.Always
+            || write.condition() instanceof Condition.Seen);
   }
 
   /// Returns the dots that a write replaces even if they arrive after it. A reset cannot do so,
@@ -162,7 +171,7 @@ record SessionRequests(
   }
 
   private Receipt stamped(Receipt page) {
-    Version latest = new Version(core.clock().last(), page.version().dot());
+    Version latest = new Version(core.clock().latest(), page.version().dot());
     return latest.compareTo(page.version()) <= 0
         ? page
         : new Receipt(
@@ -185,8 +194,13 @@ record SessionRequests(
   }
 
   private boolean isFromTheFuture(NodeCall call, HybridTime stamp) {
-    if (core.clock().acceptsFromClient(stamp, host.now())) {
+    if (!core.clock().isFuture(stamp, host.now())) {
       core.clock().adopt(stamp);
+      return false;
+    }
+    if (host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        && (call instanceof SessionPastReads.PutWithPast
+            || !needsStamp(call, machine.rules().conflict()))) {
       return false;
     }
     call.refuseForNow(

@@ -35,7 +35,7 @@ public interface ReplicaHost {
     return new Now(monotonicNanos(), wallMillis());
   }
 
-  /// Returns whether this node has compared its clock with those of most nodes.
+  /// Returns whether most nodes agree on the time that this node uses.
   default boolean isClockVerified() {
     return true;
   }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -244,8 +245,10 @@ final class DecidingTest {
   }
 
   @Test
-  void aProposerStoresAnItemFromTheFutureOnlyOnceItsTimeHasCome() throws MalformedException {
+  void beforeTheUpgradeAProposerStoresAnItemFromTheFutureOnlyOnceItsTimeHasCome()
+      throws MalformedException {
     LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    home.host.clusterVersion = ClusterVersion.V0_5;
     Item future = superseding(home, 5_000);
     Reading call = preempt(home, future);
     assertEquals(List.of(), call.answers(), "only one replica is known to have the write");
@@ -266,8 +269,10 @@ final class DecidingTest {
   }
 
   @Test
-  void aRepeatedProposalDoesNotAdoptATimestampFromTheFuture() throws MalformedException {
+  void beforeTheUpgradeARepeatedProposalDoesNotAdoptATimestampFromTheFuture()
+      throws MalformedException {
     LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
+    home.host.clusterVersion = ClusterVersion.V0_5;
     Item future = held(2, home.host.wallMillis() + 3_600_000);
     Reading call = preempt(home, future);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -29,8 +30,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// A proposal is believed as far ahead of the clock as a plain write is. Adopted, the stamp of one
-/// wrong clock would keep all replicas from writing until its time has come.
+/// During an upgrade from release 0.5.0, a proposal with a future timestamp is rejected like a
+/// plain write. That release would reject all later writes of a replica that adopted it.
 final class FutureStampTest {
   private static final NodeId OTHER = new NodeId(2);
   private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
@@ -66,6 +67,7 @@ final class FutureStampTest {
   }
 
   private void story() throws MalformedException {
+    home.host.clusterVersion = ClusterVersion.V0_5;
     assertEquals(
         List.of(new LeaderlessMessage.ClockSkewRejected(0, 1)),
         answers(new PaxosMessage.Accept(5, PLACE, BALLOT, BALLOT, proposal(AHEAD_MAX_MILLIS + 1))),

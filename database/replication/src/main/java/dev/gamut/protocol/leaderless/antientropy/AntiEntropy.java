@@ -255,7 +255,10 @@ public final class AntiEntropy {
   }
 
   private void contacted(NodeId from, PeerState peer, LeaderlessMessage.FrontierUpdate told) {
-    if (!peer.replica && !from.equals(replicaSet.leaver())) {
+    // A future floor does not hold once the handoff node resets its clock.
+    if (!peer.replica
+        && !from.equals(replicaSet.leaver())
+        && !clock.isFuture(told.floor(), state.now())) {
       horizon.stated(from, told.floor(), peer.seen());
     }
     peer.compare(seen, state.now());
@@ -271,11 +274,19 @@ public final class AntiEntropy {
   private void state(HybridTime time) {
     if (time.compareTo(floor) <= 0) {
       clock.knows();
-    } else if (clock.aheadMillis(time, state.now()) <= 0) {
+    } else if (clock.excessMillis(time, state.now()) <= 0) {
       clock.adopt(time);
       state.add(
           new LeaderlessEffect.Log(new LogRecord.ClockFloor(time), new Continuation.Floor(time)));
     }
+  }
+
+  /// Discards what depended on a fast clock, and logs its new time for the next start.
+  public void clockReset() {
+    floor = HybridTime.ZERO;
+    horizon.restart();
+    LogRecord record = new LogRecord.ClockFloor(clock.last());
+    state.add(new LeaderlessEffect.Log(record, new Continuation.Housekeeping()));
   }
 
   /// What was stated is durable.
@@ -342,9 +353,16 @@ public final class AntiEntropy {
     }
     // A retiring handoff node states no clock floor, and takes writes again if its move is
     // canceled.
-    if (leaver == null && horizon.pass(common, everything(), clock.last())) {
+    if (leaver == null
+        && !hasFutureMarker()
+        && horizon.pass(common, everything(), clock.latest())) {
       state.add(new LeaderlessEffect.TombstonesCollectable(horizon.passed()));
     }
+  }
+
+  /// Such a marker would remove later adds, but only on the replicas that have not collected it.
+  private boolean hasFutureMarker() {
+    return state.start().rules().keepsSiblings() && !clock.latest().equals(clock.last());
   }
 
   private Frontier everything() {

@@ -65,6 +65,13 @@ final class TombstoneHorizon {
     return !passed.equals(before);
   }
 
+  /// Discards the current barrier and the floors.
+  void restart() {
+    passing = passed;
+    time = HybridTime.ZERO;
+    floors.replaceAll((_, _) -> HybridTime.ZERO);
+  }
+
   /// Of these dots tombstones may go.
   Frontier passed() {
     return passed;

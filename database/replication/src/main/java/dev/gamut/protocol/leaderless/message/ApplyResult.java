@@ -80,6 +80,7 @@ public record ApplyResult(
     if (write == null) {
       return new ApplyResult(Collections.emptyMap(), after, null);
     }
+    write = WriteStamps.following(held, write);
     return taking(write, held, after, rules).coordinating(write);
   }
 

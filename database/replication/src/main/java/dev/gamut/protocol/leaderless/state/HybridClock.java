@@ -6,25 +6,32 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.base.Version;
 import dev.gamut.protocol.leaderless.message.TransferredItem;
+import dev.gamut.protocol.leaderless.message.WriteStamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Gives the dots and stamps of a replica's own writes, and judges those of others. Every write is
-/// stamped later than all that this replica holds when it is applied, so whatever it supersedes is
-/// earlier: nothing gets into the log that was not adopted before, and nothing is adopted that is
-/// not believed.
+/// Assigns the dots and timestamps of a replica's writes.
+///
+/// The clock follows every timestamp within the permitted skew. A later one comes from a wrong
+/// clock: it is stored, but orders only the writes of its own key. Until the upgrade from release
+/// 0.5.0 has finished, it is rejected instead.
 public final class HybridClock {
   /// How long a coordinator does not trust its clock after too many others refused it.
   private static final long DISTRUST_NANOS = 1_000_000_000L;
 
-  /// The bits that are all set in the timestamp of a conditional write to a sloppy table. Other
-  /// writes skip those timestamps, so a read can tell them apart for as long as they are stored.
-  private static final long CONDITIONAL_BITS = 0xff;
+  /// A clock that exceeds the permitted skew by no more than this waits instead of being reset.
+  private static final long RESET_MILLIS = 2_000;
 
+  /// The latest timestamp that a token can give to a key. It leaves room for later writes.
+  private static final HybridTime TOKEN_MAX = new HybridTime(1L << 62);
+
+  private final BooleanSupplier isUpgraded;
+  private Supplier<HybridTime> stored = () -> HybridTime.ZERO;
   private final long aheadMillisMax;
   private final DotSequence dots;
 
@@ -37,7 +44,9 @@ public final class HybridClock {
   /// where that matters: siblings are superseded whatever their stamps.
   private boolean behind;
 
-  public HybridClock(LeaderlessInitialState start, UnresponsiveReplicas unresponsive) {
+  HybridClock(
+      LeaderlessInitialState start, UnresponsiveReplicas unresponsive, BooleanSupplier isUpgraded) {
+    this.isUpgraded = isUpgraded;
     this.rejections = new ClockRejections(start.replicaSet(), unresponsive);
     this.aheadMillisMax = start.config().aheadMillisMax();
     this.dots = start.dots();
@@ -68,31 +77,27 @@ public final class HybridClock {
   /// @param after what its writer has seen
   @Nullable
   public Version next(HybridTime after, Now now) {
-    HybridTime stamp = later(after).next(now.wallMillis());
-    stamp = isConditional(stamp) ? stamp.next(0) : stamp;
-    if (now.monotonicNanos() < distrustUntilNanos || aheadMillis(stamp, now) > 0) {
+    boolean isOfKey = isFuture(after, now) && isUpgraded.getAsBoolean();
+    HybridTime stamp = WriteStamps.next(isOfKey ? lastTime : later(after), now.wallMillis());
+    if (now.monotonicNanos() < distrustUntilNanos || excessMillis(stamp, now) > 0) {
       return null;
     }
     lastTime = stamp;
-    return new Version(stamp, dots.next());
+    return new Version(isOfKey ? WriteStamps.next(after, 0) : stamp, dots.next());
   }
 
   /// A new stamp of a write that has its dot.
   public HybridTime again(HybridTime after, Now now) {
-    lastTime = later(after).next(now.wallMillis());
-    return lastTime;
+    HybridTime stamp = later(after).next(now.wallMillis());
+    observe(stamp, now);
+    return stamp;
   }
 
   /// Advances the timestamp of a proposal to the next one that identifies a conditional write.
-  public Version asConditional(Version version) {
-    HybridTime stamp = new HybridTime(version.time().value() | CONDITIONAL_BITS);
-    adopt(stamp);
+  public Version asConditional(Version version, Now now) {
+    HybridTime stamp = WriteStamps.asConditional(version.time());
+    observe(stamp, now);
     return new Version(stamp, version.dot());
-  }
-
-  /// Returns whether a timestamp is a result of [#asConditional].
-  public static boolean isConditional(HybridTime stamp) {
-    return (stamp.value() & CONDITIONAL_BITS) == CONDITIONAL_BITS;
   }
 
   private HybridTime later(HybridTime time) {
@@ -106,27 +111,71 @@ public final class HybridClock {
     }
   }
 
-  /// How far a stamp is further ahead than is believed; nothing or less for one that is believed.
+  /// Returns for how long a peer's timestamp is rejected; zero or less if it can be stored.
   public long aheadMillis(HybridTime stamp, Now now) {
+    return isUpgraded.getAsBoolean() ? 0 : excessMillis(stamp, now);
+  }
+
+  /// Returns by how much a timestamp exceeds those that this clock may assign.
+  public long excessMillis(HybridTime stamp, Now now) {
     long limit = now.wallMillis() + aheadMillisMax;
     // An unverified clock that precedes the stored timestamps is no basis for a rejection.
     boolean isSlow = lastTime.millis() > limit && !isVerified.getAsBoolean();
     return isSlow ? 0 : stamp.millis() - limit;
   }
 
-  /// Returns whether a write may follow the timestamp of a context or session. Tokens are not
-  /// authenticated, so they cannot advance even an unverified clock beyond the permitted skew.
-  public boolean acceptsFromClient(HybridTime stamp, Now now) {
-    return stamp.millis() <= now.wallMillis() + aheadMillisMax
-        || (stamp.compareTo(lastTime) <= 0 && aheadMillis(stamp, now) <= 0);
+  /// Returns whether a timestamp is ahead of this clock, and beyond the permitted skew.
+  public boolean isFuture(HybridTime stamp, Now now) {
+    return stamp.millis() > now.wallMillis() + aheadMillisMax && stamp.compareTo(lastTime) > 0;
   }
 
-  /// Sets the test for whether the wall clock has been compared with those of most nodes.
+  /// Returns whether a write may follow the timestamp of a token. Tokens are not authenticated, so
+  /// a future timestamp is accepted only if this clock may be the wrong one.
+  public boolean acceptsFromClient(HybridTime stamp, Now now) {
+    return !isFuture(stamp, now)
+        || (isUpgraded.getAsBoolean()
+            && !isVerified.getAsBoolean()
+            && stamp.compareTo(TOKEN_MAX) < 0);
+  }
+
+  /// Sets the test for whether most nodes agree on the wall-clock time.
   public void setVerification(BooleanSupplier test) {
     isVerified = test;
   }
 
-  /// No earlier than any stamp given or taken.
+  /// Sets the source of the latest stored timestamp to which other values can lose.
+  public void setStored(Supplier<HybridTime> latest) {
+    stored = latest;
+  }
+
+  /// Returns a timestamp after which a write loses to nothing that this replica has stored.
+  public HybridTime latest() {
+    return later(stored.get());
+  }
+
+  /// Adopts a stored timestamp whose time has come, and resets a clock that has proved to be fast.
+  /// It then still follows every correct timestamp that it has seen.
+  ///
+  /// @return whether the clock was reset
+  public boolean correct(Now now) {
+    HybridTime latest = stored.get();
+    if (!isFuture(latest, now)) {
+      adopt(latest);
+    }
+    boolean isFast = excessMillis(lastTime, now) > RESET_MILLIS && isUpgraded.getAsBoolean();
+    if (isFast) {
+      lastTime = HybridTime.ofMillis(now.wallMillis() + aheadMillisMax);
+    }
+    return isFast;
+  }
+
+  /// Advances the clock for a timestamp that is about to be stored, but not into the future.
+  public void observe(HybridTime stamp, Now now) {
+    boolean isOfKey = isFuture(stamp, now) && isUpgraded.getAsBoolean();
+    lastTime = isOfKey ? lastTime.next(now.wallMillis()) : later(stamp);
+  }
+
+  /// Returns the latest timestamp assigned or observed, except for those in the future.
   public HybridTime last() {
     return lastTime;
   }
@@ -135,13 +184,12 @@ public final class HybridClock {
     lastTime = later(stamp);
   }
 
-  /// Adopts the stamps of what is believed. What is stamped too far ahead is not taken from a
-  /// replica that took it either; its time comes.
+  /// Returns the items that can be stored, and observes their timestamps.
   public List<TransferredItem> believed(List<TransferredItem> items, Now now) {
     List<TransferredItem> believed = new ArrayList<>(items.size());
     for (TransferredItem transferred : items) {
       if (aheadMillis(transferred.item().time(), now) <= 0) {
-        adopt(transferred.item().time());
+        observe(transferred.item().time(), now);
         believed.add(transferred);
       }
     }

@@ -32,7 +32,7 @@ public final class LeaderlessState {
 
   public LeaderlessState(LeaderlessInitialState start) {
     this.start = start;
-    clock = new HybridClock(start, unresponsive);
+    clock = new HybridClock(start, unresponsive, this::isUpgraded);
     frontierLimit = new FrontierLimit(start);
     lastId = Defect.REUSE_QUESTION_ID.isPlanted() ? 0 : start.firstId();
     Arrays.fill(setFor, NEVER);
@@ -59,7 +59,10 @@ public final class LeaderlessState {
   /// Returns the version for a write that no client requested; null if none is permitted now.
   public @Nullable Version nextOwnVersion(HybridTime after) {
     boolean isPermitted = !start.replicaSet().isLeaving() && permits.ownWrites().getAsBoolean();
-    return isPermitted ? clock.next(after, now) : null;
+    // The write follows a future timestamp of its key when it is applied.
+    return isPermitted
+        ? clock.next(clock.isFuture(after, now) ? HybridTime.ZERO : after, now)
+        : null;
   }
 
   public UnresponsiveReplicas unresponsive() {

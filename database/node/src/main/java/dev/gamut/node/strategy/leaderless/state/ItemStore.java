@@ -20,11 +20,13 @@ final class ItemStore {
   private final Store store;
   private final TableId table;
   private final ItemWriter items;
+  private final FutureStamps stamps;
 
   /// Items changed by records whose batch is not in the store yet.
   private Map<Bytes, Item> unwritten = new HashMap<>();
 
-  ItemStore(Store store, TableId table, ItemWriter items) {
+  ItemStore(Store store, TableId table, ItemWriter items, FutureStamps stamps) {
+    this.stamps = stamps;
     this.items = items;
     this.store = store;
     this.table = table;
@@ -88,6 +90,7 @@ final class ItemStore {
   }
 
   void put(Bytes encodedKey, Item before, Item item, Store.Batch batch) {
+    stamps.stored(item);
     unwritten.put(encodedKey, item);
     items.store(encodedKey, before, item.isNothing() ? null : item, batch);
   }

@@ -52,6 +52,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final Bytes seenKey;
   private final Bytes syncKey;
   private final ItemStore held;
+  private final FutureStamps stamps;
   private final LocalIndexes indexes;
   private final DotLog dotLog = new DotLog();
   private final Acceptor acceptor;
@@ -105,7 +106,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.syncKey = StoreKeys.state(descriptor, SYNC);
     this.migration = new MigrationWatch(store, descriptor);
     ItemWriter writer = new ItemWriter(descriptor.table(), indexes, null, migration);
-    this.held = new ItemStore(store, descriptor.table(), writer);
+    this.stamps = new FutureStamps(rules.conflict());
+    this.held = new ItemStore(store, descriptor.table(), writer, stamps);
     this.acceptor = new Acceptor(store, descriptor);
     this.refused = new RefusedDots(store, descriptor);
     this.sequences = new ClientSequences(store, descriptor);
@@ -228,6 +230,7 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   @Override
   public void apply(LogEntry entry, Store.Batch batch, Done done) {
+    stamps.applying(entry.time());
     if (ClientSequences.isRecord(entry.payload())) {
       sequences.apply(entry.payload());
       done.result(new Result.Missing());
@@ -310,6 +313,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     if (write != null) {
       Item item = applied.items().getOrDefault(write.encodedKey(), Item.NOTHING);
       coordinated.put(entry.index(), new Coordinated(write, item));
+      stamps.coordinated(record, write);
       watcher.accept(write);
     } else if (record instanceof LogRecord.CoordinatedWrite mint) {
       refused.add(mint.dot());
@@ -341,6 +345,14 @@ public final class LeaderlessStateMachine implements StateMachine {
               default -> List.of();
             }));
     return keys;
+  }
+
+  public boolean isAppliedAsLogged(Item.Sibling write) {
+    return !refused.contains(write.dot()) && !stamps.mayBeRaised(write.version());
+  }
+
+  public FutureStamps stamps() {
+    return stamps;
   }
 
   public RefusedDots refused() {
@@ -404,10 +416,8 @@ public final class LeaderlessStateMachine implements StateMachine {
   @Override
   public void save(Store.Batch batch) {
     identity.save(batch);
-    if (changed) {
-      ByteWriter out = new ByteWriter(64);
-      seen.write(out);
-      batch.put(seenKey, out.take());
+    if (changed || stamps.needsSaving()) {
+      batch.put(seenKey, stamps.save(seen));
       changed = false;
     }
     saveSync(batch);
@@ -447,7 +457,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     store.get(
         seenKey,
         found -> {
-          seen = found == null ? Frontier.EMPTY : frontier(found);
+          seen = stamps.load(found);
           written = seen;
           Runnable last = () -> identity.load(() -> indexes.load(store, () -> feed.load(done)));
           Runnable others = () -> given.load(() -> ledger.load(() -> sequences.load(last)));
@@ -468,14 +478,6 @@ public final class LeaderlessStateMachine implements StateMachine {
           writtenSync = sync;
           done.run();
         });
-  }
-
-  static Frontier frontier(Bytes found) {
-    try {
-      return Frontier.read(new ByteReader(found));
-    } catch (MalformedException e) {
-      throw new IllegalStateException("what was seen cannot be read", e);
-    }
   }
 
   @Override

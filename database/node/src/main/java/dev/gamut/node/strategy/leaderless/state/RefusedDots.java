@@ -1,9 +1,11 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
@@ -53,8 +55,16 @@ public final class RefusedDots {
     store.get(
         key,
         found -> {
-          dots = found == null ? Frontier.EMPTY : LeaderlessStateMachine.frontier(found);
+          dots = found == null ? Frontier.EMPTY : decode(found);
           done.run();
         });
+  }
+
+  private static Frontier decode(Bytes found) {
+    try {
+      return Frontier.read(new ByteReader(found));
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the refused dots cannot be read", e);
+    }
   }
 }
