@@ -85,6 +85,17 @@ final class LostWriteTest {
   }
 
   @Test
+  void aWriteAfterAWinnerFromTheFutureCanHaveAnEarlierTimestamp() {
+    Item.Sibling winner = at(3_600_000, OLD);
+    assertInstanceOf(
+        Restoration.Write.class,
+        restoration(Ledger.CONFLICTS, at(5, NEW), winner.version(), item(winner)));
+    assertInstanceOf(
+        Restoration.WrittenSince.class,
+        restoration(Ledger.CONFLICTS, at(5, NEW), winner.version(), item(at(9, OLD))));
+  }
+
+  @Test
   void aFailoverAndADeleteAfterItAreToldApart() {
     Item.Sibling lost = at(5, NEW);
     Version deleted = new Version(HybridTime.ofMillis(6), Dot.NONE);

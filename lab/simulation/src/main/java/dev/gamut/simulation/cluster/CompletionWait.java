@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Text;
+import dev.gamut.model.Catalog;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.invariant.PendingOperations;
@@ -20,10 +21,6 @@ record CompletionWait(
   /// Failed cutover attempts are retried with a backoff of up to 30 seconds.
   private static final long BOUND_SECONDS = 90;
 
-  /// A cutover waits until the target's clock has passed the log of an ordered source. It cannot
-  /// meet the bound if a wrong clock has shown a time that is still further ahead than this.
-  private static final long CLOCK_AHEAD_MILLIS_MAX = 20_000;
-
   /// The shortest distance between sites that a run can draw.
   private static final LinkProfile NEAR = LinkProfile.remote(SECOND / 1_000);
 
@@ -31,12 +28,7 @@ record CompletionWait(
   @Nullable String run() {
     load.pauseOperators();
     List<String> pending = cluster.preconditions.pendingOperations();
-    if (world.machines().stream()
-        .anyMatch(each -> each.shownMillis() - world.wallMillis() > CLOCK_AHEAD_MILLIS_MAX)) {
-      cluster.latest().tables().values().stream()
-          .filter(table -> !table.spec().strategy().hasQuorums())
-          .forEach(table -> pending.remove(PendingOperations.conversionOf(table)));
-    }
+    advanceTimeForCutovers();
     boolean converts = pending.stream().anyMatch(op -> op.startsWith(PendingOperations.CONVERSION));
     boolean hasSmallPages = limits.pageCount() < ReplicaLimits.DEFAULT.pageCount();
     List<Runnable> restore = converts && hasSmallPages ? shortenLinks() : List.of();
@@ -55,6 +47,20 @@ record CompletionWait(
         : Text.format(
             "liveness: %s did not complete within %d s of healing",
             String.join(", ", pending), BOUND_SECONDS);
+  }
+
+  /// A cutover waits until the target's clock has passed the log of an ordered source, which takes
+  /// hours if a clock was fast.
+  private void advanceTimeForCutovers() {
+    Catalog catalog = cluster.latest();
+    if (world.mix().hasWrongClocks()
+        && catalog.userTables().stream()
+            .anyMatch(
+                table -> !table.spec().strategy().hasQuorums() && catalog.copyOf(table) != null)) {
+      world
+          .machines()
+          .forEach(each -> world.skip(Math.max(0, each.shownMillis() - world.wallMillis())));
+    }
   }
 
   /// The number and size of moves are unbounded, so each of their remaining steps has a deadline.

@@ -24,11 +24,6 @@ public final class PendingOperations {
     return operation.matches("(a replica move|the join|the resize|the removal) of .*");
   }
 
-  /// Returns the description of a table's conversion.
-  public static String conversionOf(Table source) {
-    return CONVERSION + name(source);
-  }
-
   static List<String> in(Catalog catalog) {
     List<String> pending = new ArrayList<>();
     catalog.dropped().forEach(table -> pending.add("the drop of table " + name(table)));
@@ -40,7 +35,7 @@ public final class PendingOperations {
     for (Table table : catalog.tables().values()) {
       Table target = catalog.copyOf(table);
       if (target != null && !mayAwaitConsent(table, target)) {
-        pending.add(conversionOf(table));
+        pending.add(CONVERSION + name(table));
       }
       if (TableCopy.unlocking(table.spec()) != 0) {
         pending.add("the unlocking of table " + name(table) + " after an aborted cutover");

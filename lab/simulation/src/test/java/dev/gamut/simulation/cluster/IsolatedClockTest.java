@@ -157,6 +157,18 @@ final class IsolatedClockTest {
   }
 
   @Test
+  void aFutureTimestampDelaysNoMigration() {
+    create(SITES);
+    replicateFutureWrite("t");
+    for (TableSpec target :
+        List.of(TableSpec.leaderless("t").lastWriterWins(), TableSpec.consensus("t"))) {
+      sites.convert(target.withReplicas(3).withPartitions(1));
+      put(right, "t", "future", target.strategy().name(), session);
+      assertEquals(target.strategy().name(), sites.read("t", "future"));
+    }
+  }
+
+  @Test
   void aFutureTimestampExpiresNoSibling() {
     create(SIBLINGS.withTtl(RETENTION));
     put(right, "s", "k", "old", plain);
