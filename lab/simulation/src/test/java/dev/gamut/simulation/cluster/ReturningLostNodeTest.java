@@ -4,19 +4,27 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.Right;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.User;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +91,32 @@ final class ReturningLostNodeTest {
     assertTrue(
         cluster.latest().partitions().values().stream()
             .noneMatch(partition -> partition.replicas().contains(lost)));
+  }
+
+  @Test
+  void commandsListItBecauseItRetainsItsUsersWhileIsolated() {
+    ThreeSites sites = new ThreeSites(4);
+    Quorums readOne = Quorums.majorities(3).with(1, 3);
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(readOne));
+    User app = new User("app", User.digest("token"), Map.of("t", Right.READ));
+    sites.change(new CatalogChange.SetUser(app, CatalogChange.SetUser.Part.NEW));
+    NodeId lost = sites.table("t").partitions().getFirst().replicas().getLast();
+    ProgramClient user =
+        sites.newClient(ClientConfig.of(List.of(lost + ":1")).withPrincipal("app"));
+    sites.world.runFor(5 * SECOND);
+    var _ = sites.isolate(lost, user);
+    sites.world.runFor(15 * SECOND);
+    sites.change(new CatalogChange.SetMemberState(lost, Member.State.LOST));
+    Call get = new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), false, 5 * SECOND));
+
+    for (CatalogChange change :
+        List.of(new CatalogChange.RenameTable("t", "u"), new CatalogChange.RemoveUser("app"))) {
+      Call command = new AdminCall(change, false, 10 * SECOND);
+      Reply.Confirmed confirmed = ThreeSites.expect(Reply.Confirmed.class, sites.client, command);
+      ThreeSites.expect(Reply.Read.class, user, get);
+      assertEquals(List.of(lost), confirmed.unreachable());
+      assertTrue(confirmed.isInForce());
+    }
   }
 
   private static SimulatedCluster started(SimulatedWorld world, int nodes) {

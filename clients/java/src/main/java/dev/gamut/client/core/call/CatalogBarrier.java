@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Requests then need not check with the catalog leader.
 ///
 /// A node counts as unreachable if it cannot be connected to, or makes no progress for a few
-/// attempt timeouts. This includes a node that responds but is cut off from the catalog leader.
+/// attempt timeouts. This includes a node that responds but is cut off from the catalog leader. A
+/// node that was declared lost receives no catalogs, so it is reported without being asked.
 final class CatalogBarrier {
   private static final long PAUSE_NANOS_MIN = 2_000_000;
   private static final long PAUSE_NANOS_MAX = 8_000_000;
@@ -94,14 +95,15 @@ final class CatalogBarrier {
   /// The responses can bring a catalog with other members.
   private void askNewMembers() {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
-    List<NodeId> members =
-        view.catalog().members().stream()
-            .filter(member -> member.state() != Member.State.LOST)
+    List<Member> members = view.catalog().members();
+    List<NodeId> added =
+        members.stream()
+            .filter(member -> member.state() != Member.State.LOST && !asked.contains(member.id()))
             .map(Member::id)
             .toList();
-    List<NodeId> added = members.stream().filter(node -> !asked.contains(node)).toList();
     if (added.isEmpty()) {
-      done.accept(members.stream().filter(node -> !confirmed.contains(node)).toList());
+      done.accept(
+          members.stream().map(Member::id).filter(node -> !confirmed.contains(node)).toList());
       return;
     }
     asked.addAll(added);

@@ -11,11 +11,13 @@ import dev.gamut.client.core.call.ClientCore.Asked;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import dev.gamut.model.NameSafety;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.PrepareNameChange;
 import dev.gamut.wire.NameChanges;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -161,10 +163,15 @@ final class NameChange {
     new CatalogBarrier(dispatcher, version, deadlineNanos, done).await(unreachable);
   }
 
-  /// Returns a table that the unreachable nodes could serve by themselves, or null.
+  /// Returns a table that the unreachable nodes could serve by themselves, or null. Nodes that were
+  /// declared lost do not count, because the operator has given up their data.
   private @Nullable Table exposed() {
+    List<NodeId> nodes = new ArrayList<>(unreachable);
+    catalog().members().stream()
+        .filter(member -> member.state() == Member.State.LOST)
+        .forEach(member -> nodes.remove(member.id()));
     return serving.stream()
-        .filter(table -> NameSafety.canFormQuorum(table, unreachable))
+        .filter(table -> NameSafety.canFormQuorum(table, nodes))
         .findFirst()
         .orElse(null);
   }

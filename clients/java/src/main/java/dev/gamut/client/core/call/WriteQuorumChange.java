@@ -9,10 +9,8 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GuaranteedCopies;
-import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -54,10 +52,7 @@ final class WriteQuorumChange extends TimedTask {
       return;
     }
     GuaranteedCopies state = GuaranteedCopies.of(table.spec());
-    List<NodeId> absent = new ArrayList<>(altered.unreachable());
-    catalog.members().stream()
-        .filter(member -> member.state() == Member.State.LOST)
-        .forEach(member -> absent.add(member.id()));
+    List<NodeId> absent = altered.unreachable();
     if (state.isSynchronized()) {
       confirm(catalog.version());
     } else if (!state.isLoweringBlocked(table, absent)) {
