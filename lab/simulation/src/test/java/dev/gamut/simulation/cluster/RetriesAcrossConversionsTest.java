@@ -20,6 +20,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
@@ -27,6 +28,8 @@ import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A retry gets its first answer and a reused operation id is refused, whatever the table has
 /// become in between.
@@ -179,6 +182,37 @@ final class RetriesAcrossConversionsTest {
         hashed(TableSpec.consensus("b"), 2).withTtl(ofHours(3)),
         ranged(TableSpec.consensus("a"), "m", "t"));
     assertEquals("-10", cluster.read("a", "ann"));
+  }
+
+  /// The target tables reject some of these writes. A retry without an age receives that error.
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRetryWithAnAgeIsNotRejectedAfterAForcedMigration(boolean isConditionalOnly) {
+    createAccounts();
+    cluster.world.runFor(5 * ConvertingCluster.SECOND);
+    long sentNanos = cluster.world.nowNanos();
+    send(put("plain", "1"));
+    send(ConvertingCluster.put("a", "conditional", "1", new Condition.Absent()));
+    send(new Call.Delete("a", Key.of("deleted"), ALWAYS, TERMS));
+    send(batch("1"));
+    send(add("a", "n", 5));
+    send(transact(add("a", "ann", -10), add("b", "bob", 10)));
+    send(transact(add("b", "bob", 10), add("a", "ann", -10)));
+    TableSpec leaderless = hashed(TableSpec.leaderless("a"), 1);
+    cluster.convert(
+        isConditionalOnly ? leaderless.with(Quorums.majorities(3).onlyConditional()) : leaderless);
+
+    for (Sent each : sent) {
+      var _ = cluster.call(new Call.Named(each.write(), each.id()));
+      AttemptAge age = AttemptAge.repeated(cluster.world.nowNanos() - sentNanos);
+      List<Outcome> again = outcomes(cluster.call(new Call.Named(each.write(), each.id(), age)));
+      assertTrue(
+          again.equals(each.outcomes())
+              || again.stream().allMatch(Outcome.Unknown.class::isInstance),
+          () -> each + ": " + again);
+    }
+    assertEquals("5", cluster.read("a", "n"));
+    assertEquals("20", cluster.read("b", "bob"));
   }
 
   @Test

@@ -1,0 +1,109 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.ProgressListener;
+import dev.gamut.backup.repository.Compression;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.restore.RestoreCalls;
+import dev.gamut.backup.restore.RestoreRun;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.FolderStorage;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.NetworkPartition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Restores a leaderless table through a client that reaches both sides of a network partition.
+final class RestoreDuringCutTest {
+  private static final NodeId ISOLATED = new NodeId(1);
+
+  private final ThreeSites sites = new ThreeSites();
+
+  @Test
+  void theIsolatedReplicaIsExcludedAndLaterRebuilt(@TempDir Path directory) throws Exception {
+    NetworkPartition cut = sites.cutFromPeers(ISOLATED);
+    sites.world.runFor(10 * SECOND);
+    try (BackupStorage storage = FolderStorage.open(directory, BackupStorage.Access.BACKUP)) {
+      Command command = new Command(sites.clientNear(ISOLATED));
+      var tables = Map.of("t", saveTable(storage));
+      var run =
+          new RestoreRun(new RestoreCalls(command), new Pieces(storage), "b", tables, command);
+      run.prepare();
+      run.publish(false);
+      run.finish();
+    }
+    assertEquals("saved", sites.read("t", "k"));
+
+    sites.heal(cut);
+    ProgramClient local = sites.clientOf(ISOLATED);
+    var _ = sites.isolate(ISOLATED, local);
+    Call get = new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), false, 5 * SECOND));
+    assertNotNull(ThreeSites.expect(Reply.Read.class, local, get).item());
+  }
+
+  private static Manifest.TableBackup saveTable(BackupStorage storage) throws IOException {
+    byte[] line = "{\"key\":\"k\",\"value\":\"saved\",\"version\":\"1-2-3\"}\n".getBytes(UTF_8);
+    Manifest.Piece piece =
+        new PieceWriter(storage, PieceWriter.Verify.size, Set.of(), List.of())
+            .write(Compression.fast(line));
+    var region =
+        new Manifest.Region("0", BackupStorage.sha256(line), 1, line.length, List.of(piece));
+    TableSpec spec = TableSpec.leaderless("t").withPartitions(2).forNodes(3);
+    return new Manifest.TableBackup(
+        spec, List.of(), List.of(region), List.of(), null, new Manifest.SavedFences(0, Map.of()));
+  }
+
+  private record Command(ProgramClient client) implements ClusterClient, ProgressListener {
+    @Override
+    public Reply ask(Call call) {
+      return client.await(call);
+    }
+
+    @Override
+    public CompletableFuture<Reply> submit(Call call) {
+      return CompletableFuture.completedFuture(ask(call));
+    }
+
+    /// The restore also waits this long for the isolated node, in real time.
+    @Override
+    public long timeoutNanos() {
+      return 3 * SECOND;
+    }
+
+    @Override
+    public ClusterClient openForAllSites() {
+      return this;
+    }
+
+    @Override
+    public void close() {}
+
+    @Override
+    public void progress(String line) {}
+
+    @Override
+    public void progressInPlace(String line) {}
+
+    @Override
+    public void endProgress() {}
+  }
+}
