@@ -66,6 +66,17 @@ public final class Markers {
     return dots;
   }
 
+  /// Returns whether a context that omits the IDs of replaced puts has been applied since a time.
+  public static boolean omitsPutsSince(Item item, long millis) {
+    return item.siblings().stream()
+        .anyMatch(
+            each ->
+                Marker.isMarker(each)
+                    && each.version().time().millis() >= millis
+                    && decoded(each) instanceof Marker.Replaced(Frontier names)
+                    && names.covers(NameDots.OMITTED));
+  }
+
   /// Returns the latest write of an item, with all of the item's markers.
   static Item latest(Item item) {
     Item latest = removeAll(item).latest();

@@ -15,6 +15,9 @@ public final class NameDots {
   /// Limits the markers that a context repeats, because it must fit into an HTTP header.
   private static final int MARKER_BYTES_MAX = 256;
 
+  /// Shows that a context omits some replaced puts. No client has the ID 0.
+  static final Dot OMITTED = new Dot(FIRST_ORIGIN, 1);
+
   private NameDots() {}
 
   /// Returns whether an origin represents a client.
@@ -36,7 +39,10 @@ public final class NameDots {
         names = names.join(of(sibling.name()));
       } else if (Marker.isMarker(sibling)) {
         markerBytes += sibling.value().bytes().length();
-        names = markerBytes > MARKER_BYTES_MAX ? names : names.join(replacedBy(sibling, item));
+        names =
+            markerBytes > MARKER_BYTES_MAX
+                ? names.with(OMITTED)
+                : names.join(replacedBy(sibling, item));
       }
     }
     return names;

@@ -148,6 +148,11 @@ public final class Leaderless {
     return writing.pendingWrites();
   }
 
+  /// Returns whether any two write quorums of a size have a node in common.
+  public boolean quorumsOverlap(int quorum) {
+    return replicaSet.quorumsOverlap(quorum);
+  }
+
   /// Returns whether a node is a replica in another site.
   public boolean isInOtherSite(NodeId node) {
     return replicaSet.isFar(node);
@@ -233,13 +238,15 @@ public final class Leaderless {
       return null;
     }
     List<Marker> markers = markersReplacing(put.view());
+    // An application can retry without an age, on any side of a network partition.
+    boolean mayBeMissed = put.name().isOfCaller() && !replicaSet.quorumsOverlap(put.quorum());
     if (replicaSet.canHandOff() && !put.value().isTombstone() && !put.name().isNone()) {
       markers = new ArrayList<>(markers);
       markers.add(Marker.Attempt.of(sibling));
     }
     return new Marking(
         put.isRetry(),
-        !put.name().isNone() && antiEntropy.leases().isGranted(),
+        mayBeMissed || (!put.name().isNone() && antiEntropy.leases().isGranted()),
         put.past(),
         antiEntropy.common(),
         markers);
@@ -320,6 +327,11 @@ public final class Leaderless {
   /// Whether another write to this key has the name already, as far as is remembered here.
   public boolean isOfAnother(Bytes encodedKey, WriteName name, Value value) {
     return deduplication.isOfAnother(encodedKey, name, value);
+  }
+
+  /// Returns whether this replica remembers an operation ID only for other keys.
+  public boolean isOfAnotherKey(Bytes encodedKey, WriteName name) {
+    return deduplication.isOfAnotherKey(encodedKey, name);
   }
 
   private void received(NodeId from, LeaderlessMessage message) {

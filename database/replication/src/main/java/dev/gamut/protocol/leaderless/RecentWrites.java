@@ -143,9 +143,10 @@ final class RecentWrites {
     }
   }
 
-  /// Returns whether a recent marker shows that a put was applied.
-  boolean isReplaced(WriteName name) {
-    return replaced.stream().anyMatch(puts -> puts.contains(name));
+  /// Returns whether a recent marker, or a write of another key, has an operation ID.
+  boolean isUsed(WriteName name, Bytes encodedKey) {
+    return isOfAnotherKey(name, encodedKey)
+        || replaced.stream().anyMatch(puts -> puts.contains(name));
   }
 
   private void overwrite(WriteName name) {
@@ -237,6 +238,11 @@ final class RecentWrites {
         >= 0;
   }
 
+  /// Returns whether an application's operation ID is remembered only for other keys.
+  boolean isOfAnotherKey(WriteName name, Bytes encodedKey) {
+    return name.isOfCaller() && slotOf(name, null, _ -> true) >= 0 && slotOf(name, encodedKey) < 0;
+  }
+
   /// Whether an operation of this name wrote this there.
   boolean isOf(WriteName name, Bytes encodedKey, int value) {
     return slotOf(name, encodedKey, slot -> values[slot] == value) >= 0;
@@ -255,7 +261,8 @@ final class RecentWrites {
     return slotOf(name, encodedKey, _ -> true);
   }
 
-  private int slotOf(WriteName name, Bytes encodedKey, IntPredicate wanted) {
+  /// @param encodedKey null for any key
+  private int slotOf(WriteName name, @Nullable Bytes encodedKey, IntPredicate wanted) {
     if (capacity == 0 || name.isNone()) {
       return -1;
     }
@@ -269,7 +276,7 @@ final class RecentWrites {
       if (isLike
           && entries[from] == name.client()
           && entries[from + 1] == name.sequence()
-          && encodedKeys[slot] == encodedKey.hashCode()
+          && (encodedKey == null || encodedKeys[slot] == encodedKey.hashCode())
           && wanted.test(slot)) {
         return slot;
       }

@@ -234,8 +234,9 @@ final class RetryLookup {
       return new RetryLookupResponse(question.id(), kind, version, state.isUpgraded() ? hash : 0);
     }
     long sent = state.nowNanos() - question.ageNanos() - MARGIN_NANOS;
-    boolean isNew = recentWrites.isCompleteSince(sent) && !recentWrites.isReplaced(question.name());
-    Kind kind = isNew ? Kind.NEVER_CAME : Kind.NOT_REMEMBERED;
+    boolean isUsed = recentWrites.isUsed(question.name(), question.encodedKey());
+    Kind kind =
+        recentWrites.isCompleteSince(sent) && !isUsed ? Kind.NEVER_CAME : Kind.NOT_REMEMBERED;
     return new RetryLookupResponse(question.id(), kind, Version.NONE);
   }
 
@@ -258,7 +259,8 @@ final class RetryLookup {
   }
 
   private boolean finishIfDone(Pending one) {
-    boolean found = one.answers.values().stream().anyMatch(RetryLookup::isKnown);
+    boolean found =
+        one.answers.values().stream().anyMatch(it -> !it.version().equals(Version.NONE));
     if (found && isOfAnother(one)) {
       state.add(LeaderlessEffect.WriteRefused.idReused(one.of.call()));
       return true;
@@ -283,7 +285,7 @@ final class RetryLookup {
       return false;
     }
     List<NodeId> counted = replicaSet.counted(saying, replicaSet.canHandOff());
-    if (found ? isToBeShown(one, counted) : waits(one)) {
+    if (found ? awaitsHash(one) || isToBeShown(one, counted) : waits(one)) {
       return false;
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
@@ -377,6 +379,17 @@ final class RetryLookup {
         && !Defect.KNOW_REPETITION_BY_ID.isPlanted();
   }
 
+  /// Returns whether to wait for a node that can tell if an application has reused an ID.
+  private boolean awaitsHash(Pending one) {
+    long limitNanos = Math.min(one.validNanos, one.of.deadlineNanos() - one.begunNanos) / 2;
+    return one.of.name().isOfCaller()
+        && promises == null
+        && state.isUpgraded()
+        && !haveAllAnswered(one)
+        && state.nowNanos() - one.begunNanos < limitNanos
+        && one.answers.values().stream().allMatch(it -> it.valueHash() == RecentWrites.ANY_VALUE);
+  }
+
   private static int fingerprint(Pending one) {
     return RecentWrites.fingerprint(one.of.value());
   }
@@ -418,10 +431,6 @@ final class RetryLookup {
     } else if (finishIfDone(one)) {
       pending.remove(id);
     }
-  }
-
-  private static boolean isKnown(RetryLookupResponse answer) {
-    return !answer.version().equals(Version.NONE);
   }
 
   private List<NodeId> storing(Pending one) {

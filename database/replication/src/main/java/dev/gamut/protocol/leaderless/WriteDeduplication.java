@@ -181,6 +181,10 @@ final class WriteDeduplication {
         && !Defect.KNOW_REPETITION_BY_ID.isPlanted();
   }
 
+  boolean isOfAnotherKey(Bytes encodedKey, WriteName name) {
+    return recentWrites.isOfAnotherKey(name, encodedKey);
+  }
+
   @Nullable Version known(Bytes encodedKey, WriteName name) {
     return recentWrites.find(name, encodedKey);
   }

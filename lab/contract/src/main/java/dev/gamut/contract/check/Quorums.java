@@ -267,8 +267,8 @@ final class Quorums {
   }
 
   /// Trade-off 13: a write without an age can be a retry (2). A delete must then not remove later
-  /// values, and a put must stay replaced, but a session token cannot list the IDs in its past.
-  /// Only the replicas of the earlier attempt know.
+  /// values, and a put must stay replaced, but a token or context cannot list every ID. Only the
+  /// replicas of the earlier attempt know.
   private boolean mustFindEarlierAttempts(Request.Write write, Settings table) {
     if (!(write.attempt() instanceof Request.Attempt(String client, _, long age)) || age >= 0) {
       return false;
@@ -280,19 +280,19 @@ final class Quorums {
       case PUT ->
           !isLastWriterWins
               && timeline.table.calls().stream()
-                  .filter(other -> replacesInSession(other, first.key(), table))
+                  .filter(other -> replacesPast(other, first.key(), table))
                   .filter(other -> mayHaveArrived(other) && mayLackPastOf(other))
                   .anyMatch(other -> !isGrantedAfter(client, other));
       default -> false;
     };
   }
 
-  private static boolean replacesInSession(Exchange other, String key, Settings table) {
-    return other.session() != 0
-        && other.request() instanceof Request.Write write
+  private static boolean replacesPast(Exchange other, String key, Settings table) {
+    return other.request() instanceof Request.Write write
         && Set.of(Status.OK, Status.UNKNOWN).contains(other.item(key).status())
         && write.mutations().stream()
             .filter(each -> each.key().equals(key))
+            .filter(each -> other.session() != 0 || each.guard() == Request.Guard.CONTEXT)
             .anyMatch(
                 each ->
                     each.action() == Request.Action.DELETE

@@ -194,11 +194,27 @@ final class Timeline {
   boolean mustRecognize(Exchange later, Exchange first) {
     boolean hasFault =
         environment.hasFault(first.start() - Environment.RECOVERY_NANOS, later.end());
-    return mustBe(later, Settings::isOrdered)
+    return (mustBe(later, Settings::isOrdered) || (!hasFault && isLookedUp(later, first)))
         && !(hasFault && mayBe(first, Settings::isAsync))
         && later.end() <= durability().protectedUntil(first)
         && !mayUseFormerTable(first)
         && !mayUseFormerTable(later);
+  }
+
+  /// Returns whether an attempt declares itself a retry, so that a convergent table must query a
+  /// replica that acknowledged the first one. A rebuilt or new replica need not know its value.
+  private boolean isLookedUp(Exchange later, Exchange first) {
+    return later.request() instanceof Request.Write write
+        && write.attempt() instanceof Request.Attempt(_, _, long age)
+        && age > 0
+        && !mayBe(later, Settings::isSloppy)
+        && !environment.isUpgrading(first)
+        && commands.stream()
+            .filter(each -> each.start() < later.end())
+            .noneMatch(
+                each ->
+                    Stream.of(Request.Verb.MOVE, Request.Verb.REBUILD, Request.Verb.MIGRATE)
+                        .anyMatch(each::mayHaveRun));
   }
 
   /// Returns whether the token of a call's session has overflowed.

@@ -89,8 +89,15 @@ final class CommandRulesTest {
   }
 
   @Test
-  void aConvergentTableMayApplyAReusedIdUnlessItRejectsIt() {
+  void aConvergentTableRejectsAReusedIdThatHasAnAge() {
     Script table = new Script("strategy=leaderless");
+    putWithId(table, "a");
+    table.assertViolatedBy(Guarantee.HONEST_SUCCESS, () -> putWithId(table, "b"));
+  }
+
+  @Test
+  void aSloppyTableMayApplyAReusedIdUnlessItRejectsIt() {
+    Script table = new Script("strategy=leaderless", "sloppy=true");
     putWithId(table, "a");
     putWithId(table, "b");
     table.status = Status.REJECTED;

@@ -217,7 +217,8 @@ final class PartitionedRetriesTest {
     long sentNanos = cluster.world.nowNanos();
     write(clients.get(0), new Call.Named(put("k", "v", session), id, FIRST));
     write(clients.get(1), new Call.Delete("t", Key.of("k"), ALWAYS, session));
-    write(clients.get(1), new Call.Named(put("k", "v", TERMS), id, since(sentNanos)));
+    Reply retry = clients.get(1).await(new Call.Named(put("k", "v", TERMS), id, since(sentNanos)));
+    assertFalse(NodeClient.isApplied(retry), retry::toString);
     // Later writes displace the first attempt from the replica's memory.
     cluster.world.runFor(40 * SECOND);
     for (int i = 0; i < 260; i++) {

@@ -26,11 +26,13 @@ final class CallPreparation {
   private final PaxosHost replica;
   private final CounterPromises promises;
   private final PartitionPolls polls;
+  private final ReusedIds reused;
   private final UndatedWrites undated;
   private final SessionPastReads pastReads;
   private final Consumer<NodeCall> dispatch;
   private final UnseenAttempts unseen;
   private final Consumer<NodeCall> execute;
+  private @Nullable NodeCall compared;
   private @Nullable NodeCall prepared;
   private @Nullable NodeCall released;
 
@@ -49,6 +51,7 @@ final class CallPreparation {
     this.promises = new CounterPromises(host, shared);
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host);
+    this.reused = new ReusedIds(shared, items);
     this.undated = new UndatedWrites(host, polls, core, machine.sequences(), machine.copyRecords());
     this.unseen = new UnseenAttempts(host, shared, items, polls);
     this.execute = execute;
@@ -77,7 +80,8 @@ final class CallPreparation {
     boolean isRedirected = !machine.rules().replica() && replica.terms().isDecided(call);
     return !call.equals(prepared)
         && !isRedirected
-        && (undated.check(call, replica.terms(), finding -> checked(call, finding))
+        && ((!call.equals(compared) && reused.check(call, () -> resumeCompared(call)))
+            || undated.check(call, replica.terms(), finding -> checked(call, finding))
             || pastReads.start(call));
   }
 
@@ -117,7 +121,9 @@ final class CallPreparation {
   /// Returns whether the missing nodes may have acknowledged a write that no marker deduplicates.
   private boolean mayRepeatAcknowledged(NodeCall call, List<NodeId> missing) {
     LeaderlessCapabilities terms = replica.terms();
-    if (terms.isDecided(call)) {
+    if (terms.isDecided(call)
+        || (call.request().operation() instanceof Operation.Put
+            && core.quorumsOverlap(terms.writeQuorum(call)))) {
       return missing.stream().filter(terms.descriptor().replicas()::contains).count()
           >= terms.majority();
     }
@@ -181,6 +187,12 @@ final class CallPreparation {
     } else {
       call.answer(WriteAttempts.NEEDS_AGE, null);
     }
+  }
+
+  private void resumeCompared(NodeCall call) {
+    compared = call;
+    dispatch.accept(call);
+    compared = null;
   }
 
   private void resume(NodeCall call) {

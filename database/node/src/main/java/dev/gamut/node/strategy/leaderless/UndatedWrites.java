@@ -24,8 +24,9 @@ import java.util.function.Consumer;
 /// replica cannot tell if it lags, or if it received the key only after the write had been
 /// replaced.
 ///
-/// Markers protect an unconditional put while any replica lags. Such a put is therefore checked
-/// only if the replica has copied items since it last checked a write of that client.
+/// An unconditional put needs all nodes only if the replica has copied items since it last checked
+/// a write of that client. Otherwise, a majority suffices where write quorums overlap, and markers
+/// protect the put where they do not.
 ///
 /// @param copy has the outcomes from before a migration, which handoff nodes and new replicas lack
 record UndatedWrites(
@@ -51,10 +52,15 @@ record UndatedWrites(
         write instanceof Operation.Put
             && (write.condition() instanceof Condition.Always
                 || write.condition() instanceof Condition.Seen);
-    return !(isPlainPut && sequences.followsCheckedWrite(name) && !sequences.mayBeRemote(name))
+    boolean needsAll =
+        !isPlainPut || !sequences.followsCheckedWrite(name) || sequences.mayBeRemote(name);
+    return (needsAll || core.quorumsOverlap(terms.writeQuorum(call)))
         && !mayBeApplied(write.encodedKey(), name)
         && polls.start(
-            call, terms.descriptor(), false, new Check(write.encodedKey(), name, terms, done));
+            call,
+            terms.descriptor(),
+            false,
+            new Check(write.encodedKey(), name, terms, needsAll, done));
   }
 
   /// Responds to the check of another node.
@@ -68,6 +74,7 @@ record UndatedWrites(
 
   private boolean mayBeApplied(Bytes key, WriteName name) {
     return core.known(key, name) != null
+        || core.isOfAnotherKey(key, name)
         || core.mayHaveForgotten(name)
         || copy.inherited().adopted(name) != null
         || sequences.mayHaveForgotten(name);
@@ -77,12 +84,19 @@ record UndatedWrites(
     private final Bytes key;
     private final WriteName name;
     private final LeaderlessCapabilities terms;
+    private final boolean needsAll;
     private final Consumer<Finding> done;
     private boolean isRetry;
     private List<NodeId> unanswered = List.of();
 
-    Check(Bytes key, WriteName name, LeaderlessCapabilities terms, Consumer<Finding> done) {
+    Check(
+        Bytes key,
+        WriteName name,
+        LeaderlessCapabilities terms,
+        boolean needsAll,
+        Consumer<Finding> done) {
       this.terms = terms;
+      this.needsAll = needsAll;
       this.key = key;
       this.name = name;
       this.done = done;
@@ -105,7 +119,7 @@ record UndatedWrites(
     @Override
     public boolean isCompleteWithout(List<NodeId> missing) {
       unanswered = List.copyOf(missing);
-      return isRetry;
+      return isRetry || (!needsAll && missing.size() < terms.majority());
     }
 
     @Override

@@ -22,9 +22,9 @@ import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rejects a put with an application's ID if an earlier attempt may be unreachable and replaced.
+/// Rejects a put if an earlier attempt may be unreachable and replaced.
 ///
-/// A session replaces its past by dots, and lists the operation IDs of only its latest puts. The
+/// A session or context replaces puts by their dots, and lists only the latest operation IDs. The
 /// retry of another one would receive a new dot and restore the replaced value.
 record UnseenAttempts(
     ReplicaHost host,
@@ -41,7 +41,7 @@ record UnseenAttempts(
   /// none. The check either rejects the call or runs `proceed`.
   boolean check(NodeCall call, Runnable proceed) {
     if (!(call.request().operation() instanceof Operation.Put put)
-        || !WriteName.of(call.request().envelope().operation()).isOfCaller()
+        || WriteName.of(call.request().envelope().operation()).isNone()
         || !shared.machine().rules().keepsSiblings()
         || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return false;
@@ -127,8 +127,8 @@ record UnseenAttempts(
     @Override
     public void accept(LeaderlessMessage response) {
       if (response instanceof LeaderlessMessage.ItemResponse(_, Item item)) {
-        replacedElsewhere = replacedElsewhere.join(sessionPasts(item));
-        seenElsewhere = seenElsewhere.join(item.seen());
+        replacedElsewhere = replacedElsewhere.join(replacedByDots(item));
+        seenElsewhere = omitsPuts(item) ? seenElsewhere : seenElsewhere.join(item.seen());
         isKnownElsewhere |= identifiesPut(item);
       }
     }
@@ -158,7 +158,7 @@ record UnseenAttempts(
     }
 
     private boolean mayRestore(Item local) {
-      Frontier replaced = replacedElsewhere.join(sessionPasts(local));
+      Frontier replaced = replacedElsewhere.join(replacedByDots(local));
       Frontier unseen =
           replaced.minus(shared.machine().seen()).minus(shared.core().antiEntropy().collectable());
       // Just after a network partition, a node can respond before its writes have arrived.
@@ -169,9 +169,14 @@ record UnseenAttempts(
       return mayBeUnseen && shared.core().known(key, name) == null && !identifiesPut(local);
     }
 
-    /// Returns the dots that sessions have replaced since the first attempt may have been sent.
-    private Frontier sessionPasts(Item item) {
-      return Markers.sessionPastsSince(item, earliestMillis(call));
+    /// Returns the dots that were replaced without their IDs since the earliest possible attempt.
+    private Frontier replacedByDots(Item item) {
+      Frontier pasts = Markers.sessionPastsSince(item, earliestMillis(call));
+      return omitsPuts(item) ? pasts.join(item.context()) : pasts;
+    }
+
+    private boolean omitsPuts(Item item) {
+      return Markers.omitsPutsSince(item, earliestMillis(call));
     }
 
     private boolean identifiesPut(Item item) {

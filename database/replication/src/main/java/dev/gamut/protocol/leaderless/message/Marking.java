@@ -28,7 +28,7 @@ public record Marking(
   public static final Marking PLAIN = new Marking(false, Frontier.EMPTY, Frontier.EMPTY, List.of());
 
   /// Markers accumulate while a node is unreachable. At this size, an item gains markers only for
-  /// puts that may be retries, or are under a lease.
+  /// puts that may be retries or that a retry can miss, and for the puts that a context lists.
   private static final int PRECAUTION_BYTES_MAX = 8 << 10;
 
   /// Without a fault, markers last for seconds. To reach this size, a key would need over 15,000
@@ -109,18 +109,18 @@ public record Marking(
     Frontier context = write.context().join(past.meet(seen)).minus(copies);
     Set<Marker> markers = new LinkedHashSet<>(inherited);
     markers.addAll(replacing(held, context.join(past).minus(copies), isCounter));
-    Frontier unseenNames = seen.coversAll(write.context()) ? Frontier.EMPTY : names;
+    Frontier unseenNames = seen.coversAll(write.context()) || isFull(held) ? Frontier.EMPTY : names;
     Frontier pastDots = past.minus(Marker.SessionPast.names(past));
     if (!seen.coversAll(pastDots)) {
       markers.add(
           isPut && isRetry
               ? new Marker.SessionPast(pastDots, sibling.name())
               : joinedPast(pastDots, held));
-      unseenNames = unseenNames.join(past.minus(pastDots));
+      unseenNames = takesPrecautions(held) ? unseenNames.join(past.minus(pastDots)) : unseenNames;
     }
     unseenNames =
         unseenNames.isEmpty() ? unseenNames : unseenNames.minus(NameDots.of(sibling.name()));
-    if (!unseenNames.isEmpty() && takesPrecautions(held)) {
+    if (!unseenNames.isEmpty()) {
       markers.add(new Marker.Replaced(unseenNames));
     }
     if (isPut && isRequired()) {

@@ -334,6 +334,11 @@ public final class ReplicaSet {
     return true;
   }
 
+  /// Returns whether any two write quorums of a size have a node in common.
+  public boolean quorumsOverlap(int quorum) {
+    return 2 * quorum > count() && !canHandOff() && keepers.stream().allMatch(this::isNear);
+  }
+
   /// Whether quorums may be sloppy.
   public boolean canHandOff() {
     return members.handoffNodes().contains(self) || !handoffNodes.isEmpty();
