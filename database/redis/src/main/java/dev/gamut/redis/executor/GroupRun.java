@@ -250,8 +250,8 @@ final class GroupRun {
             ? new TableAccess.Commit.Rejected("the commit is too large", true)
             : state.access.commit(all.writes(), all.conditions(), attempt.foreign);
     if (attempt.count <= 1
-        && outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize)
-        && isForSize) {
+        && outcome instanceof TableAccess.Commit.Rejected(_, boolean needsStaging)
+        && needsStaging) {
       state.access.intent = Intent.ONE_PARTITION;
       outcome =
           state.staged.commit(

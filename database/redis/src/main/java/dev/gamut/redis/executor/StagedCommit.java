@@ -76,7 +76,8 @@ final class StagedCommit {
     if (spareBytes(set.writes()) >= 0) {
       TableAccess.Commit outcome =
           commit(set, watches, set.writes(), replies, stampMillis, valueSizeMax);
-      if (!(outcome instanceof TableAccess.Commit.Rejected(_, boolean isForSize) && isForSize)) {
+      if (!(outcome instanceof TableAccess.Commit.Rejected(_, boolean needsStaging)
+          && needsStaging)) {
         return outcome;
       }
     }
@@ -135,9 +136,9 @@ final class StagedCommit {
         : outcome;
   }
 
-  /// Checks watched keys that do not fit into the deciding entry. The written keys are locked, so
-  /// the commit takes effect with the first slice. That has the missing keys, because only a
-  /// version shows that a key has not changed in the meantime.
+  /// Checks watched keys that do not fit into the deciding entry, or have no table. The written
+  /// keys are locked, so the commit takes effect with the first slice. That has the missing keys,
+  /// because only a version shows that a key has not changed in the meantime.
   private TableAccess.Commit validate(List<ForeignWatch> watches) {
     TableAccess.Commit marked =
         access.commit(
@@ -213,7 +214,9 @@ final class StagedCommit {
       Map<Key, Condition> conditions,
       List<ForeignWatch> watches,
       int chunks) {
-    boolean watchesFit = ForeignWatch.within(watches, spareBytes(writes)).size() == watches.size();
+    boolean watchesFit =
+        ForeignWatch.within(watches, spareBytes(writes)).size() == watches.size()
+            && watches.stream().allMatch(each -> host.catalog().table(each.table()) != null);
     List<ForeignWatch> included = watchesFit ? watches : List.of();
     TableAccess.Commit checked = watchesFit ? new TableAccess.Commit.Applied() : validate(watches);
     if (!isApplied(checked)) {
@@ -282,8 +285,8 @@ final class StagedCommit {
       if (isApplied(outcome)) {
         from = end;
         bytesMax = Math.min(entryBytes / 2, 2 * bytesMax + 1);
-      } else if (outcome instanceof TableAccess.Commit.Rejected(String reason, boolean isForSize)
-          && (!isForSize || end == from + 1)) {
+      } else if (outcome instanceof TableAccess.Commit.Rejected(String reason, boolean needsStaging)
+          && (!needsStaging || end == from + 1)) {
         throw new Resignation("a large commit cannot be applied: " + reason, true);
       } else if (!isPending()) {
         throw new Resignation("the marker of a large commit was deleted", true);

@@ -28,7 +28,6 @@ import dev.gamut.model.Table;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.ForeignWatch;
-import dev.gamut.redis.data.Database;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
@@ -103,8 +102,8 @@ final class TableAccess {
     /// A watched key of another database has changed.
     record WatchChanged() implements Commit {}
 
-    /// @param isForSize whether smaller commits of the same writes could succeed
-    record Rejected(String reason, boolean isForSize) implements Commit {}
+    /// @param needsStaging whether a [StagedCommit] of the same writes could succeed
+    record Rejected(String reason, boolean needsStaging) implements Commit {}
   }
 
   TableAccess(RedisHost host, Table table) {
@@ -394,20 +393,15 @@ final class TableAccess {
         return commitParts(
             own, foreign.stream().filter(each -> !missing.contains(each.table())).toList(), writes);
       }
-      missing.forEach(this::create);
+      if (!missing.isEmpty()) {
+        return new Commit.Rejected("a watched table does not exist", true);
+      }
     } else if (!isFailed(reply, Failure.Reason.UNAVAILABLE)) {
       return outcome(reply, writes);
     }
     // The executor resigns only if its own table is the cause.
     requireFence();
     return new Commit.Conflict();
-  }
-
-  /// Creates a watched table, so that the next attempt can lock its keys.
-  private void create(String name) {
-    long nanos = host.withRoundTrips(TIMEOUT_NANOS, 10);
-    Call call = new Call.CreateTable(Database.defaultTable(name, host.catalog()), nanos);
-    Reply _ = host.steps().await(done -> host.call(RedisHost.NODE, call, done));
   }
 
   private boolean isMissing(String name) {

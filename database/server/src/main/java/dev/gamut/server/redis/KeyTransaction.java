@@ -13,7 +13,6 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.data.ItemSource;
@@ -230,8 +229,8 @@ final class KeyTransaction {
     }
     // A watched key can be locked only in a table that exists.
     for (String missing : missingTables) {
-      if (!missing.equals(first.table()) && tables.mayWrite(first.principal(), first.table())) {
-        return () -> tables.create(RedisHost.NODE, missing, _ -> again());
+      if (!missing.equals(first.table())) {
+        return () -> tables.create(first.principal(), missing, this::created);
       }
     }
     WriteTerms terms = WriteTerms.within(leftNanos());

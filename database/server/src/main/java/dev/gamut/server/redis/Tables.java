@@ -5,7 +5,6 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
@@ -122,10 +121,6 @@ final class Tables implements AutoCloseable {
     if (rejection != null) {
       throw RedisError.of(rejection.response().message());
     }
-  }
-
-  boolean mayWrite(String principal, String name) {
-    return shared.host.may(principal, Right.WRITE, name);
   }
 
   boolean hasTransactions(String name) {

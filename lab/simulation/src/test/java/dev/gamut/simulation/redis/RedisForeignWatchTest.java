@@ -258,14 +258,15 @@ final class RedisForeignWatchTest {
   }
 
   @Test
-  void onlyATransactionThatWritesCreatesAWatchedTable() {
+  void anExecutorDoesNotCreateAWatchedTable() {
     RedisScenario.run(
         it -> {
           Gateway node = it.leader();
           assertEquals("[nil]", exec(node, TABLE, 1, "get", "k").received());
           assertNull(node.host.catalog().table(OTHER_TABLE));
           assertEquals("[OK]", exec(node, TABLE, 1, "set", "k", "1").received());
-          assertNotNull(node.host.catalog().table(OTHER_TABLE));
+          assertNull(node.host.catalog().table(OTHER_TABLE));
+          assertEquals("1", node.ask("get", "k"));
         });
   }
 
