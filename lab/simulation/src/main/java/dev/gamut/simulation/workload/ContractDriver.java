@@ -4,7 +4,6 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
-import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.TableHistory;
 import java.util.List;
 import java.util.Map;
@@ -70,17 +69,8 @@ record ContractDriver(
           read.argument().isEmpty()
               ? poll(read.table(), feedStarts.getOrDefault(read.table(), ""))
               : unpinned.call(read);
-      case LOST_VALUES -> listLostValues(read);
       default -> unpinned.call(read);
     };
-  }
-
-  /// Two concurrent pages exceed the small request budget of these nodes.
-  private Result listLostValues(Request.Read read) {
-    Result result = unpinned.call(read);
-    return result.message().contains("too many requests in flight")
-        ? Result.of(Status.OVERLOADED, result.message())
-        : result;
   }
 
   private Result poll(String table, String position) {

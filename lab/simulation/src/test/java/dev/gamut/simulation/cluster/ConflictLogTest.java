@@ -122,6 +122,17 @@ final class ConflictLogTest {
         restoration(cluster.clientNear(new NodeId(1)), "untouched"));
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {200_000, 400_000_000})
+  void aListingCompletesAlthoughItsPagesExceedTheRequestBudget(long roundTripNanos) {
+    cluster.create(TABLE.withPartitions(16));
+    cluster.world.runFor(5 * SECOND);
+    cluster.setRoundTrip(roundTripNanos);
+    Call list = new Call.GetConflicts("t", null, 100, TIMEOUT_NANOS);
+    assertEquals(
+        List.of(), ThreeSites.expect(Reply.Conflicts.class, cluster.client, list).silent());
+  }
+
   @Test
   void anOrderedSuccessorNeedsOnlyItsQuorum() {
     loseToDeletes(0);

@@ -8,6 +8,8 @@ import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.operation.PendingOperation.State;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
+import dev.gamut.wire.FindLatestWrite;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import java.util.List;
@@ -200,7 +202,7 @@ final class RetryHandler {
     }
     note(attempt, result);
     if (pending.node != null) {
-      dispatcher.giveUp(pending);
+      rejectedByOnlyNode(pending, result);
       return;
     }
     long now = dispatcher.now();
@@ -238,6 +240,21 @@ final class RetryHandler {
         turnFrom(attempt);
         dispatcher.rest(pending, nanos(refused.retryAfterMillis()), now);
       }
+    }
+  }
+
+  /// A conflict listing needs every node, and its own concurrent pages can fill the request budget
+  /// of an idle one. Its retries are thus limited by backoff and deadline, not by the retry budget.
+  private void rejectedByOnlyNode(PendingOperation pending, Result result) {
+    boolean isListing =
+        pending.operation instanceof Operation.GetConflicts
+            || pending.operation instanceof FindLatestWrite;
+    if (isListing
+        && result instanceof Result.Refused refused
+        && refused.reason() == Result.Reason.OVERLOADED) {
+      dispatcher.rest(pending, nanos(refused.retryAfterMillis()), dispatcher.now());
+    } else {
+      dispatcher.giveUp(pending);
     }
   }
 
