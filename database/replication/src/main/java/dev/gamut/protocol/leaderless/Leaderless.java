@@ -240,13 +240,15 @@ public final class Leaderless {
     List<Marker> markers = markersReplacing(put.view());
     // An application can retry without an age, on any side of a network partition.
     boolean mayBeMissed = put.name().isOfCaller() && !replicaSet.quorumsOverlap(put.quorum());
-    if (replicaSet.canHandOff() && !put.value().isTombstone() && !put.name().isNone()) {
+    if ((mayBeMissed || replicaSet.canHandOff())
+        && !put.value().isTombstone()
+        && !put.name().isNone()) {
       markers = new ArrayList<>(markers);
       markers.add(Marker.Attempt.of(sibling));
     }
     return new Marking(
         put.isRetry(),
-        mayBeMissed || (!put.name().isNone() && antiEntropy.leases().isGranted()),
+        !put.name().isNone() && antiEntropy.leases().isGranted(),
         put.past(),
         antiEntropy.common(),
         markers);

@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -126,7 +127,7 @@ final class ConvergentOperationIdsTest {
     NetworkPartition cut = isolate(0);
     cluster.world.runFor(kind.equals("sloppy") ? 100 * SECOND : SECOND);
     overwrite(0, 600);
-    write(clients.get(0), numbered(PUT, FIRST));
+    write(clients.get(0), numbered(PUT, AttemptAge.UNKNOWN));
     write(clients.get(0), DELETE);
     write(clients.get(1), numbered(PUT, AttemptAge.UNKNOWN));
     cluster.world.runFor(40 * SECOND);
@@ -157,6 +158,16 @@ final class ConvergentOperationIdsTest {
     write(clients.get(1), new Call.Put("t", KEY, Value.text("later"), seen, TERMS));
     var _ = clients.get(1).await(numbered(PUT, AttemptAge.UNKNOWN));
     assertShows(1, "later");
+  }
+
+  /// The markers of these puts would exceed an item's limit.
+  @Test
+  @Tag("slow")
+  void anIsolatedSiteKeepsAcceptingFirstAttempts() {
+    create("multi-leader", "add-wins");
+    isolate(0);
+    overwrite(0, 16_000);
+    assertShows(0, "v16000");
   }
 
   @Test

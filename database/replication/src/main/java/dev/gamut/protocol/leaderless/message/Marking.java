@@ -28,7 +28,7 @@ public record Marking(
   public static final Marking PLAIN = new Marking(false, Frontier.EMPTY, Frontier.EMPTY, List.of());
 
   /// Markers accumulate while a node is unreachable. At this size, an item gains markers only for
-  /// puts that may be retries or that a retry can miss, and for the puts that a context lists.
+  /// puts that may be retries or are under a lease, and for the puts that a context lists.
   private static final int PRECAUTION_BYTES_MAX = 8 << 10;
 
   /// Without a fault, markers last for seconds. To reach this size, a key would need over 15,000
