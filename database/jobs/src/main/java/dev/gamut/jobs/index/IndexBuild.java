@@ -19,9 +19,14 @@ import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.PartitionBy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes the rows of all documents that a table has.
+///
+/// Queries wait for the build, so independent steps overlap. The first page is read while the old
+/// rows are deleted, and the end of the change feed is read while the last page is written.
 final class IndexBuild implements Backfill.Target {
   /// So many rows are written within a second or two, on a busy machine too.
   private static final int PAGE_COUNT = 250;
@@ -30,21 +35,30 @@ final class IndexBuild implements Backfill.Target {
 
   private final IndexTurn turn;
   private final Backfill backfill;
+  private final Backfill.Pages pages;
+
+  /// The steps that wait until the old rows are deleted; null if no deletion is in progress.
+  private @Nullable List<Runnable> awaitingClear;
+
+  private boolean isLastPage;
+
+  /// The end of the change feed after the last page was read, once it is known.
+  private ChangePosition end = ChangePosition.NOW;
 
   IndexBuild(IndexTurn turn) {
     this.turn = turn;
-    this.backfill =
-        new Backfill(
-            turn.turn,
-            turn.reader,
-            TablePages.sequential(turn.reader, PAGE_COUNT, PAGE_SIZE),
-            this);
+    this.pages = TablePages.sequential(turn.reader, PAGE_COUNT, PAGE_SIZE);
+    this.backfill = new Backfill(turn.turn, turn.reader, this::readPage, this);
   }
 
   /// Goes on with what an earlier worker has begun.
   ///
   /// @param build that the index's state names
   void goOn(long build) {
+    if (build == 0) {
+      begin();
+      return;
+    }
     turn.askRows(
         new Call.Get(
             turn.worker.rows.name(), IndexRows.PROGRESS, ReadTerms.within(Turn.TIMEOUT_NANOS)),
@@ -66,12 +80,40 @@ final class IndexBuild implements Backfill.Target {
   }
 
   void begin() {
+    if (awaitingClear != null) {
+      awaitingClear.add(this::begin);
+      return;
+    }
+    awaitingClear = new ArrayList<>();
+    end = ChangePosition.NOW;
     long build = turn.surroundings().entropy().nextLong() & Long.MAX_VALUE;
     List<Call> unseal = IndexRows.seals(turn.worker.rows).stream().map(turn::delete).toList();
-    turn.note(IndexState.building(build), () -> turn.write(unseal, () -> clear(build, null)));
+    Runnable done = IndexTurn.afterBoth(() -> clear(null));
+    turn.note(IndexState.building(build), done);
+    turn.write(unseal, done);
+    backfill.begin(build);
   }
 
-  private void clear(long build, @Nullable Bytes resume) {
+  private void readPage(BuildProgress from, BiConsumer<List<Reply.Row>, BuildProgress> done) {
+    pages.next(
+        from,
+        (rows, next) -> {
+          isLastPage = next.resume() == null;
+          if (awaitingClear == null) {
+            done.accept(rows, next);
+          } else {
+            awaitingClear.add(() -> done.accept(rows, next));
+          }
+        });
+  }
+
+  private void cleared() {
+    List<Runnable> steps = Objects.requireNonNull(awaitingClear);
+    awaitingClear = null;
+    steps.forEach(Runnable::run);
+  }
+
+  private void clear(@Nullable Bytes resume) {
     Call scan =
         new Call.Scan(
             turn.worker.rows.name(),
@@ -93,9 +135,9 @@ final class IndexBuild implements Backfill.Target {
                   deletes,
                   () -> {
                     if (next == null) {
-                      backfill.begin(build);
+                      cleared();
                     } else {
-                      clear(build, next);
+                      clear(next);
                     }
                   });
             }));
@@ -111,7 +153,22 @@ final class IndexBuild implements Backfill.Target {
         puts.add(turn.put(IndexRows.row(entry, place), IndexRows.value(place)));
       }
     }
-    turn.write(puts, then);
+    if (isLastPage) {
+      Runnable done = IndexTurn.afterBoth(then);
+      turn.write(puts, done);
+      findEnd(done);
+    } else {
+      turn.write(puts, then);
+    }
+  }
+
+  /// The last page can reflect deletes after the progress's position.
+  private void findEnd(Runnable then) {
+    turn.reader.findEnd(
+        found -> {
+          end = found;
+          then.run();
+        });
   }
 
   @Override
@@ -126,15 +183,11 @@ final class IndexBuild implements Backfill.Target {
 
   @Override
   public void finished(BuildProgress progress) {
-    // The last page can reflect deletes after the progress's position.
-    turn.reader.findEnd(
-        end -> {
-          if (end.kind() != ChangePosition.Kind.OF_TABLE) {
-            turn.turn.pause(() -> finished(progress));
-          } else {
-            turn.recordBuild(progress.build(), end, () -> publish(progress));
-          }
-        });
+    if (end.kind() != ChangePosition.Kind.OF_TABLE) {
+      turn.turn.pause(() -> findEnd(() -> finished(progress)));
+    } else {
+      turn.recordBuild(progress.build(), end, () -> publish(progress));
+    }
   }
 
   private void publish(BuildProgress progress) {

@@ -51,6 +51,7 @@ final class IndexTurn {
   final IndexWorker worker;
   final Turn turn;
   final TableReader reader;
+  private final IndexBuild builder;
   private long notedNanos;
   private ChangePosition noted = ChangePosition.START;
   private long knownMillis;
@@ -62,8 +63,12 @@ final class IndexTurn {
   IndexTurn(IndexWorker worker, Turn turn) {
     this.worker = worker;
     this.turn = turn;
-    this.reader =
-        new TableReader(turn, this::askTable, worker.table, () -> new IndexBuild(this).begin());
+    this.reader = new TableReader(turn, this::askTable, worker.table, this::rebuild);
+    this.builder = new IndexBuild(this);
+  }
+
+  private void rebuild() {
+    builder.begin();
   }
 
   private void askTable(Call call, Consumer<Reply> done) {
@@ -103,7 +108,7 @@ final class IndexTurn {
             IndexState state = IndexState.of(reply instanceof Reply.Read read ? read.item() : null);
             ChangePosition position = state.position();
             if (position == null) {
-              new IndexBuild(this).goOn(state.build());
+              builder.goOn(state.build());
             } else {
               follow(position, state.knownMillis());
             }
@@ -173,7 +178,19 @@ final class IndexTurn {
   void recordBuild(long build, ChangePosition end, Runnable then) {
     horizon.setBuild(build);
     List<Call> seals = IndexRows.seals(worker.rows).stream().map(this::seal).toList();
-    write(seals, () -> extendHorizon(end, then));
+    Runnable done = afterBoth(then);
+    write(seals, done);
+    extendHorizon(end, done);
+  }
+
+  /// Returns the callback for two concurrent steps.
+  static Runnable afterBoth(Runnable then) {
+    int[] left = {2};
+    return () -> {
+      if (--left[0] == 0) {
+        then.run();
+      }
+    };
   }
 
   private Call seal(Key key) {

@@ -53,6 +53,7 @@ final class IndexWorkerTest {
                         loop.monotonicNanos()));
             case TableBoundCall(_, Call.Get _) -> done.accept(new Reply.Read(null, null));
             case TableBoundCall(_, Call.Put put) -> writes.add(put);
+            case TableBoundCall(_, Call.Delete _), Call.RecallCatalog _ -> {}
             default -> throw new AssertionError(call);
           }
         };
