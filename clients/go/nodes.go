@@ -1,7 +1,10 @@
 package gamutdb
 
 import (
+	"context"
 	"math/rand/v2"
+	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 )
@@ -50,4 +53,55 @@ func (n *nodes) leave(node int, isSilent bool) int {
 	}
 	n.first.Store(int32((node + step) % count))
 	return (node + 1) % count
+}
+
+// round holds the nodes that one call has tried. The next round begins when it has tried all.
+type round struct {
+	tried       []bool
+	hasTimedOut bool
+}
+
+// candidates returns node and, after a timeout, all untried nodes: a whole zone may be silent.
+func (r *round) candidates(node int) []int {
+	all := []int{node}
+	for each, isTried := range r.tried {
+		if r.hasTimedOut && !isTried && each != node {
+			all = append(all, each)
+		}
+	}
+	return all
+}
+
+func (r *round) failed(nodes []int, isTimeout bool) {
+	r.hasTimedOut = r.hasTimedOut || isTimeout
+	for _, node := range nodes {
+		r.tried[node] = true
+	}
+	if !slices.Contains(r.tried, false) {
+		clear(r.tried)
+	}
+}
+
+// ping returns the node that responds first, or else the first node and its failure.
+func (c *cluster) ping(ctx context.Context, nodes []int, timeout time.Duration) (int, *response, *Error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	responses, failures := make([]*response, len(nodes)), make([]*Error, len(nodes))
+	done := make(chan int, len(nodes))
+	for i, node := range nodes {
+		go func() {
+			r := &request{method: http.MethodGet, target: "/livez", header: http.Header{}}
+			responses[i], failures[i] = c.attempt(ctx, c.bases[node], r, timeout)
+			done <- i
+		}()
+	}
+	for range nodes {
+		if i := <-done; responses[i] != nil {
+			if len(nodes) > 1 {
+				c.nodes.first.Store(int32(nodes[i]))
+			}
+			return nodes[i], responses[i], nil
+		}
+	}
+	return nodes[0], nil, failures[0]
 }

@@ -182,6 +182,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 	// effectiveAt is when the first attempt was sent that may have been applied, also in part.
 	var effectiveAt time.Time
 	untrusted := map[int]bool{}
+	tried := round{tried: make([]bool, len(c.bases))}
 	// Closing the client ends neither a release nor the current attempt of a write.
 	pauseCtx, cancel := c.whileOpen(ctx)
 	defer cancel()
@@ -208,11 +209,18 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 		if isProbed {
 			timeout = silence
 		}
-		sent, isPing := r, r.writeCount > 0 && !isLost && c.nodes.mayBeFrozen(node)
-		if isPing {
-			sent = &request{method: http.MethodGet, target: "/livez", header: http.Header{}}
+		targets, isPing := []int{node}, false
+		if c.nodes.mayBeFrozen(node) {
+			targets = tried.candidates(node)
+			isPing = len(targets) > 1 || (r.writeCount > 0 && !isLost)
 		}
-		received, failure := c.attempt(ctx, c.bases[node], sent, timeout)
+		var received *response
+		var failure *Error
+		if isPing {
+			node, received, failure = c.ping(ctx, targets, timeout)
+		} else {
+			received, failure = c.attempt(ctx, c.bases[node], r, timeout)
+		}
 		if received != nil {
 			c.nodes.responded(node)
 		}
@@ -220,7 +228,7 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			if time.Now().Before(deadline) {
 				continue
 			}
-			return nil, unavailable("not sent: timed out", context.DeadlineExceeded)
+			return nil, unavailable("timed out", context.DeadlineExceeded).final(isLost)
 		}
 		if c.open.Err() != nil && r.writeCount == 0 && !r.isRelease {
 			return nil, c.ended(ctx)
@@ -244,7 +252,8 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			c.transport.CloseIdleConnections() // They may be dead too.
 		}
 		failures++
-		isLost = isLost || (sent.writeCount > 0 && failure.isUnknown())
+		tried.failed(targets, received == nil && time.Since(now) >= timeout/10*9)
+		isLost = isLost || (!isPing && r.writeCount > 0 && failure.isUnknown())
 		if isLost || (received != nil && received.status == http.StatusOK) {
 			effectiveAt = cmp.Or(effectiveAt, now)
 		}

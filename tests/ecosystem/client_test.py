@@ -161,6 +161,19 @@ class SharedTest(unittest.TestCase):
         self.assertEqual(ages, ["0", "0"])
 
     @each_client()
+    def test_many_frozen_nodes_cost_one_attempt_timeout(self) -> None:
+        nodes, gate = [self.cluster.node() for _ in range(6)], self.cluster.gate()
+
+        def freeze_all_but_the_last_in_turn(call: Call) -> None:
+            first = nodes.index(f"127.0.0.1:{self.cluster.calls[0].port}")
+            if f"127.0.0.1:{call.port}" != nodes[first - 1]:
+                gate.wait()
+
+        self.cluster.script = freeze_all_but_the_last_in_turn
+        self.driver(*nodes, timeout_ms=10_000).ok("put", **ITEM, value=1)
+        self.assertEqual((len(self.calls("/clients")), len(self.calls("/items/"))), (2, 1))
+
+    @each_client()
     def test_a_retry_has_an_age_only_if_an_earlier_attempt_may_have_been_applied(self):
         def have_age(part):
             return [call.headers["Gamut-Attempt-Age-Millis"] != "0" for call in self.calls(part)]

@@ -34,3 +34,23 @@ export class Nodes {
     return next;
   }
 }
+
+/** The nodes that one call has tried. The next round begins when it has tried all. */
+export class Round {
+  private readonly tried = new Set<number>();
+  private hasTimedOut = false;
+
+  constructor(private readonly count: number) {}
+
+  /** Returns `node` and, after a timeout, all untried nodes: a whole zone may be silent. */
+  candidates(node: number): number[] {
+    const others = Array.from({ length: this.hasTimedOut ? this.count : 0 }, (_, each) => each);
+    return [node, ...others.filter((each) => each !== node && !this.tried.has(each))];
+  }
+
+  failed(nodes: number[], isTimeout: boolean): void {
+    this.hasTimedOut ||= isTimeout;
+    for (const node of nodes) this.tried.add(node);
+    if (this.tried.size === this.count) this.tried.clear();
+  }
+}

@@ -13,7 +13,7 @@ import {
 } from "./errors.js";
 import type { Address, Attempt, ConnectOptions, NoResponse, Pool } from "./http.js";
 import { parse } from "./json.js";
-import { Nodes } from "./nodes.js";
+import { Nodes, Round } from "./nodes.js";
 import { type Response, retryAfterMs } from "./response.js";
 import { Semaphore } from "./semaphore.js";
 
@@ -43,6 +43,8 @@ const RELOAD_PAUSES_MS = [0, 250, 500, 750];
 // Each call in progress occupies a connection. Further calls wait.
 const CALLS_MAX = 128;
 const PING: Attempt = { method: "GET", path: "/livez", headers: {} };
+
+type NodeResult = [node: number, result: Response | NoResponse];
 
 export class Session {
   /** Session tokens cannot be merged, so the calls of a session run one at a time. */
@@ -221,6 +223,7 @@ export class Cluster {
     let effectiveAt: number | undefined;
     const reloadPauses = this.pool.hasCredentials ? [...RELOAD_PAUSES_MS] : [];
     const untrusted = new Set<number>();
+    const round = new Round(addresses.length);
     for (;;) {
       request.signal?.throwIfAborted();
       if (!request.isRelease) this.checkOpen(isLost);
@@ -232,8 +235,13 @@ export class Cluster {
       const probe = wait > LAST_WAIT_MS ? request.probe : undefined;
       let timeout = probe ? SILENCE_MS : wait + budget + GRACE_MS;
       if (request.isStrict) timeout = Math.min(timeout, deadline - now);
-      const isPing = request.isWrite === true && !isLost && this.nodes.mayBeFrozen(node);
-      const result = await this.pool.send(address, isPing ? PING : request, timeout);
+      const mayBeFrozen = this.nodes.mayBeFrozen(node);
+      const targets = mayBeFrozen ? round.candidates(node) : [node];
+      const isPing = targets.length > 1 || (mayBeFrozen && request.isWrite === true && !isLost);
+      const [responder, result]: NodeResult = isPing
+        ? await this.ping(targets, timeout, request.signal)
+        : [node, await this.pool.send(address, request, timeout)];
+      node = responder;
       if (request.signal?.aborted) {
         const isSlow = performance.now() - now >= wait + SLOW_MS;
         if (isSlow && this.nodes.preferred === node) this.nodes.leave(node, true);
@@ -246,8 +254,9 @@ export class Cluster {
       }
       deadline = Math.max(deadline, waitEnd + (request.timeoutMs ?? this.timeoutMs));
       if (isPing && "headers" in result) {
+        if (targets.length > 1) this.nodes.preferred = node;
         if ((now = performance.now()) < deadline) continue;
-        throw new UnavailableError("not sent: timed out", "unavailable");
+        throw final(new UnavailableError("timed out", "unavailable"), isLost);
       }
       const outcome = isPing ? { ...result, wasSent: false } : result;
       const error = failure(request, address, outcome, isLost);
@@ -263,6 +272,7 @@ export class Cluster {
       isLost ||= request.isWrite === true && error instanceof UnknownOutcomeError;
       if (isLost || ("status" in result && result.status === 200)) effectiveAt ??= now;
       failures++;
+      round.failed(targets, isTimedOut);
       let pause = failures < addresses.length ? 0 : backoff(failures);
       if ("status" in result && result.status === 429) {
         pause += retryAfterMs(result) * (0.5 + Math.random() / 2);
@@ -290,6 +300,26 @@ export class Cluster {
       now = performance.now();
       if (now >= deadline) throw final(error, isLost);
     }
+  }
+
+  /** Returns the node that responds first, or else the first node and its failure. */
+  private async ping(nodes: number[], timeoutMs: number, signal?: AbortSignal): Promise<NodeResult> {
+    const pending = new Set<AbortController>();
+    const abort = () => {
+      for (const each of pending) each.abort();
+    };
+    signal?.addEventListener("abort", abort);
+    const pings = nodes.map(async (node): Promise<NodeResult> => {
+      const [address, controller] = [this.pool.addresses[node] as Address, new AbortController()];
+      pending.add(controller);
+      const attempt = { ...PING, signal: controller.signal };
+      const result = await this.pool.send(address, attempt, timeoutMs);
+      pending.delete(controller);
+      if ("headers" in result) abort();
+      return [node, result];
+    });
+    const all = await Promise.all(pings).finally(() => signal?.removeEventListener("abort", abort));
+    return all.find(([, result]) => "headers" in result) ?? (all[0] as NodeResult);
   }
 
   async close(): Promise<void> {

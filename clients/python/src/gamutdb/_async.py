@@ -13,6 +13,7 @@ from ._errors import GamutError
 from ._http import AsyncPool, Attempt, NoResponse
 from ._iterators import AsyncioIterator
 from ._locks import Lease
+from ._race import Race
 from ._responses import Response
 from ._retry import Cluster, Operation, Session
 from ._tables import TableOperations, create_table
@@ -170,6 +171,8 @@ class AsyncClient:
                     return value
                 if isinstance(step, Attempt):
                     result = await self._pool.send(step)
+                elif isinstance(step, Race):
+                    result = await step.run_async(self._pool)
                 else:
                     await asyncio.sleep(step)
 

@@ -1,4 +1,4 @@
-"""The choice of the node to which a call sends its first attempt."""
+"""The choice of the node for each attempt of a call."""
 
 import random
 from math import inf
@@ -36,3 +36,23 @@ class Nodes:
         following = [(node + step) % count for step in range(1, count + 1)]
         self.preferred = min(following, key=lambda each: self._is_silent[each])
         return following[0]
+
+
+class Round:
+    """The nodes that one call has tried. The next round begins when it has tried all."""
+
+    def __init__(self, count: int):
+        self._count = count
+        self._tried: set[int] = set()
+        self._has_timed_out = False
+
+    def candidates(self, node: int) -> list[int]:
+        """Returns `node` and, after a timeout, all untried nodes: a whole zone may be silent."""
+        others = range(self._count if self._has_timed_out else 0)
+        return [node, *(each for each in others if each != node and each not in self._tried)]
+
+    def failed(self, nodes: list[int], is_timeout: bool) -> None:
+        self._has_timed_out |= is_timeout
+        self._tried.update(nodes)
+        if len(self._tried) == self._count:
+            self._tried.clear()

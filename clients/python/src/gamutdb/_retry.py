@@ -1,7 +1,7 @@
 """Failover and exactly-once retries.
 
 An operation is a generator without I/O, which the blocking and the asyncio client both run. It
-yields an `Attempt` to send a request, or a number of seconds to sleep.
+yields an `Attempt` or a `Race` to send requests, or a number of seconds to sleep.
 """
 
 import os
@@ -30,7 +30,8 @@ from ._errors import (
     is_retryable,
 )
 from ._http import Attempt, NoResponse
-from ._nodes import Nodes
+from ._nodes import Nodes, Round
+from ._race import Race
 from ._responses import Response
 from ._values import plain
 
@@ -38,7 +39,7 @@ if TYPE_CHECKING:
     from ._locks import Lease
 
 T = TypeVar("T")
-Operation = Generator[Attempt | float, Response | NoResponse | None, T]
+Operation = Generator[Attempt | Race | float, Response | NoResponse | None, T]
 
 _CLIENT_ID_SECONDS = 3600
 # Partitions keep every outcome after the lowest unfinished write, so a stuck write ends the ID.
@@ -237,6 +238,7 @@ class Cluster:
         limit = request.attempt_timeout or self.config.attempt_timeout
         node, failures, is_lost = self._nodes.preferred, 0, False
         untrusted: set[int] = set()
+        tried = Round(len(addresses))
         reload_pauses = list(_RELOAD_PAUSES) if self.config.credentials is not None else []
         # When the first attempt was sent that may have been applied, also in part.
         effective_at: float | None = None
@@ -247,26 +249,35 @@ class Cluster:
             distance = 0 if request.attempt_timeout else _ROUND_TRIPS_PER_ATTEMPT * self._round_trip
             budget = min(limit + distance, deadline - now)
             age = 0 if effective_at is None else max(1e-6, now - effective_at)
-            is_ping = request.is_write and not is_lost and self._nodes.may_be_frozen(node)
+            may_be_frozen = self._nodes.may_be_frozen(node)
+            targets = tried.candidates(node) if may_be_frozen else [node]
+            is_ping = len(targets) > 1 or (may_be_frozen and request.is_write and not is_lost)
             sent = Request("GET", "/livez") if is_ping else request
-            data = self._encode(sent, addresses[node], budget, age)
             wait = max(0, request.wait_until - now)
             probe = request.probe if wait > _LAST_WAIT_SECONDS else None
             timeout = SILENCE_SECONDS if probe else wait + budget + _GRACE_SECONDS
             if request.is_strict:
                 timeout = min(timeout, max(0.001, deadline - now))
+            attempts = []
+            for each in targets:
+                address = addresses[each]
+                data = self._encode(sent, address, budget, age)
+                attempts.append(Attempt(address, data, timeout, outlasts_close, bool(probe)))
+            race = Race(attempts) if len(attempts) > 1 else None
             try:
-                result = yield Attempt(addresses[node], data, timeout, outlasts_close, bool(probe))
+                result = yield race or attempts[0]
             except GeneratorExit:  # The call was cancelled or interrupted.
                 if monotonic() - now >= wait + _SLOW_SECONDS and self._nodes.preferred == node:
                     self._nodes.leave(node, is_silent=True)
                 raise
             assert result is not None
             if isinstance(result, Response):
+                if race:
+                    node = self._nodes.preferred = targets[race.winner]
                 self._nodes.responded(node)
                 if is_ping:
                     if (now := monotonic()) >= deadline:
-                        raise UnavailableError("not sent: timed out", "unavailable")
+                        raise _final(UnavailableError("timed out", "unavailable"), is_lost)
                     continue
             elif is_ping:
                 result.was_sent = False
@@ -277,7 +288,8 @@ class Cluster:
                 assert isinstance(result, Response)
                 return result
             deadline = max(deadline, start + (request.timeout or self.timeout))
-            if probe and isinstance(result, NoResponse) and monotonic() - now >= timeout * 0.9:
+            is_timeout = isinstance(result, NoResponse) and monotonic() - now >= timeout * 0.9
+            if probe and is_timeout:
                 with suppress(GamutError):
                     yield from probe()
                 node, now = self._nodes.preferred, monotonic()
@@ -289,6 +301,7 @@ class Cluster:
             if effective_at is None and (is_lost or is_partial):
                 effective_at = now
             failures += 1
+            tried.failed(targets, is_timeout)
             pause = 0.0 if failures < len(addresses) else backoff(failures)
             if isinstance(result, NoResponse):
                 if isinstance(result.cause, ssl.SSLCertVerificationError):

@@ -15,6 +15,7 @@ from ._errors import GamutError
 from ._http import Attempt, NoResponse, Pool
 from ._iterators import BlockingIterator
 from ._locks import Lease
+from ._race import Race
 from ._responses import Response
 from ._retry import Cluster, Operation, Session
 from ._tables import TableOperations, create_table
@@ -155,6 +156,8 @@ class Client:
                     return value
                 if isinstance(step, Attempt):
                     result = self._pool.send(step)
+                elif isinstance(step, Race):
+                    result = step.run(self._pool)
                 else:
                     time.sleep(step)
 
