@@ -247,7 +247,10 @@ final class LockCalls {
         // A gateway may have been paused, while its caller got the lock through another node with
         // the same claim. A release would take the lock from it.
         hasAskedAfterLateAnswer = true;
-        renew(0);
+        pollMillis = 0;
+        ask(
+            new LockRequest.Renew(claim.id(), 0),
+            Math.max(asked.deadlineNanos(), giveUpDeadline()));
       } else {
         giveUp();
       }
@@ -265,6 +268,10 @@ final class LockCalls {
           Math.max(asked.deadlineNanos(), soon));
     }
 
+    private long giveUpDeadline() {
+      return dispatcher.now() + dispatcher.channels().withRoundTrips(GIVE_UP_NANOS, 3);
+    }
+
     /// Answers once the claim is released, so that its caller may ask for the lock again at once.
     private void giveUp() {
       Reply busy =
@@ -274,9 +281,8 @@ final class LockCalls {
         asked.answer(busy);
         return;
       }
-      long deadline = dispatcher.now() + dispatcher.channels().withRoundTrips(GIVE_UP_NANOS, 3);
       LockCalls.this.ask(
-          new Asked(asked.call(), null, deadline, null, unused -> asked.answer(busy)),
+          new Asked(asked.call(), null, giveUpDeadline(), null, unused -> asked.answer(busy)),
           table,
           new LockRequest.Release(claim.id()));
     }

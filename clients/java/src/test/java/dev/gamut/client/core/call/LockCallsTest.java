@@ -154,6 +154,17 @@ final class LockCallsTest {
     assertEquals(List.of(new LockRequest.Renew(another().id(), 0)), next);
   }
 
+  @Test
+  void theQuestionAfterALateAnswerHasAsMuchTimeAsARelease() {
+    answer(LockAnswer.held(7));
+    cluster.replies.clear();
+    cluster.submit(new LockCall.Acquire(another(), 1, 1200 * ToyWorld.MILLI));
+    cluster.world.runMillis(1100);
+    answer(LockAnswer.of(LockAnswer.State.WAITING));
+    cluster.world.runMillis(1100);
+    assertEquals(List.of(), List.copyOf(cluster.replies));
+  }
+
   /// Another request with the same claim has displaced the renewal.
   @Test
   void aRenewalThatIsAnsweredEarlyIsRepeatedAfterAPause() {
