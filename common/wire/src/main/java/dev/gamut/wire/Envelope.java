@@ -230,6 +230,14 @@ public record Envelope(
         passOn);
   }
 
+  /// Returns whether a node may forward the request to a table's replica: because the client has
+  /// asked for that, or because a follower is too stale for the level.
+  public boolean mayBeForwardedToReplica() {
+    Level.Kind kind = level.rungs().getFirst().kind();
+    return (passOn || kind == Level.Kind.SESSION || kind == Level.Kind.BOUNDED)
+        && !partition.equals(PartitionId.CATALOG);
+  }
+
   /// The same request as a node passes it on, some time after it came.
   public Envelope forwarded(long newRequestId, long newRemainingNanos) {
     long later = Math.max(0, remainingNanos - newRemainingNanos);

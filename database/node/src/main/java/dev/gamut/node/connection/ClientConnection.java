@@ -351,7 +351,7 @@ public final class ClientConnection {
         return null;
       }
       Access access = host.chain().access();
-      Result.Refused refused = access.check(connection.caller(), request);
+      Result.Refused refused = access.check(connection.caller(), received);
       return refused != null && refused.reason() == Result.Reason.FORBIDDEN
           ? access.response(request, refused)
           : null;
@@ -363,7 +363,7 @@ public final class ClientConnection {
         return result;
       }
       Access access = host.chain().access();
-      String principal = request.envelope().principal();
+      String principal = received.envelope().principal();
       return new Result.StatusResult(access.visibleTo(connection.caller(), principal, status));
     }
   }

@@ -53,8 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// every operation and interface. As of one catalog, and immutable.
 ///
 /// It is asked when a request comes in, never when a log is applied: replicas would differ by it. A
-/// node that passes a request on has decided, so what nodes ask of each other is not asked again,
-/// unless it names the user that it is for.
+/// request between nodes is checked only if it names a user. A forwarded request for a table does,
+/// because the forwarding node may have missed a revocation.
 public final class Access {
   /// The principal of a caller whom an interface does not know, and who may do nothing but connect.
   public static final String NOBODY = "?";
@@ -237,7 +237,8 @@ public final class Access {
   /// may be another one, and knows the caller by this name only.
   public Request named(Caller caller, Request request) {
     boolean dependsOnUser =
-        request.operation() instanceof Operation.GetCatalog
+        request.envelope().mayBeForwardedToReplica()
+            || request.operation() instanceof Operation.GetCatalog
             || request.operation() instanceof Operation.NewestCatalog
             || (request.operation() instanceof Operation.OfCut of
                 && of.step() == CutStep.OPEN_FOR_BACKUP);

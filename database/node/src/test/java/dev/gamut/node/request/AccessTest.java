@@ -21,6 +21,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
@@ -32,6 +33,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
 import dev.gamut.model.Value;
 import dev.gamut.model.lock.LocksTable;
+import dev.gamut.node.Requests;
 import dev.gamut.node.request.AccessSamples.Need;
 import dev.gamut.node.request.AccessSamples.Sample;
 import dev.gamut.wire.CatalogChange;
@@ -137,6 +139,18 @@ final class AccessTest {
 
   private static Result.@Nullable Refused check(Access access, Caller caller, Operation asked) {
     return access.check(caller, request(asked, "", PARTITION));
+  }
+
+  @Test
+  void theLeaderChecksTheUserOfAForwardedReadAgain() {
+    Access access = access(false);
+    Request read = Requests.to(PARTITION).asks(new Operation.Get(Bytes.EMPTY), Level.session());
+    Request permitted = access.named(new Caller.User(User.digest("reader")), read);
+    Request revoked = access.named(new Caller.User(User.digest("without-rights")), read);
+    assertNull(access.check(Caller.NODE, permitted));
+    assertEquals(
+        Result.Reason.FORBIDDEN,
+        Objects.requireNonNull(access.check(Caller.NODE, revoked)).reason());
   }
 
   @Test
