@@ -306,7 +306,8 @@ final class LeaderlessCalls {
   private @Nullable LeaderlessEvent admitWrite(NodeCall call, Condition condition, Draft draft) {
     Context context =
         switch (condition) {
-          case Condition.Always() -> isAddAgain(call, draft) ? Context.NOTHING : null;
+          case Condition.Always() ->
+              RetriedAdds.context(call, machine.rules().conflict(), host.now());
           case Condition.Seen(Context seen) -> seen;
           case Condition.Absent _,
               Condition.Present _,
@@ -338,14 +339,6 @@ final class LeaderlessCalls {
         SessionRequests.pastWithNames(call, machine.rules().conflict()),
         call instanceof DeleteViews.ViewedDelete viewed ? viewed.view() : Item.NOTHING,
         WriteAttempts.mayBeRetry(call));
-  }
-
-  /// Whether an add is carried out that was sent before. What others added since is not what it
-  /// replaces.
-  private boolean isAddAgain(NodeCall call, Draft draft) {
-    return machine.rules().conflict() == ConflictPolicy.ADD_WINS
-        && !draft.value().isTombstone()
-        && call.request().envelope().attempts().ageNanos() > 0;
   }
 
   private long note(NodeCall call, Level.Kind level, int copies) {

@@ -245,8 +245,19 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
             && marking.isRetry()
             && held.live().size() < Item.SIBLING_COUNT_MAX / 2
             && sizeBytes <= Item.SIBLING_BYTES_MAX
-        ? held.seen().meet(marking.common())
+        ? held.seen().meet(marking.common()).join(notLaterThan(mint.context(), held))
         : held.seen();
+  }
+
+  /// Returns the values up to the timestamp of a context, which precedes every attempt of its put.
+  private static Frontier notLaterThan(@Nullable Context context, Item held) {
+    Frontier dots = Frontier.EMPTY;
+    for (Item.Sibling value : held.live()) {
+      if (context != null && value.version().time().compareTo(context.time()) <= 0) {
+        dots = dots.with(value.dot());
+      }
+    }
+    return dots;
   }
 
   private static boolean isAlike(Value one, Value other) {

@@ -1,0 +1,44 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.Now;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Context;
+import dev.gamut.model.SessionNeed;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.wire.Operation;
+import org.jspecify.annotations.Nullable;
+
+/// Determines what the retry of an add-wins put replaces: the values that precede its first
+/// attempt. Its coordinator may not know which values have converged, for example after a restart,
+/// and session marks omit those.
+final class RetriedAdds {
+  private static final long SKEW_MILLIS = 1_000;
+
+  /// Covers the errors of two clocks, and the transit of the retry.
+  private static final long MARGIN_MILLIS = 3 * SKEW_MILLIS;
+
+  private RetriedAdds() {}
+
+  /// Returns a context whose timestamp precedes every attempt, or null for any other write.
+  static @Nullable Context context(NodeCall call, ConflictPolicy policy, Now now) {
+    long ageNanos = call.ageNanos(now.monotonicNanos());
+    if (policy != ConflictPolicy.ADD_WINS
+        || ageNanos == 0
+        || call.request().operation() instanceof Operation.Delete) {
+      return null;
+    }
+    long firstMillis = now.wallMillis() - ageNanos / 1_000_000;
+    long before = HybridTime.ofMillis(Math.max(0, firstMillis - MARGIN_MILLIS)).value();
+    SessionNeed session = call.sessionNeed();
+    // An application that supplies the operation ID can use its session between the attempts.
+    if (session != null
+        && call.request().envelope().operation().client() >= WriteName.OWN_CLIENT_MIN
+        && session.stamp().millis() < Math.min(now.wallMillis(), firstMillis + SKEW_MILLIS)) {
+      before = Math.max(before, session.stamp().value());
+    }
+    return new Context(Frontier.EMPTY, new HybridTime(before));
+  }
+}
