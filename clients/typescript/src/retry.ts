@@ -303,7 +303,11 @@ export class Cluster {
   }
 
   /** Returns the node that responds first, or else the first node and its failure. */
-  private async ping(nodes: number[], timeoutMs: number, signal?: AbortSignal): Promise<NodeResult> {
+  private async ping(
+    nodes: number[],
+    timeoutMs: number,
+    signal?: AbortSignal,
+  ): Promise<NodeResult> {
     const pending = new Set<AbortController>();
     const abort = () => {
       for (const each of pending) each.abort();
