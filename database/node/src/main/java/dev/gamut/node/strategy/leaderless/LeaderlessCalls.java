@@ -179,7 +179,8 @@ final class LeaderlessCalls {
     int quorum = terms.isDecided(call) ? decidedCopies(isReplaced) : terms.writeQuorum(call);
     int copies = sync.earlierQuorum(call, quorum);
     boolean isBlocked = !isKnown && !isLate && isLookupBlocked(envelope, copies);
-    LookupLimit limit = LookupLimit.of(call, isBlocked, host);
+    boolean mayBlock = !isKnown && !isLate && Contexts.hasUnreachableNode(descriptor, host);
+    LookupLimit limit = LookupLimit.of(call, isBlocked, mayBlock, host);
     long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
         note(new Asked(call, terms.writeLevel(call), null, 0, limit)),

@@ -30,9 +30,14 @@ record LookupLimit(long untilNanos, Result.@Nullable Refused rejection) {
               + " attempt was applied: send it again");
 
   /// @param isBlocked whether the lookup needs an unreachable node unless it finds the write
-  static LookupLimit of(NodeCall call, boolean isBlocked, ReplicaHost host) {
+  /// @param mayBlock whether any node is unreachable. The lookup waits for it if another replica
+  ///   does not remember the time of the first attempt, as after a restart or move
+  static LookupLimit of(NodeCall call, boolean isBlocked, boolean mayBlock, ReplicaHost host) {
     if (!isBlocked && !call.request().envelope().attempts().isDelayed()) {
-      return new LookupLimit(call.deadlineNanos(), null);
+      long untilNanos = host.monotonicNanos() + host.withRoundTrips(LONG_LOOKUP_NANOS, 2);
+      return mayBlock && untilNanos < call.deadlineNanos()
+          ? new LookupLimit(untilNanos, Result.Refused.LOOKUP_BLOCKED)
+          : new LookupLimit(call.deadlineNanos(), null);
     }
 
     long now = host.monotonicNanos();
