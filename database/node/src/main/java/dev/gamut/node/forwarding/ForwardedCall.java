@@ -93,6 +93,10 @@ public final class ForwardedCall implements NodeCall {
     return refusal != null;
   }
 
+  boolean mayTryAnotherReplica() {
+    return !isForLeader() && hops < HOPS_MAX;
+  }
+
   boolean isHeld() {
     return held;
   }

@@ -285,12 +285,19 @@ public final class RequestForwarder {
   /// A node has answered; what it cannot do another replica may.
   void answered(ForwardedCall call, Response answer) {
     PartitionId partition = partition(call);
-    if (answer.result() instanceof Result.Refused refused && refused.reason().isRetryable()) {
+    Result.Reason reason = answer.result() instanceof Result.Refused it ? it.reason() : null;
+    // This node has authorized the request, so the replica may have missed a grant.
+    boolean isForbidden = reason == Result.Reason.FORBIDDEN;
+    if (isForbidden || (reason != null && reason.isRetryable())) {
       turnFrom(partition, call.hop().to);
     } else if (partitions.containsKey(partition)) {
       preferred.put(partition, call.hop().to);
     }
-    call.answer(answer.result(), answer.receipt());
+    if (isForbidden && call.mayTryAnotherReplica()) {
+      forward(call, null);
+    } else {
+      call.answer(answer.result(), answer.receipt());
+    }
   }
 
   private void turnFrom(PartitionId partition, NodeId by) {

@@ -30,6 +30,7 @@ final class RequestForwarderTest {
   private static final Result APPLIED = new Result.Written(new Outcome.Applied(Version.NONE));
   private static final Result NO_LEADER =
       Result.Refused.of(Result.Reason.NOT_LEADER, "nobody leads");
+  private static final Result FORBIDDEN = Result.Refused.of(Result.Reason.FORBIDDEN, "no grant");
 
   private final RelayWorld world = new RelayWorld(RelayWorld.ROOMY);
 
@@ -128,6 +129,25 @@ final class RequestForwarderTest {
     world.loop.settle();
     world.node(2).answer(APPLIED);
     assertEquals(APPLIED, second.answer());
+  }
+
+  @Test
+  void anotherReplicaIsAskedIfOneHasMissedAGrant() {
+    Asked asked = world.ask(put());
+    world.loop.settle();
+    world.node(1).answer(FORBIDDEN);
+    assertEquals(APPLIED, world.node(2).answer(APPLIED, asked));
+  }
+
+  @Test
+  void aDenialByTheLeaderOrASecondReplicaIsFinal() {
+    Asked asked = world.ask(put());
+    world.loop.settle();
+    world.node(1).answer(FORBIDDEN);
+    assertEquals(FORBIDDEN, world.node(2).answer(FORBIDDEN, asked));
+    Asked forLeader = world.ask(put(), leads(2));
+    world.loop.settle();
+    assertEquals(FORBIDDEN, world.node(2).answer(FORBIDDEN, forLeader));
   }
 
   @Test
