@@ -321,6 +321,11 @@ public final class Leaderless {
     return deduplication.known(encodedKey, name);
   }
 
+  /// Returns the dots of a key's remembered writes that first arrived at or after a time.
+  public Frontier arrivedSince(Bytes encodedKey, long nanos) {
+    return deduplication.arrivedSince(encodedKey, nanos);
+  }
+
   /// What is remembered of the latest so many writes that callers have numbered.
   public List<CallerWrites> callerWrites(int countMax) {
     return deduplication.ofCallers(seen(), countMax);

@@ -221,6 +221,25 @@ final class RecentWrites {
     return from < 0 ? null : version(from);
   }
 
+  /// Returns the dots of a key's writes that first arrived at or after a time.
+  Frontier arrivedSince(Bytes encodedKey, long nanos) {
+    Frontier dots = Frontier.EMPTY;
+    int key = encodedKey.hashCode();
+    for (long number = count - 1; number >= Math.max(0, count - capacity); number--) {
+      int from = slot(number) * FIELDS;
+      if (entries[from + 5] < nanos) {
+        break;
+      }
+      if (encodedKeys[slot(number)] == key && entries[from] != FORGOTTEN) {
+        Dot dot = version(from).dot();
+        IntPredicate isEarlier = at -> entries[at * FIELDS + 5] < nanos && isOf(at * FIELDS, dot);
+        WriteName name = new WriteName(entries[from], entries[from + 1]);
+        dots = slotOf(name, encodedKey, isEarlier) < 0 ? dots.with(dot) : dots;
+      }
+    }
+    return dots;
+  }
+
   private Version version(int from) {
     return new Version(
         new HybridTime(entries[from + 2]), new Dot(entries[from + 3], entries[from + 4]));

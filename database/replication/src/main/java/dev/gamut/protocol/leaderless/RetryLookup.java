@@ -289,19 +289,18 @@ final class RetryLookup {
       return false;
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
-    if (found && !isOnlyCopy(one) && duplicates.markFound(one.of, stored(one, counted))) {
-      return true;
-    }
-    boolean isForgotten = !found && one.of.ageNanos() >= UNKNOWN_AGE_NANOS;
-    if (!found && !isForgotten) {
+    if (found) {
+      if (isOnlyCopy(one) || !duplicates.markFound(one.of, stored(one, counted))) {
+        state.add(new LeaderlessEffect.Written(one.of.call(), stored(one, counted), counted));
+      }
+    } else if (one.of.ageNanos() >= UNKNOWN_AGE_NANOS) {
+      state.add(new LeaderlessEffect.WriteForgotten(one.of.call()));
+    } else if (sloppy.mayBeOvertaken(one.of, saying, one.begunNanos, roundTripNanos.getAsLong())) {
+      state.add(new LeaderlessEffect.WriteUnknown(one.of.call(), List.of()));
+    } else {
       recentWrites.isNew(one.of.name());
+      state.add(new LeaderlessEffect.NotFound(one.of.call()));
     }
-    state.add(
-        found
-            ? new LeaderlessEffect.Written(one.of.call(), stored(one, counted), counted)
-            : isForgotten
-                ? new LeaderlessEffect.WriteForgotten(one.of.call())
-                : new LeaderlessEffect.NotFound(one.of.call()));
     return true;
   }
 
@@ -318,7 +317,8 @@ final class RetryLookup {
     RivalLookups others = rivals.get(one.of.name());
     return (others != null && others.mustWait(one.answers.keySet(), state.nowNanos()))
         || firstLookups.isContested(one.of.name(), one.answers.keySet(), state.nowNanos())
-        || (!haveAllAnswered(one) && sloppy.waits(one.of, one.begunNanos));
+        || (!haveAllAnswered(one)
+            && sloppy.waits(one.of, one.begunNanos, roundTripNanos.getAsLong()));
   }
 
   /// Returns whether every node has reported the same attempt.

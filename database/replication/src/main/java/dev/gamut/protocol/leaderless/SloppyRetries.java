@@ -11,21 +11,22 @@ import java.util.List;
 /// Decides whether a sloppy table executes a retry that its lookup has not found. Sloppy quorums do
 /// not intersect, so other nodes may have acknowledged an earlier attempt. The retry then proceeds
 /// only if a second execution is harmless: for a put, if those nodes still have its marker.
-record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy) {
+record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy, RecentWrites recentWrites) {
 
   private static final long REPLICA_WAIT_NANOS = 1_000_000_000L;
+
+  /// The time in transit from which nodes treat a request as delayed.
+  private static final long DELAY_NANOS = 150_000_000;
 
   /// @param neverCame the nodes that have certainly not received the write
   /// @param begunNanos when the lookup started
   boolean mayExecute(LeaderlessEvent.LookUpRetry retry, List<NodeId> neverCame, long begunNanos) {
     ReplicaSet nodes = state.start().replicaSet();
-    List<NodeId> others = new ArrayList<>(nodes.askedOfNames());
-    others.add(nodes.self());
-    others.removeAll(neverCame);
-    if (!nodes.canHandOff() || others.size() < retry.copies()) {
+    List<NodeId> others = others(neverCame);
+    if (isConclusive(retry, neverCame)) {
       return true;
     }
-    if (retry.value().isTombstone()) {
+    if (retry.value().isTombstone() || !retry.isRepeatable()) {
       return retry.isRepeatable();
     }
     boolean isUncollected =
@@ -36,11 +37,39 @@ record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy) {
         && (!state.writesMarkers() || others.stream().allMatch(antiEntropy.leases()::isHeldFrom));
   }
 
+  /// Returns whether the timestamp of a retry could win against a write that followed the
+  /// acknowledgment of another attempt. Only a new attempt shows that the client is still waiting.
+  boolean mayBeOvertaken(
+      LeaderlessEvent.LookUpRetry retry,
+      List<NodeId> neverCame,
+      long begunNanos,
+      long roundTripNanos) {
+    long sentNanos = begunNanos - Math.min(DELAY_NANOS, retry.ageNanos());
+    return state.start().rules().winsByTime(retry.value())
+        && !isConclusive(retry, neverCame)
+        && (state.nowNanos() - begunNanos >= DELAY_NANOS + roundTripNanos
+            || !recentWrites.arrivedSince(retry.encodedKey(), sentNanos).isEmpty());
+  }
+
+  private boolean isConclusive(LeaderlessEvent.LookUpRetry retry, List<NodeId> neverCame) {
+    return !state.start().replicaSet().canHandOff() || others(neverCame).size() < retry.copies();
+  }
+
+  private List<NodeId> others(List<NodeId> neverCame) {
+    ReplicaSet nodes = state.start().replicaSet();
+    List<NodeId> others = new ArrayList<>(nodes.askedOfNames());
+    others.add(nodes.self());
+    others.removeAll(neverCame);
+    return others;
+  }
+
   /// Returns whether the remaining nodes get more time to find an old write.
-  boolean waits(LeaderlessEvent.LookUpRetry retry, long begunNanos) {
+  boolean waits(LeaderlessEvent.LookUpRetry retry, long begunNanos, long roundTripNanos) {
+    boolean isUrgent = retry.isBlocked() && state.start().rules().winsByTime(retry.value());
+    long waitNanos = isUrgent ? roundTripNanos : REPLICA_WAIT_NANOS;
     return state.start().replicaSet().canHandOff()
         && retry.ageNanos() >= REPLICA_WAIT_NANOS
         && state.nowNanos() - begunNanos
-            < Math.min(REPLICA_WAIT_NANOS, (retry.deadlineNanos() - begunNanos) / 2);
+            < Math.min(waitNanos, (retry.deadlineNanos() - begunNanos) / 2);
   }
 }

@@ -56,7 +56,11 @@ final class WriteDeduplication {
     this.duplicates = new DuplicateWrites(state, recentWrites);
     this.retryLookup =
         new RetryLookup(
-            state, recentWrites, promises, duplicates, new SloppyRetries(state, antiEntropy));
+            state,
+            recentWrites,
+            promises,
+            duplicates,
+            new SloppyRetries(state, antiEntropy, recentWrites));
   }
 
   void start(Frontier seen, List<LeaderlessInitialState.Left> left) {
@@ -183,6 +187,10 @@ final class WriteDeduplication {
 
   boolean isOfAnotherKey(Bytes encodedKey, WriteName name) {
     return recentWrites.isOfAnotherKey(name, encodedKey);
+  }
+
+  Frontier arrivedSince(Bytes encodedKey, long nanos) {
+    return recentWrites.arrivedSince(encodedKey, nanos);
   }
 
   @Nullable Version known(Bytes encodedKey, WriteName name) {

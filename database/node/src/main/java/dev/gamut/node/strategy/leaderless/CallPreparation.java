@@ -174,8 +174,8 @@ final class CallPreparation {
       return;
     }
     QuorumRounds.Goal readers = replica.terms().deleteReaders(call);
-    new DeleteViews(host, replica.rounds(), this::deleteIfConverged)
-        .read(call, delete.encodedKey(), readers == null ? new QuorumRounds.Goal(1, 1) : readers);
+    new DeleteViews(host, core, replica.terms(), replica.rounds(), this::deleteIfConverged)
+        .read(call, delete.encodedKey(), readers);
   }
 
   private void deleteIfConverged(NodeCall call) {

@@ -4,40 +4,70 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
+import dev.gamut.wire.Attempts;
+import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Determines what a delete or counter reset without a context replaces. The coordinator may lack
 /// acknowledged writes, so it first reads a quorum, as Riak does.
 ///
-/// During that read, a retry of the delete can be acknowledged elsewhere, and the key can be
-/// written again. If the read finds a value that the coordinator did not have, a second round
-/// therefore checks that no replica has received another attempt.
+/// While an attempt waits, another one can be acknowledged elsewhere, and the key can be written
+/// again. If the view has a value that may be later than the attempt, the coordinator therefore
+/// looks for other attempts after the read. If that may need an unreachable node, and the view need
+/// not be complete, it leaves the value instead.
 ///
 /// @param proceed receives the delete as a [ViewedDelete]
-record DeleteViews(ReplicaHost host, QuorumRounds rounds, Consumer<NodeCall> proceed) {
+record DeleteViews(
+    ReplicaHost host,
+    Leaderless core,
+    LeaderlessCapabilities terms,
+    QuorumRounds rounds,
+    Consumer<NodeCall> proceed) {
   private static final long AHEAD_MILLIS_MAX = LeaderlessConfig.defaults().aheadMillisMax();
+
+  /// Allows for the clock skew, and for the transit of an attempt.
+  private static final long MARGIN_MILLIS = 2_000;
+
+  /// The reason to look for other attempts before a delete is executed.
+  enum Doubt {
+    NONE,
+
+    /// The view has a value that may be later than this attempt.
+    LATER_VALUE,
+
+    /// A replica has received another attempt.
+    RETRIED
+  }
 
   /// A delete with the result of its read.
   ///
   /// @param view the merged item of the replicas that responded
-  /// @param isComplete whether all wanted replicas responded
-  /// @param isRetried whether a replica has received another attempt
-  record ViewedDelete(NodeCall call, Item view, boolean isComplete, boolean isRetried)
+  /// @param hasAll whether the view has the values of all wanted replicas
+  record ViewedDelete(NodeCall call, Item view, boolean hasAll, Doubt doubt)
       implements DelegatingCall {
-    /// Returns the call that looks the other attempt up. That attempt may have seen less.
-    ViewedDelete afterLookup() {
-      return new ViewedDelete(call, view, false, false);
+    /// Returns false during a lookup, because the attempt that it finds may have seen less.
+    boolean isComplete() {
+      return hasAll && doubt == Doubt.NONE;
+    }
+
+    /// Returns this delete after a lookup that has found no other attempt.
+    ViewedDelete confirmed() {
+      return new ViewedDelete(call, view, hasAll, Doubt.NONE);
     }
 
     /// Returns the context of the delete. It omits a timestamp from a fast clock, which would block
@@ -48,22 +78,102 @@ record DeleteViews(ReplicaHost host, QuorumRounds rounds, Consumer<NodeCall> pro
     }
   }
 
-  void read(NodeCall call, Bytes encodedKey, QuorumRounds.Goal goal) {
+  /// Returns a call as its lookup must treat it. A delayed attempt needs a conclusive lookup.
+  static NodeCall forLookup(NodeCall call, long nowNanos) {
+    if (!(call instanceof ViewedDelete viewed && viewed.doubt() == Doubt.LATER_VALUE)) {
+      return call;
+    }
+    Request delayed =
+        call.request().late(Math.max(1, nowNanos - call.arrivedNanos()), Request.SENT_AGAIN_NANOS);
+    return new OwnCall(delayed, call.deadlineNanos(), call::answer);
+  }
+
+  /// Returns whether a write has read its view for so long that its client may have retried it.
+  static boolean isSlow(NodeCall call, long nowNanos) {
+    return call instanceof ViewedDelete && hasWaited(call, nowNanos);
+  }
+
+  private static boolean hasWaited(NodeCall call, long nowNanos) {
+    return nowNanos - call.arrivedNanos() >= Request.SENT_AGAIN_NANOS;
+  }
+
+  /// Returns whether the view of an attempt could include writes that followed the acknowledgment
+  /// of another. A counter's replicas execute only one attempt, and last-writer-wins has no views.
+  boolean mayBeAbandoned(NodeCall call) {
+    ConflictPolicy policy = terms.table().quorums().conflict();
+    return (policy == ConflictPolicy.SIBLINGS || policy == ConflictPolicy.ADD_WINS)
+        && !WriteName.of(call.request().envelope().operation()).isNone()
+        && (call.request().envelope().attempts().ageNanos() > 0
+            || hasWaited(call, host.monotonicNanos()));
+  }
+
+  /// @param readers null to read only this replica
+  void read(NodeCall call, Bytes encodedKey, QuorumRounds.@Nullable Goal readers) {
+    QuorumRounds.Goal goal = readers == null ? new QuorumRounds.Goal(1, 1) : readers;
+    Attempts attempts = call.request().envelope().attempts();
+    // The lookup of a later attempt then overlaps this site's quorums, or is blocked.
+    boolean asksOnlyReaders =
+        (attempts.ageNanos() == 0 || attempts.isOfSite()) && hasUnreachableNode();
     call.waitsFor(Wait.REPLICAS, host.monotonicNanos());
     rounds.read(
-        encodedKey, goal, call.deadlineNanos(), read -> confirm(call, encodedKey, goal, read));
+        encodedKey,
+        goal,
+        call.deadlineNanos(),
+        read -> check(call, encodedKey, goal, read, asksOnlyReaders));
+  }
+
+  private boolean hasUnreachableNode() {
+    return Contexts.hasUnreachableNode(terms.descriptor(), host);
+  }
+
+  private void check(
+      NodeCall call,
+      Bytes encodedKey,
+      QuorumRounds.Goal goal,
+      QuorumRounds.Round read,
+      boolean asksOnlyReaders) {
+    if (read.reached() == QuorumRounds.Reached.NONE
+        || WriteName.of(call.request().envelope().operation()).isNone()) {
+      finish(call, read, read);
+      return;
+    }
+    Item view = read.merged();
+    Frontier local = read.local().seen();
+    Frontier later =
+        mayBeAbandoned(call) ? laterValues(call, encodedKey, view, local) : Frontier.EMPTY;
+    boolean hasAll = read.reached() == QuorumRounds.Reached.WANTED;
+    if (later.isEmpty() && view.live().stream().allMatch(value -> local.covers(value.dot()))) {
+      finish(call, read, read);
+    } else if (!later.isEmpty() && !(hasAll && terms.hasRegularReads()) && hasUnreachableNode()) {
+      Item earlier = new Item(view.without(later).siblings(), view.seen().minus(later));
+      proceed.accept(new ViewedDelete(call, earlier, false, Doubt.NONE));
+    } else if (later.isEmpty() || asksOnlyReaders) {
+      confirm(call, encodedKey, goal, read);
+    } else {
+      proceed.accept(new ViewedDelete(call, view, hasAll, Doubt.LATER_VALUE));
+    }
+  }
+
+  /// Returns the values that may have been written after an attempt was sent.
+  private Frontier laterValues(NodeCall call, Bytes encodedKey, Item view, Frontier local) {
+    long ageNanos = call.request().envelope().attempts().ageNanos();
+    long sentNanos = call.arrivedNanos() - Math.min(ageNanos, Request.SENT_AGAIN_NANOS);
+    long sentMillis = host.wallMillis() - (host.monotonicNanos() - sentNanos) / 1_000_000;
+    Frontier arrived = core.arrivedSince(encodedKey, sentNanos);
+    Frontier later = Frontier.EMPTY;
+    for (Item.Sibling value : view.live()) {
+      boolean isRecent = value.version().time().millis() >= sentMillis - MARGIN_MILLIS;
+      if (arrived.covers(value.dot()) || (isRecent && !local.covers(value.dot()))) {
+        later = later.with(value.dot());
+      }
+    }
+    return later;
   }
 
   private void confirm(
       NodeCall call, Bytes encodedKey, QuorumRounds.Goal goal, QuorumRounds.Round read) {
     WriteName name = WriteName.of(call.request().envelope().operation());
-    Frontier local = read.local().seen();
-    if (read.reached() == QuorumRounds.Reached.NONE
-        || name.isNone()
-        || read.merged().live().stream().allMatch(value -> local.covers(value.dot()))) {
-      finish(call, read, read);
-      return;
-    }
+
     long now = host.monotonicNanos();
     long ageNanos = Math.max(1, Math.max(call.ageNanos(now), now - call.arrivedNanos()));
     QuorumRounds.Round lookup =
@@ -86,7 +196,8 @@ record DeleteViews(ReplicaHost host, QuorumRounds rounds, Consumer<NodeCall> pro
     }
     boolean isRetried = last.responses().stream().anyMatch(DeleteViews::knowsAttempt);
     boolean isComplete = read.reached() == QuorumRounds.Reached.WANTED;
-    proceed.accept(new ViewedDelete(call, read.merged(), isComplete, isRetried));
+    proceed.accept(
+        new ViewedDelete(call, read.merged(), isComplete, isRetried ? Doubt.RETRIED : Doubt.NONE));
   }
 
   private static boolean knowsAttempt(LeaderlessMessage response) {

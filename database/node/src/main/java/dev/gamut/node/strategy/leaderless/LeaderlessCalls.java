@@ -21,6 +21,7 @@ import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
 import dev.gamut.wire.Attempts;
@@ -46,6 +47,7 @@ final class LeaderlessCalls {
       "%d of %d replicas responded in time, too few for the read";
 
   private final ReplicaHost host;
+  private final Leaderless core;
   private PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
   private TableSpec table;
@@ -74,7 +76,6 @@ final class LeaderlessCalls {
       int copies,
       @Nullable LookupLimit lookup) {}
 
-  /// @param common what every replica has seen, as far as is known
   /// @param firstTime carries out a call that nobody knows of although it was sent before, or of
   ///   which it is known now what it deletes
   LeaderlessCalls(
@@ -82,12 +83,13 @@ final class LeaderlessCalls {
       PartitionDescriptor descriptor,
       LeaderlessStateMachine machine,
       ItemTransferReader items,
-      Supplier<Frontier> common,
+      Leaderless core,
       Consumer<NodeCall> firstTime) {
     this.host = host;
+    this.core = core;
     this.firstTime = firstTime;
     // A delete on a handoff node knows only what the mark says, so it must omit nothing.
-    this.common = () -> table.quorums().sloppy() ? Frontier.EMPTY : common.get();
+    this.common = () -> table.quorums().sloppy() ? Frontier.EMPTY : core.antiEntropy().common();
     this.descriptor = descriptor;
     this.machine = machine;
     this.table = machine.table();
@@ -167,7 +169,8 @@ final class LeaderlessCalls {
   /// @param isReplaced whether a copy has the place of the table. Then no attempt is under way any
   ///   more, and a conditional write that no replica knows was never carried out
   @Nullable LeaderlessEvent recall(NodeCall call, boolean isKnown, boolean isReplaced) {
-    Envelope envelope = call.request().envelope();
+    NodeCall attempt = DeleteViews.forLookup(call, host.monotonicNanos());
+    Envelope envelope = attempt.request().envelope();
     WriteName name = WriteName.of(envelope.operation());
     boolean isLate = WriteAttempts.isUndated(call) && machine.sequences().mayHaveForgotten(name);
     if (!open
@@ -176,40 +179,26 @@ final class LeaderlessCalls {
         || !(call.request().operation() instanceof Operation.Write write)) {
       return null;
     }
-    int quorum = terms.isDecided(call) ? decidedCopies(isReplaced) : terms.writeQuorum(call);
+    LookupQuorums quorums = new LookupQuorums(host, terms, machine.rules(), rounds);
+    int quorum =
+        terms.isDecided(call) ? quorums.decidedCopies(isReplaced) : terms.writeQuorum(call);
     int copies = sync.earlierQuorum(call, quorum);
-    boolean isBlocked = !isKnown && !isLate && isLookupBlocked(envelope, copies);
+    boolean isBlocked = !isKnown && !isLate && quorums.isBlocked(envelope, copies);
     boolean mayBlock = !isKnown && !isLate && Contexts.hasUnreachableNode(descriptor, host);
-    LookupLimit limit = LookupLimit.of(call, isBlocked, mayBlock, host);
+    LookupLimit limit = LookupLimit.of(attempt, isBlocked, mayBlock, host);
     long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
         note(new Asked(call, terms.writeLevel(call), null, 0, limit)),
         write.encodedKey(),
         ConditionEvaluator.written(write),
         name,
-        isLate ? Attempts.AGE_UNKNOWN : Math.max(1, call.ageNanos(now)),
+        isLate ? Attempts.AGE_UNKNOWN : Math.max(1, attempt.ageNanos(now)),
         envelope.attempts().isOfSite(),
         quorum,
         copies,
-        WriteAttempts.isRepeatable(call, machine.rules()),
+        WriteAttempts.isRepeatable(attempt, machine.rules()),
+        isBlocked,
         limit.untilNanos());
-  }
-
-  /// Returns how many replicas must have a conditional write before its retry is acknowledged.
-  private int decidedCopies(boolean isReplaced) {
-    int copies = Math.max(terms.majority(), terms.decisionCopies(true).wanted());
-    return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
-  }
-
-  /// Returns whether ruling out an attempt with so many copies can need an unreachable node.
-  private boolean isLookupBlocked(Envelope envelope, int copies) {
-    boolean needsAll =
-        machine.rules().counts()
-            || table.quorums().sloppy()
-            || (table.strategy().isOfSites() && !envelope.attempts().isOfSite());
-    return needsAll
-        ? Contexts.hasUnreachableNode(descriptor, host)
-        : !rounds.reaches(terms.replicaCount() + 1 - Math.min(copies, terms.majority()));
   }
 
   /// What a call asks of the protocol; null when it is answered already, or later.
@@ -276,15 +265,16 @@ final class LeaderlessCalls {
 
   private @Nullable LeaderlessEvent admitWithView(NodeCall call, Draft draft) {
     if (call instanceof DeleteViews.ViewedDelete viewed) {
-      return viewed.isRetried()
-          ? recall(viewed.afterLookup(), true, false)
+      return viewed.doubt() != DeleteViews.Doubt.NONE
+          ? recall(viewed, viewed.doubt() == DeleteViews.Doubt.RETRIED, false)
           : put(call, draft, viewed.context(host.wallMillis()));
     }
     QuorumRounds.Goal readers = terms.deleteReaders(call);
-    if (readers == null) {
+    DeleteViews views = new DeleteViews(host, core, terms, rounds, firstTime);
+    if (readers == null && !views.mayBeAbandoned(call)) {
       return put(call, draft, null);
     }
-    new DeleteViews(host, rounds, firstTime).read(call, draft.encodedKey(), readers);
+    views.read(call, draft.encodedKey(), readers);
     return null;
   }
 
@@ -339,7 +329,7 @@ final class LeaderlessCalls {
         call.deadlineNanos(),
         SessionRequests.pastWithNames(call, machine.rules().conflict()),
         call instanceof DeleteViews.ViewedDelete viewed ? viewed.view() : Item.NOTHING,
-        WriteAttempts.mayBeRetry(call));
+        WriteAttempts.mayBeRetry(call) || DeleteViews.isSlow(call, host.monotonicNanos()));
   }
 
   private long note(NodeCall call, Level.Kind level, int copies) {
@@ -464,7 +454,7 @@ final class LeaderlessCalls {
     if (terms.isDecided(call) && !TableCopy.isReplaced(table)) {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED)), null);
     } else {
-      firstTime.accept(call);
+      firstTime.accept(call instanceof DeleteViews.ViewedDelete viewed ? viewed.confirmed() : call);
     }
   }
 

@@ -98,7 +98,7 @@ record LeaderlessCapabilities(
     return own == 0 ? writeQuorum() : own;
   }
 
-  private boolean hasRegularReads() {
+  boolean hasRegularReads() {
     return table.quorums().isRegular(table.quorums().read(), replicaCount());
   }
 

@@ -92,13 +92,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.left = origin.left();
     this.transferReader = new ItemTransferReader(host, descriptor, machine);
     this.calls =
-        new LeaderlessCalls(
-            host,
-            descriptor,
-            machine,
-            transferReader,
-            () -> core.antiEntropy().common(),
-            this::execute);
+        new LeaderlessCalls(host, descriptor, machine, transferReader, core, this::execute);
     LeaderlessConfig config = origin.config();
     this.timers =
         new ReplicaTimers<>(

@@ -95,12 +95,18 @@ final class WriteAttempts {
         && (condition instanceof Condition.Always || !rules.keepsSiblings());
   }
 
-  /// Returns false for a delete that could remove writes made after its acknowledgment. A client
+  /// Returns false for an attempt that could replace writes made after an acknowledgment. A client
   /// that generates its own IDs sends no attempt after that, but an earlier one can arrive late.
   static boolean isRepeatable(NodeCall call, MergeRules rules) {
     Envelope envelope = call.request().envelope();
+    boolean isDelayed = envelope.attempts().isDelayed();
+    if (call.request().operation() instanceof Operation.Put put) {
+      // This node's own poll can delay every attempt of these puts.
+      boolean isPolled = isUndated(call) || call instanceof SessionPastReads.PutWithPast;
+      return !isDelayed || isPolled || !rules.winsByTime(put.value());
+    }
     return !deletesLatest(call, rules)
-        || !(WriteName.of(envelope.operation()).isOfCaller() || envelope.attempts().isDelayed());
+        || !(WriteName.of(envelope.operation()).isOfCaller() || isDelayed);
   }
 
   /// Rejects a write. If its item cannot mark another put, the rejection is temporary.

@@ -65,7 +65,8 @@ public sealed interface LeaderlessEvent {
   /// @param ageNanos since its first attempt was sent
   /// @param isOfSite whether no attempt went to a replica of another site
   /// @param copies the lowest quorum with which an earlier attempt may have been acknowledged
-  /// @param isRepeatable false for a delete that could remove writes made after its acknowledgment
+  /// @param isRepeatable false if the attempt could replace writes that followed an acknowledgment
+  /// @param isBlocked whether ruling out the other attempts needs an unreachable node
   record LookUpRetry(
       long call,
       Bytes encodedKey,
@@ -76,6 +77,7 @@ public sealed interface LeaderlessEvent {
       int quorum,
       int copies,
       boolean isRepeatable,
+      boolean isBlocked,
       long deadlineNanos)
       implements LeaderlessEvent {
 
@@ -88,7 +90,18 @@ public sealed interface LeaderlessEvent {
         boolean isOfSite,
         int quorum,
         long deadlineNanos) {
-      this(call, encodedKey, value, name, ageNanos, isOfSite, quorum, quorum, true, deadlineNanos);
+      this(
+          call,
+          encodedKey,
+          value,
+          name,
+          ageNanos,
+          isOfSite,
+          quorum,
+          quorum,
+          true,
+          false,
+          deadlineNanos);
     }
   }
 

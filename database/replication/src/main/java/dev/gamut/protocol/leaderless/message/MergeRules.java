@@ -62,6 +62,11 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
     return conflict != ConflictPolicy.LAST_WRITER_WINS;
   }
 
+  /// Returns whether a write wins against concurrent values with earlier timestamps.
+  public boolean winsByTime(Value value) {
+    return !keepsSiblings() || (conflict == ConflictPolicy.ADD_WINS && !value.isTombstone());
+  }
+
   /// Of all that is known of a key, what a replica keeps. Only who applies it may drop the rest,
   /// and notes what is [#lost] by that: what replicas hand to each other, or decide, is still
   /// whole.

@@ -1,0 +1,26 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.wire.Envelope;
+
+/// Determines which nodes the lookup of a retry needs.
+record LookupQuorums(
+    ReplicaHost host, LeaderlessCapabilities terms, MergeRules rules, QuorumRounds rounds) {
+  /// Returns how many replicas must have a conditional write before its retry is acknowledged.
+  int decidedCopies(boolean isReplaced) {
+    int copies = Math.max(terms.majority(), terms.decisionCopies(true).wanted());
+    return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
+  }
+
+  /// Returns whether ruling out an attempt with so many copies can need an unreachable node.
+  boolean isBlocked(Envelope envelope, int copies) {
+    boolean needsAll =
+        rules.counts()
+            || terms.table().quorums().sloppy()
+            || (terms.table().strategy().isOfSites() && !envelope.attempts().isOfSite());
+    return needsAll
+        ? Contexts.hasUnreachableNode(terms.descriptor(), host)
+        : !rounds.reaches(terms.replicaCount() + 1 - Math.min(copies, terms.majority()));
+  }
+}

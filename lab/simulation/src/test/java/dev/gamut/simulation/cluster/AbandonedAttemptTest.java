@@ -1,0 +1,108 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.ThreeSites.write;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AttemptAge;
+import dev.gamut.client.core.Call;
+import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Key;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.WriteName;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// An attempt that still waits on a node when another one is acknowledged must not replace later
+/// writes. Nodes 0 and 1 are replicas, and are separated from replica 2 and the handoff nodes.
+final class AbandonedAttemptTest {
+  private static final Condition ALWAYS = new Condition.Always();
+  private static final Call DELETE = new Call.Delete("t", Key.of("k"), ALWAYS, TIMEOUT_NANOS);
+  private static final OperationId ID =
+      new OperationId(WriteName.OWN_CLIENT_MIN + 1, 1, 1, HybridTime.ZERO);
+
+  private final ThreeSites sites = new ThreeSites(5);
+  private List<NodeId> nodes = List.of();
+  private List<ProgramClient> clients = List.of();
+
+  @ParameterizedTest
+  @CsvSource({
+    "ADD_WINS, true, 2, 2, 0",
+    "ADD_WINS, true, 1, 2, 10",
+    "SIBLINGS, true, 1, 2, 0",
+    "SIBLINGS, true, 2, 2, 10",
+    "LAST_WRITER_WINS, true, 2, 0, 0",
+    "LAST_WRITER_WINS, true, 2, 0, 10",
+    "LAST_WRITER_WINS, false, 2, 2, 0",
+    "ADD_WINS, false, 2, 2, 0"
+  })
+  void aRetryThatWaitsForItsLookupLeavesALaterPut(
+      ConflictPolicy policy, boolean deletes, int readers, int writer, int seconds) {
+    create(new Quorums(readers, 2, true, policy));
+    ProgramClient abandoning = sites.warmClientsOf(nodes.subList(2, 3), put("x", "")).getFirst();
+    NetworkPartition cut = cut(nodes.subList(0, 2), nodes.subList(2, 5));
+    sites.world.runFor(seconds * SECOND);
+    Call call = deletes ? DELETE : put("k", "repeated");
+
+    abandon(abandoning, new Call.Named(call, ID, AttemptAge.repeated(3 * SECOND / 2)));
+    write(clients.getFirst(), new Call.Named(call, ID, AttemptAge.first(0)));
+    // This exceeds the clock skew.
+    sites.world.runFor(SECOND / 10);
+    write(clients.get(writer), put("k", "later"));
+    sites.world.runFor(TIMEOUT_NANOS);
+    sites.heal(cut);
+
+    assertEquals("later", sites.read("t", "k"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SIBLINGS, 1", "ADD_WINS, 2", "LAST_WRITER_WINS, 2"})
+  void aRetriedDeleteRemovesAnEarlierPutDuringAPartition(ConflictPolicy policy, int readers) {
+    create(new Quorums(readers, 2, true, policy));
+    NetworkPartition cut = cut(nodes.subList(0, 2), nodes.subList(2, 5));
+    sites.world.runFor(10 * SECOND);
+
+    write(clients.get(2), put("k", "earlier"));
+    sites.world.runFor(SECOND / 5);
+    write(clients.get(2), new Call.Named(DELETE, ID, AttemptAge.repeated(SECOND / 5)));
+    sites.heal(cut);
+
+    assertNull(sites.read("t", "k"));
+  }
+
+  private void create(Quorums quorums) {
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
+    nodes = sites.table("t").partitions().getFirst().participants();
+    clients = sites.warmClientsOf(nodes.subList(0, 3), put("x", ""));
+  }
+
+  /// Sends one attempt, and no other.
+  private void abandon(ProgramClient client, Call call) {
+    client.submit(call, _ -> {});
+    sites.world.runFor(SECOND / 50);
+    NetworkPartition _ =
+        sites.world.network().partition(List.of(client.machine()), machines(nodes));
+  }
+
+  private NetworkPartition cut(List<NodeId> left, List<NodeId> right) {
+    return sites.world.network().partition(machines(left), machines(right));
+  }
+
+  private List<SimulatedMachine> machines(List<NodeId> ids) {
+    return ids.stream().map(sites::machine).toList();
+  }
+
+  private static Call put(String key, String text) {
+    return ConvertingCluster.put("t", key, text, ALWAYS);
+  }
+}
