@@ -198,7 +198,7 @@ final class GlobalIndexUser extends LogicalProcess {
         query(entropy.chance(0.5) ? group : entropy.below(GROUPS));
       }
     } else {
-      groups.clear();
+      groups.remove(key);
       unknown++;
     }
   }

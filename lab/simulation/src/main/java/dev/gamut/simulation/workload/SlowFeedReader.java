@@ -264,7 +264,7 @@ final class SlowFeedReader extends LogicalProcess {
     for (ItemId item : log.items(MixedItems.ORDERS)) {
       Cursor cursor = cursor(item);
       for (State state : cursor == null ? List.<State>of() : later(cursor.state())) {
-        boolean isAbsent = cursor != null && (cursor.isRemoved() || cursor.state().mayExpire());
+        boolean isAbsent = cursor != null && cursor.isRemoved();
         if (state.isAcknowledged() && (state.content != null || !isAbsent)) {
           return Text.format(
               "a change feed delivers every write: %s of %s is missing after %s",

@@ -147,7 +147,8 @@ final class TravellingTables {
     }
 
     final void begin(String table) {
-      script(
+      load.finalChecks.start(
+          this,
           () -> {
             create(drawn(table, entropy));
             client =
@@ -157,13 +158,14 @@ final class TravellingTables {
                     : null;
             takeTurns(100 * MILLI, this::next);
             sleep(6 * SECOND);
-            end();
-          });
+          },
+          this::checkFinalState);
     }
 
     abstract void next();
 
-    abstract void end();
+    /// Returns why the check must be repeated, or null.
+    abstract @Nullable String checkFinalState();
 
     final Key newKey() {
       sent = null;
@@ -231,7 +233,7 @@ final class TravellingTables {
       least += isDone(reply) ? 1 : 0;
       most += reply instanceof Reply.Failed ? 0 : 1;
       repeat();
-      judge(areReadsRecent());
+      boolean _ = readsAllIncrements();
       if (most > least && entropy.chance(0.2)) {
         key = newKey();
         least = 0;
@@ -239,22 +241,26 @@ final class TravellingTables {
       }
     }
 
-    private void judge(boolean hasAll) {
-      if (get(NUMBERS, key) instanceof Reply.Read(Item item, _)) {
-        long sum = item == null ? 0 : Long.parseLong(item.single().value().asText());
-        check(
-            sum <= most && (sum >= least || !hasAll),
-            "%s is %d after %d to %d additions",
-            key,
-            sum,
-            least,
-            most);
+    private boolean readsAllIncrements() {
+      if (!(get(NUMBERS, key) instanceof Reply.Read(Item item, _))) {
+        return false;
       }
+      long sum = item == null ? 0 : Long.parseLong(item.single().value().asText());
+      check(
+          sum <= most && (sum >= least || !areReadsRecent()),
+          "%s is %d after %d to %d additions",
+          key,
+          sum,
+          least,
+          most);
+      return sum >= least;
     }
 
     @Override
-    void end() {
-      judge(areReadsRecent());
+    @Nullable String checkFinalState() {
+      return readsAllIncrements() || least == 0
+          ? null
+          : Text.format("no read of %s includes its %d acknowledged increments", key, least);
     }
   }
 
@@ -371,19 +377,29 @@ final class TravellingTables {
     }
 
     @Override
-    void end() {
-      own.forEach(
-          (each, last) -> {
-            if (!last.isInDoubt && get(VALUES, each) instanceof Reply.Read(Item item, _)) {
-              Set<Value> found = new HashSet<>(values(item));
-              boolean isRight =
-                  last.values.size() < 2
-                      ? isAsExpected(last, item)
-                      : !addLeftOver(each, found)
-                          || found.containsAll(values(new Item(last.values, Frontier.EMPTY)));
-              check(isRight, "in the end %s holds %s instead of %s", each, found, last.values);
-            }
-          });
+    @Nullable String checkFinalState() {
+      own.entrySet()
+          .removeIf(each -> each.getValue().isInDoubt || verify(each.getKey(), each.getValue()));
+      // If nothing was written, the table may not exist.
+      return own.isEmpty() || written == 0 ? null : "liveness: cannot read " + own.keySet();
+    }
+
+    /// Checks the final value of a key, and returns whether it could be read.
+    private boolean verify(Key of, Expected last) {
+      if (!(get(VALUES, of) instanceof Reply.Read(Item item, _))) {
+        return false;
+      }
+      Set<Value> found = new HashSet<>(values(item));
+      boolean hasSiblings = last.values.size() > 1;
+      if (hasSiblings && !addLeftOver(of, found)) {
+        return false;
+      }
+      boolean isRight =
+          hasSiblings
+              ? found.containsAll(values(new Item(last.values, Frontier.EMPTY)))
+              : isAsExpected(last, item);
+      check(isRight, "in the end %s holds %s instead of %s", of, found, last.values);
+      return true;
     }
 
     /// Adds the siblings of a key that copies have left over; false if they cannot be read.
