@@ -129,18 +129,36 @@ final class RebuiltFeedTest {
         sites.client, new Call.Delete("t", Key.of("deleted"), new Condition.Always(), 10 * SECOND));
     sites.world.runFor(120 * SECOND);
 
-    for (int i = 0; i < 2; i++) {
-      PartitionDescriptor partition = sites.table("t").partitions().getFirst();
-      NodeId from = partition.replicas().getFirst();
-      NodeId to = new NodeId(from.value() % 3 + 1);
-      sites.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
-      sites.world.runFor(15 * SECOND);
-      assertEquals(List.of(to), sites.table("t").partitions().getFirst().participants());
-      sites.restart(to);
-    }
+    moveAndRestart();
+    moveAndRestart();
 
     var _ = mirror.catchUp(sites.client, saved);
     assertEquals(Map.of("updated", List.of("new")), mirror.items);
+  }
+
+  @Test
+  void aReaderContinuesAfterAnEmptiedReplicaHasMoved() {
+    sites.create(withFeed(TableSpec.leaderless("t").withReplicas(1)));
+    put(FIRST, "deleted", "v");
+    ChangePosition saved = mirror.catchUp(sites.client, ChangePosition.START);
+    ThreeSites.write(
+        sites.client, new Call.Delete("t", Key.of("deleted"), new Condition.Always(), 10 * SECOND));
+    sites.world.runFor(120 * SECOND);
+    moveAndRestart();
+    put(FIRST, "created", "v");
+
+    var _ = mirror.catchUp(sites.client, saved);
+    assertEquals(Map.of("created", List.of("v")), mirror.items);
+  }
+
+  private void moveAndRestart() {
+    PartitionDescriptor partition = sites.table("t").partitions().getFirst();
+    NodeId from = partition.replicas().getFirst();
+    NodeId to = new NodeId(from.value() % 3 + 1);
+    sites.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
+    sites.world.runFor(15 * SECOND);
+    assertEquals(List.of(to), sites.table("t").partitions().getFirst().participants());
+    sites.restart(to);
   }
 
   private void put(NodeId node, String key, String text) {

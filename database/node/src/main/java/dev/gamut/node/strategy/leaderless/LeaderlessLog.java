@@ -166,7 +166,11 @@ final class LeaderlessLog {
   private LogEntry next(HybridTime stamp, Bytes payload) {
     lastTime = stamp.compareTo(lastTime) > 0 ? stamp : lastTime;
     HybridTime limit = timeLimit.get();
-    lastTime = lastTime.compareTo(limit) > 0 ? limit : lastTime;
+    if (lastTime.compareTo(limit) > 0 && lastTime.millis() > host.wallMillis()) {
+      // The hybrid clock of a new or idle replica is behind the wall clock.
+      lastTime =
+          limit.millis() < host.wallMillis() ? HybridTime.ofMillis(host.wallMillis()) : limit;
+    }
     return new LogEntry(++lastIndex, 1, lastTime, payload);
   }
 
