@@ -6,47 +6,89 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the retry of an add-wins put replaces.
 final class RetriedAddTest {
   private static final Condition ALWAYS = new Condition.Always();
 
+  private final ThreeSites sites = new ThreeSites();
+
   /// The restarted nodes do not know that every replica has the value.
-  @Test
-  void aConvergedValueDoesNotReturnWhenItsReplacementExpires() {
-    ThreeSites sites = new ThreeSites();
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aConvergedValueDoesNotReturnWhenItsReplacementExpires(boolean hasAge) {
+    putOldValue();
+    sites.world.runFor(31 * SECOND);
+    restartWithoutThirdNode();
+    sites.world.runFor(15 * SECOND);
+
+    assertReplacedByRetry(WriteTerms.within(10 * SECOND), hasAge);
+  }
+
+  /// The session's mark omits the value, because every replica has it.
+  @ParameterizedTest
+  @ValueSource(strings = {"get", "session", "regular"})
+  void anObservedValueDoesNotReturnWhenItsReplacementExpires(String read) {
+    putOldValue();
+    sites.world.runFor(SECOND / 2);
+    SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+    Level level = read.equals("get") ? Level.session() : Level.parse(read);
+    ReadTerms terms = new ReadTerms(level, false, SECOND).in(session);
+    sites.call(
+        read.equals("get")
+            ? new Call.Get("t", Key.of("k"), terms)
+            : new Call.Scan("t", new ScanRange.All(), new PageRequest(9, 1_000, null), terms));
+    restartWithoutThirdNode();
+    sites.world.runFor(24 * SECOND / 10);
+
+    assertReplacedByRetry(WriteTerms.within(10 * SECOND).in(session), true);
+  }
+
+  private void putOldValue() {
     sites.create(
         TableSpec.leaderless("t")
             .withReplicas(3)
             .withPartitions(1)
             .with(new Quorums(2, 2, false, ConflictPolicy.ADD_WINS)));
+    sites.world.runFor(5 * SECOND);
     ThreeSites.write(sites.client, ConvertingCluster.put("t", "k", "old", ALWAYS));
-    sites.world.runFor(31 * SECOND);
+  }
+
+  private void restartWithoutThirdNode() {
     sites.stop(new NodeId(3));
     sites.restart(new NodeId(1));
     sites.restart(new NodeId(2));
-    sites.world.runFor(15 * SECOND);
+  }
+
+  private void assertReplacedByRetry(WriteTerms terms, boolean hasAge) {
     Reply.Granted id =
         ThreeSites.expect(
             Reply.Granted.class, sites.client, new Call.GrantClient(600_000, 10 * SECOND));
-    Call put =
-        new Call.Put("t", Key.of("k"), Value.text("new").withTtl(1_000), ALWAYS, 10 * SECOND);
+    Call put = new Call.Put("t", Key.of("k"), Value.text("new").withTtl(1_000), ALWAYS, terms);
 
+    OperationId operation = new OperationId(id.client(), 1, 1, id.expires());
     ThreeSites.write(
         sites.client,
-        new Call.Named(
-            put,
-            new OperationId(id.client(), 1, 1, id.expires()),
-            AttemptAge.repeated(SECOND / 10)));
+        hasAge
+            ? new Call.Named(put, operation, AttemptAge.repeated(SECOND / 10))
+            : new Call.Named(put, operation));
     sites.machine(new NodeId(3)).restart();
     sites.world.runFor(60 * SECOND);
 

@@ -298,7 +298,11 @@ final class LeaderlessCalls {
     Context context =
         switch (condition) {
           case Condition.Always() ->
-              RetriedAdds.context(call, machine.rules().conflict(), host.now());
+              RetriedAdds.context(
+                  call,
+                  machine.rules().conflict(),
+                  WriteAttempts.isUndated(call) && core.quorumsOverlap(terms.writeQuorum(call)),
+                  host.now());
           case Condition.Seen(Context seen) -> seen;
           case Condition.Absent _,
               Condition.Present _,

@@ -23,21 +23,28 @@ final class RetriedAdds {
   private RetriedAdds() {}
 
   /// Returns a context whose timestamp precedes every attempt, or null for any other write.
-  static @Nullable Context context(NodeCall call, ConflictPolicy policy, Now now) {
+  ///
+  /// @param isChecked whether the put has no age, and overlapping quorums show that no attempt was
+  ///   acknowledged. It can then take effect as if it were the first
+  static @Nullable Context context(
+      NodeCall call, ConflictPolicy policy, boolean isChecked, Now now) {
     long ageNanos = call.ageNanos(now.monotonicNanos());
     if (policy != ConflictPolicy.ADD_WINS
-        || ageNanos == 0
+        || (ageNanos == 0 && !isChecked)
         || call.request().operation() instanceof Operation.Delete) {
       return null;
     }
     long firstMillis = now.wallMillis() - ageNanos / 1_000_000;
     long before = HybridTime.ofMillis(Math.max(0, firstMillis - MARGIN_MILLIS)).value();
     SessionNeed session = call.sessionNeed();
-    // An application that supplies the operation ID can use its session between the attempts.
-    if (session != null
-        && call.request().envelope().operation().client() >= WriteName.OWN_CLIENT_MIN
-        && session.stamp().millis() < Math.min(now.wallMillis(), firstMillis + SKEW_MILLIS)) {
-      before = Math.max(before, session.stamp().value());
+    if (session != null) {
+      // An application that supplies the operation ID can use its session between the attempts.
+      boolean isUnchanged =
+          call.request().envelope().operation().client() >= WriteName.OWN_CLIENT_MIN
+              && session.stamp().millis() < Math.min(now.wallMillis(), firstMillis + SKEW_MILLIS);
+      long limit =
+          isUnchanged ? Long.MAX_VALUE : HybridTime.ofMillis(Math.max(0, firstMillis)).value();
+      before = Math.max(before, Math.min(limit, session.stamp().value()));
     }
     return new Context(Frontier.EMPTY, new HybridTime(before));
   }
