@@ -8,7 +8,6 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
-import dev.gamut.client.core.Reply.Conflict;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
 import dev.gamut.model.IndexRange;
@@ -299,7 +298,8 @@ public sealed interface Call
     }
   }
 
-  /// Reads a page of an index range in index order, from every partition at the requested level.
+  /// Reads a page of the items that an index has in a range, in its order. Each partition's part is
+  /// read at the level asked for, and all are asked.
   record Query(String table, IndexRange range, PageRequest page, ReadTerms terms)
       implements ItemRead {
     public Query {
@@ -310,7 +310,8 @@ public sealed interface Call
     }
   }
 
-  /// Reads the next [Reply.PartitionChanges] of one partition, in order, from any replica.
+  /// The next changes of one partition's items, in their order; the reply is a
+  /// [Reply.PartitionChanges]. Any replica answers.
   ///
   /// @param after a position that such a reply gave, or one of [Operation.ReadChanges]
   /// @param sizeMax bytes of changes at most, but for one that may be larger
@@ -347,14 +348,13 @@ public sealed interface Call
     }
   }
 
-  /// Lists the latest lost values of a key or table, or may only update a `known` failover loss.
-  record GetConflicts(
-      String table, @Nullable Key key, int countMax, long timeoutNanos, @Nullable Conflict known)
+  /// The values that lost to concurrent writes of a last-writer-wins table, those found last, as
+  /// far as its replicas still have them in their conflict ledgers. Nodes that do not answer are
+  /// named: what only they know of is missing then.
+  ///
+  /// @param key only of this one; null for all
+  record GetConflicts(String table, @Nullable Key key, int countMax, long timeoutNanos)
       implements OfTable {
-    public GetConflicts(String table, @Nullable Key key, int countMax, long timeoutNanos) {
-      this(table, key, countMax, timeoutNanos, null);
-    }
-
     public GetConflicts {
       requireGiven(table, "table");
       requireTime(timeoutNanos);
@@ -428,7 +428,8 @@ public sealed interface Call
     }
   }
 
-  /// Discards a leaderless replica and starts its rebuild. The catalog shows when that ends.
+  /// Writes off what a replica of a leaderless partition has, to be rebuilt in its place. Answered
+  /// once it has begun; the catalog tells when it has ended.
   ///
   /// @param origin of the replica that is written off
   /// @param forced whether it is done even when what was acknowledged may be lost by it

@@ -389,10 +389,10 @@ public final class LossesCommand extends DataCommand {
 
     private Reply.Conflict listAgain(Ledger ledger, Reply.Conflict loss)
         throws InterruptedException {
-      String source = of.newestSource(client, ledger, timeoutNanos);
-      Reply.Conflict known = ledger == Ledger.LOSSES ? loss : null;
-      Call list = new Call.GetConflicts(source, loss.key(), LedgerOptions.ALL, timeoutNanos, known);
-      return client.ask(list, Reply.Conflicts.class).conflicts().stream()
+      return of
+          .ask(client, ledger, loss.key(), LedgerOptions.ALL, timeoutNanos)
+          .conflicts()
+          .stream()
           .filter(each -> each.lost().version().equals(loss.lost().version()))
           .findFirst()
           .orElse(loss);

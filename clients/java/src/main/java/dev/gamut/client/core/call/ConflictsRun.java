@@ -122,8 +122,7 @@ final class ConflictsRun {
     Reply.Failed wrong = tables.isEmpty() ? ErrorMessages.noLedger(table.table().spec()) : null;
     if (wrong == null) {
       ConflictsRun run = new ConflictsRun(dispatcher, asked, call, tables);
-      Reply.Conflict known = call.known();
-      dispatcher.steps().start(() -> known == null ? run.merge() : run.update(known), asked.done());
+      dispatcher.steps().start(run::merge, asked.done());
     } else {
       asked.answer(wrong);
     }
@@ -136,23 +135,6 @@ final class ConflictsRun {
         partition.participants().forEach(n -> sources.add(new Source(n, partition.id(), table)));
       }
     }
-  }
-
-  /// Updates a loss of a replaced table without reading its report, which has no index by key.
-  private Reply update(Reply.Conflict known) {
-    long origin = known.lost().dot().origin();
-    for (Table table : tables) {
-      if (TableCopy.isReplaced(table.spec())
-          && table.partitions().stream().anyMatch(each -> each.origin() == origin)) {
-        Bytes encodedKey = known.key().place(table.spec().partitionBy());
-        LostValue value =
-            withLaterWrites(table, new LostValue(encodedKey, known.lost(), known.winner()));
-        Reply.Conflict updated =
-            new Reply.Conflict(known.key(), value.lost(), known.winner(), known.foundMillis());
-        return new Reply.Conflicts(List.of(updated), List.of(), List.of());
-      }
-    }
-    return merge();
   }
 
   private Reply merge() {
