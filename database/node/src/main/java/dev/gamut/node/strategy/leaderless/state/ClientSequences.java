@@ -13,6 +13,8 @@ import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.storage.Store;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -186,6 +188,15 @@ public final class ClientSequences {
       if (sibling.name().isOfCaller() && before.sibling(sibling.dot()) == null) {
         applied(sibling.name(), sibling.version().time().millis());
       }
+    }
+  }
+
+  /// Records the write of a log record. It can lose on arrival everywhere, and so enter no item.
+  void applied(LogRecord record, @Nullable Write coordinated) {
+    Write write = record instanceof LogRecord.ReplicatedWrite(Write sent) ? sent : coordinated;
+    Item.Sibling sibling = write == null ? null : write.sibling();
+    if (sibling != null && sibling.name().isOfCaller() && !mayBeUsed(sibling.name())) {
+      applied(sibling.name(), sibling.version().time().millis());
     }
   }
 

@@ -310,6 +310,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     sync = step.sync();
     changed |= !seen.equals(before);
     Write write = applied.coordinated();
+    sequences.applied(record, write);
     if (write != null) {
       Item item = applied.items().getOrDefault(write.encodedKey(), Item.NOTHING);
       coordinated.put(entry.index(), new Coordinated(write, item));
