@@ -11,6 +11,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.LeaseKeeper;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
+import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
@@ -28,8 +29,8 @@ final class DistantLocksTest {
       var _ = cluster.call(new LockCall.ListLocks("", 1, 30 * SECOND));
       var _ = cluster.call(new Call.GetStatus(30 * SECOND));
     }
-    return assertInstanceOf(
-        Reply.LockIs.class, cluster.call(new LockCall.Acquire(claim, 0, 30 * SECOND)));
+    return ThreeSites.expect(
+        Reply.LockIs.class, cluster.client, new LockCall.Acquire(claim, 0, 30 * SECOND));
   }
 
   @Test
@@ -37,6 +38,37 @@ final class DistantLocksTest {
     var _ = acquire();
     assertInstanceOf(
         Reply.LockIs.class, cluster.call(new LockCall.Release(claim.id(), 2 * SECOND)));
+  }
+
+  @Test
+  void aForwardedWaitEndsAsBusyWheneverItsLastRenewalStarts() {
+    ThreeSites sites = new ThreeSites();
+    ThreeSites.expect(
+        Reply.LockIs.class, sites.client, new LockCall.Acquire(longClaim(1), 0, 60 * SECOND));
+    List<ProgramClient> waiters = sites.nodes().stream().map(sites::clientOf).toList();
+    sites.setRoundTrip(8 * SECOND / 10);
+    sites.world.runFor(20 * SECOND);
+    List<Reply> replies = new ArrayList<>();
+    int count = 30;
+    for (int i = 0; i < count; i++) {
+      long waitNanos = 20 * SECOND + i * SECOND / 7;
+      Call wait = new LockCall.Acquire(longClaim(2 + i), waitNanos, waitNanos + SECOND);
+      waiters.get(i % 3).submit(wait, replies::add);
+      sites.world.runFor(SECOND / 3);
+    }
+    // The clients have measured a lower latency than their last renewals meet.
+    sites.setRoundTrip(11 * SECOND / 10);
+    sites.world.runFor(40 * SECOND);
+    assertEquals(count, replies.size());
+    for (Reply reply : replies) {
+      assertEquals(
+          LockAnswer.State.BUSY,
+          assertInstanceOf(Reply.LockIs.class, reply, reply::toString).answer().state());
+    }
+  }
+
+  private static Claim longClaim(int number) {
+    return new Claim(new ClaimId(1, number), "lock", "app", 1, 120_000);
   }
 
   @Test

@@ -40,6 +40,10 @@ final class LockCalls {
   /// For how long a claim that is not wanted any more is given up.
   private static final long GIVE_UP_NANOS = 2_000 * MILLI;
 
+  /// A request can pass through two nodes to the leader, which finishes one round with its
+  /// followers before it starts the next. One more round trip allows for jitter.
+  private static final int ROUND_TRIPS = 6;
+
   private final ClientCore core;
   private final OperationDispatcher dispatcher;
   private final CatalogCalls changes;
@@ -96,7 +100,7 @@ final class LockCalls {
           ask(asked, table, new LockRequest.Renew(claim, 0));
       case LockCall.Release(ClaimId claim, var unused) -> {
         // Callers allow a release little time, because the lease is the fallback.
-        long earliestNanos = dispatcher.channels().withRoundTrips(dispatcher.now(), 5);
+        long earliestNanos = dispatcher.channels().withRoundTrips(dispatcher.now(), ROUND_TRIPS);
         ask(
             asked.with(Math.max(asked.deadlineNanos(), earliestNanos), asked.done()),
             table,
@@ -261,7 +265,7 @@ final class LockCalls {
       pollMillis = waitMillis;
       long soon = dispatcher.now() + (waitMillis + POLL_MILLIS_MAX) * MILLI;
       if (dispatcher.now() < asked.deadlineNanos()) {
-        soon = dispatcher.channels().withRoundTrips(soon, 3);
+        soon = dispatcher.channels().withRoundTrips(soon, ROUND_TRIPS);
       }
       ask(
           new LockRequest.Renew(claim.id(), (int) waitMillis),
@@ -269,7 +273,7 @@ final class LockCalls {
     }
 
     private long giveUpDeadline() {
-      return dispatcher.now() + dispatcher.channels().withRoundTrips(GIVE_UP_NANOS, 3);
+      return dispatcher.now() + dispatcher.channels().withRoundTrips(GIVE_UP_NANOS, ROUND_TRIPS);
     }
 
     /// Answers once the claim is released, so that its caller may ask for the lock again at once.
