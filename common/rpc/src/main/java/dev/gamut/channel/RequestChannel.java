@@ -301,13 +301,14 @@ public final class RequestChannel {
       while (in.remaining() > 0) {
         Response answer = Response.read(new ByteReader(MessageBatch.next(in)));
         noteRejectedToken(answer.result());
+        // After the latency has risen, every response can be too late for its request.
+        long reported = RoundTripReport.nanos(answer);
+        if (reported >= 0) {
+          channels.dialer().setClusterRoundTrip(reported);
+        }
         ChannelRequest request = slots.remove(answer.requestId());
         if (request != null) {
           ended(request);
-          long reported = RoundTripReport.nanos(answer);
-          if (reported >= 0) {
-            channels.dialer().setClusterRoundTrip(reported);
-          }
           health.answered(request, nowNanos);
           request.answered(answer);
         }

@@ -41,7 +41,7 @@ final class RoundTripReportTest {
             config);
     loop.post(client::prepare);
 
-    for (long nanos : new long[] {400_000_000, 1_000_000}) {
+    for (long nanos : new long[] {400_000_000, 1_000_000, 1_200_000_000}) {
       cluster.setRoundTrip(nanos);
       cluster.world.runFor(20 * ConvertingCluster.SECOND);
       assertEquals(nanos / 100_000_000, reportedNanos / 100_000_000);
