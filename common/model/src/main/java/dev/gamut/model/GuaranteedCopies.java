@@ -63,6 +63,12 @@ public record GuaranteedCopies(
     return table.replicaCount() + 1 - copies;
   }
 
+  /// Returns the highest W on which any node may base its reads, unless a lower one was forced.
+  public static int assumedByReads(TableSpec table) {
+    GuaranteedCopies state = of(table);
+    return Math.max(table.quorums().write(), state.isForced ? 0 : state.formerWrite);
+  }
+
   /// Returns the nodes whose sloppy writes were discarded since the partition was synchronized.
   public static List<NodeId> discarded(TableSpec table, PartitionId partition) {
     String prefix = partition.value() + ":";

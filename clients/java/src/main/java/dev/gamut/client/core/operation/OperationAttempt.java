@@ -14,6 +14,7 @@ import dev.gamut.client.core.SessionView;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CausalPast;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
@@ -227,11 +228,15 @@ final class OperationAttempt extends ChannelRequest {
     }
     Table table = receipt.seen().isEmpty() ? null : view.catalog().table(partition.table());
     if (table != null) {
-      int quorum = table.spec().quorums().write();
+      int assumed = GuaranteedCopies.assumedByReads(table.spec());
+      // The coordinator of such a write knows whether a lowered W applies yet.
+      boolean isDefault =
+          pending.operation instanceof Operation.Write && pending.terms.quorum() == 0;
+      int quorum = isDefault ? table.spec().quorums().write() : assumed;
       SessionMark unconfirmed =
           SessionHolders.record(
               session, partition, quorum, pending.operation, receipt, hasEarlierWrite);
-      if (quorum > 1 && !unconfirmed.isEmpty() && CausalPast.appliesTo(table.spec())) {
+      if (assumed > 1 && !unconfirmed.isEmpty() && CausalPast.appliesTo(table.spec())) {
         session.updateCausalPast(CausalPast.EMPTY, new CausalPast(unconfirmed, SessionMark.NONE));
       }
     }
