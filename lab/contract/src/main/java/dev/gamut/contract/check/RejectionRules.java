@@ -44,7 +44,7 @@ final class RejectionRules {
             && call.request() instanceof Request.Write write
             && write.form() == Request.Form.TRANSACTION
             && write.attempt() == null;
-    if (is(call, Support.UNSUPPORTED) && !onlyRead) {
+    if (mustBeRejected(call) && !onlyRead) {
       findings.require(
           !isServed,
           Guarantee.HONEST_SUCCESS,
@@ -98,6 +98,26 @@ final class RejectionRules {
           "",
           call);
     }
+  }
+
+  /// A batch is not atomic, so its writes can run on either side of a migration.
+  private boolean mustBeRejected(Exchange call) {
+    if (!(call.request() instanceof Request.Write batch) || batch.form() != Request.Form.BATCH) {
+      return is(call, Support.UNSUPPORTED);
+    }
+    return batch.mutations().stream()
+        .map(
+            each ->
+                new Request.Write(
+                    batch.table(),
+                    batch.form(),
+                    List.of(each),
+                    batch.quorum(),
+                    batch.session(),
+                    batch.attempt(),
+                    batch.witness()))
+        .anyMatch(
+            one -> timeline.mustBe(call, each -> Support.of(one, each) == Support.UNSUPPORTED));
   }
 
   private boolean is(Exchange call, Support support) {
