@@ -86,7 +86,8 @@ final class WriteAttempts {
   /// needs all replicas for a counter, and after W was lowered, which an isolated node cannot know.
   static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms) {
     return call.request().operation() instanceof Operation.Update
-        || (terms.writeQuorum(call) > 1 && !terms.table().quorums().sloppy());
+        || (terms.writeQuorum(call) > 1
+            && (!terms.table().quorums().sloppy() || terms.descriptor().hintHolders().isEmpty()));
   }
 
   /// Returns whether a request is a delete that replaces whatever precedes its execution.
