@@ -81,8 +81,10 @@ pack() { # PLATFORM
   "$jdk/bin/java" "@$build/lib/jvm.options" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
     -cp "$build/lib/gamut.jar" dev.gamut.lab.release.ReleaseAssembler \
     "$folder" "$1" "$bom" "$home/tools/launcher/licenses" || fail "cannot assemble the release for $1"
-  tar -czf "$staging/archive" -C "$staging" "$release"
-  mv "$staging/archive" "$home/$archive"
+  # Sorting keeps similar files together, and makes the size independent of the file system.
+  (cd "$staging" && find "$release" | LC_ALL=C sort | tar -cf archive --no-recursion -T -)
+  gzip -9 -n "$staging/archive"
+  mv "$staging/archive.gz" "$home/$archive"
   rm -rf "$folder"
   # The only name that an archive had up to 0.4.0.
   if [ "$1" = "$platform" ]; then
