@@ -90,9 +90,7 @@ final class RebuiltFeedTest {
     sites.create(SITES.withPartitions(2));
     put(FIRST, "migrated", "v");
     sites.convert(SITES);
-    TableId replaced = requireNonNull(TableCopy.replaced(sites.table("t").spec()));
-    sites.change(
-        new CatalogChange.DropTable(requireNonNull(sites.catalog().table(replaced)).name()));
+    sites.change(new CatalogChange.DropTable(replacedTable()));
     rebuild(FIRST);
     put(FIRST, "updated", "old");
     holdRebuild();
@@ -129,8 +127,8 @@ final class RebuiltFeedTest {
         sites.client, new Call.Delete("t", Key.of("deleted"), new Condition.Always(), 10 * SECOND));
     sites.world.runFor(120 * SECOND);
 
-    moveAndRestart();
-    moveAndRestart();
+    moveAndRestart("t");
+    moveAndRestart("t");
 
     var _ = mirror.catchUp(sites.client, saved);
     assertEquals(Map.of("updated", List.of("new")), mirror.items);
@@ -144,20 +142,49 @@ final class RebuiltFeedTest {
     ThreeSites.write(
         sites.client, new Call.Delete("t", Key.of("deleted"), new Condition.Always(), 10 * SECOND));
     sites.world.runFor(120 * SECOND);
-    moveAndRestart();
+    moveAndRestart("t");
     put(FIRST, "created", "v");
 
     var _ = mirror.catchUp(sites.client, saved);
     assertEquals(Map.of("created", List.of("v")), mirror.items);
   }
 
-  private void moveAndRestart() {
-    PartitionDescriptor partition = sites.table("t").partitions().getFirst();
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReaderFinishesAReplacedTableWhoseReplicaHasMoved(boolean wasMigrated) {
+    TableSpec table = withFeed(TableSpec.leaderless("t").lastWriterWins().withReplicas(1));
+    sites.create(wasMigrated ? table.withPartitions(2) : table);
+    put(FIRST, "deleted", "v");
+    ChangePosition saved = mirror.catchUp(sites.client, ChangePosition.START);
+    if (wasMigrated) {
+      sites.convert(table);
+    }
+    put(FIRST, "before", "v");
+    ThreeSites.write(
+        sites.client, new Call.Delete("t", Key.of("deleted"), new Condition.Always(), 10 * SECOND));
+    sites.world.runFor(30 * SECOND);
+    sites.convert(table.withPartitions(2));
+    put(FIRST, "after", "v");
+
+    moveAndRestart(replacedTable());
+    moveAndRestart(replacedTable());
+
+    var _ = mirror.catchUp(sites.client, saved);
+    assertEquals(Map.of("before", List.of("v"), "after", List.of("v")), mirror.items);
+  }
+
+  private String replacedTable() {
+    TableId replaced = requireNonNull(TableCopy.replaced(sites.table("t").spec()));
+    return requireNonNull(sites.catalog().table(replaced)).name();
+  }
+
+  private void moveAndRestart(String table) {
+    PartitionDescriptor partition = sites.table(table).partitions().getFirst();
     NodeId from = partition.replicas().getFirst();
     NodeId to = new NodeId(from.value() % 3 + 1);
     sites.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
     sites.world.runFor(15 * SECOND);
-    assertEquals(List.of(to), sites.table("t").partitions().getFirst().participants());
+    assertEquals(List.of(to), sites.table(table).partitions().getFirst().participants());
     sites.restart(to);
   }
 

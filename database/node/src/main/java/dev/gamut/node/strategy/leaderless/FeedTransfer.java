@@ -11,7 +11,6 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.Limits;
-import dev.gamut.model.TableCopy;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
@@ -83,7 +82,7 @@ final class FeedTransfer {
   }
 
   void begin(List<NodeId> sources) {
-    scan.begin(TableCopy.isReplaced(replica.machine().table()) ? List.of() : sources);
+    scan.begin(sources);
     this.sources = sources;
     current = oldest = null;
   }
