@@ -7,14 +7,15 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A write on an isolated replica alone would block its retries where W has been lowered.
 final class IsolatedSloppyReplicaTest {
-  private final ThreeSites sites = new ThreeSites();
-
-  @Test
-  void aWriteIsRejectedIfNoHandoffNodeCanCompleteItsQuorum() {
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4})
+  void aWriteIsRejectedIfNoHandoffNodeCanCompleteItsQuorum(int nodes) {
+    ThreeSites sites = new ThreeSites(nodes);
     Quorums sloppy = Quorums.majorities(3).orSloppy();
     sites.create(
         TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(sloppy).lastWriterWins());

@@ -85,7 +85,22 @@ final class QuorumRounds {
   }
 
   boolean canWrite(int quorum) {
-    return isQuorum(writable(), quorum);
+    return isWriteQuorum(writable(), quorum);
+  }
+
+  boolean reachesWriters(int quorum) {
+    return isWriteQuorum(reachable(), quorum);
+  }
+
+  /// Returns whether some nodes form a quorum together with the reachable handoff nodes.
+  private boolean isWriteQuorum(List<NodeId> nodes, int quorum) {
+    if (isQuorum(nodes, quorum)) {
+      return true;
+    }
+    List<NodeId> all = new ArrayList<>(replicas.handoffNodes());
+    all.removeIf(host::isUnreachable);
+    all.addAll(nodes);
+    return replicas.isQuorum(all, quorum, true);
   }
 
   boolean reaches(int quorum) {

@@ -128,7 +128,7 @@ record SessionPastReads(
         && !terms.isDecided(call)
         && !WriteAttempts.mayBeRetry(call)
         && WriteAttempts.blocksRetries(call, terms)
-        && !replica.rounds().reaches(terms.writeQuorum(call));
+        && !replica.rounds().reachesWriters(terms.writeQuorum(call));
   }
 
   /// Returns whether the call's own read has every write that reached the table's write quorum.

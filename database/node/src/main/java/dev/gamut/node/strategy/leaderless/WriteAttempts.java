@@ -85,9 +85,7 @@ final class WriteAttempts {
   /// Returns whether a retry could be blocked if only this replica had applied a write. A lookup
   /// needs all replicas for a counter, and after W was lowered, which an isolated node cannot know.
   static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms) {
-    return call.request().operation() instanceof Operation.Update
-        || (terms.writeQuorum(call) > 1
-            && (!terms.table().quorums().sloppy() || terms.descriptor().hintHolders().isEmpty()));
+    return call.request().operation() instanceof Operation.Update || terms.writeQuorum(call) > 1;
   }
 
   /// Returns whether a request is a delete that replaces whatever precedes its execution.
