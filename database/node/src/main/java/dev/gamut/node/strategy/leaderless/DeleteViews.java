@@ -111,9 +111,11 @@ record DeleteViews(
   void read(NodeCall call, Bytes encodedKey, QuorumRounds.@Nullable Goal readers) {
     QuorumRounds.Goal goal = readers == null ? new QuorumRounds.Goal(1, 1) : readers;
     Attempts attempts = call.request().envelope().attempts();
+    // A client does not retry such an attempt, and no delay gives it an age.
+    boolean isSole = attempts.ageNanos() == 0 && attempts.transitNanos() > 0;
     // The lookup of a later attempt then overlaps this site's quorums, or is blocked.
     boolean asksOnlyReaders =
-        (attempts.ageNanos() == 0 || attempts.isOfSite()) && hasUnreachableNode();
+        isSole || ((attempts.ageNanos() == 0 || attempts.isOfSite()) && hasUnreachableNode());
     call.waitsFor(Wait.REPLICAS, host.monotonicNanos());
     rounds.read(
         encodedKey,

@@ -5,11 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.Release;
+import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
@@ -18,11 +23,14 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableCopy;
+import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.Requests;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage.ItemRequest;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage.ItemResponse;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRequest;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.ClientApi;
@@ -51,6 +59,10 @@ final class RetryAgeTest {
   }
 
   private static Request put(long ageNanos, long use) {
+    return put(new Attempts(ageNanos, 0, false), use);
+  }
+
+  private static Request put(Attempts attempts, long use) {
     Envelope envelope =
         new Envelope(
             1,
@@ -65,7 +77,7 @@ final class RetryAgeTest {
             PartitionDescriptor.FIRST_EPOCH,
             false,
             0,
-            new Attempts(ageNanos, 0, false),
+            attempts,
             false);
     return new Request(envelope, Requests.put(Key.of("k").place(PartitionBy.RANGE), "v"));
   }
@@ -99,6 +111,30 @@ final class RetryAgeTest {
     home.replica().handle(call(put(0).with(delete).late(SECOND / 5)));
     pass(50);
     assertInstanceOf(Result.Refused.class, answers.getFirst());
+  }
+
+  /// A client sends such an attempt after its lookups were blocked, and does not retry it.
+  @Test
+  void aSoleAttemptOfADeleteGetsAResponseAfterASlowRead() throws MalformedException {
+    LoneHome replica = new LoneHome(LoneHome.table(3, 2).with(Quorums.majorities(3)));
+    Operation delete =
+        new Operation.Delete(Key.of("k").place(PartitionBy.RANGE), new Condition.Always());
+    replica.host.sent.clear();
+    replica.replica().handle(call(put(new Attempts(0, 1, false), 0).with(delete)));
+    ByteReader sent = new ByteReader(replica.host.sent.getFirst().body());
+    assertEquals(LoneHome.PLAIN, sent.u8());
+    long id = assertInstanceOf(ItemRequest.class, LeaderlessCodec.read(sent)).id();
+    replica.pass();
+    replica.pass();
+
+    Version recent = new Version(HybridTime.ofMillis(replica.host.wallMillis()), new Dot(2, 1));
+    ItemResponse response = new ItemResponse(id, Item.of(recent, Value.text("v")));
+    replica.receive(new NodeId(2), out -> LeaderlessCodec.write(out.u8(LoneHome.PLAIN), response));
+    for (int i = 0; i < 50; i++) {
+      replica.pass();
+    }
+
+    assertEquals(1, answers.size());
   }
 
   @Test
