@@ -44,11 +44,15 @@ record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy, RecentWrite
       List<NodeId> neverCame,
       long begunNanos,
       long roundTripNanos) {
-    long sentNanos = begunNanos - Math.min(DELAY_NANOS, retry.ageNanos());
     return state.start().rules().winsByTime(retry.value())
         && !isConclusive(retry, neverCame)
         && (state.nowNanos() - begunNanos >= DELAY_NANOS + roundTripNanos
-            || !recentWrites.arrivedSince(retry.encodedKey(), sentNanos).isEmpty());
+            || hasLaterWrite(retry, begunNanos));
+  }
+
+  private boolean hasLaterWrite(LeaderlessEvent.LookUpRetry retry, long begunNanos) {
+    long sentNanos = begunNanos - Math.min(DELAY_NANOS, retry.ageNanos());
+    return !recentWrites.arrivedSince(retry.encodedKey(), sentNanos).isEmpty();
   }
 
   private boolean isConclusive(LeaderlessEvent.LookUpRetry retry, List<NodeId> neverCame) {
@@ -63,12 +67,14 @@ record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy, RecentWrite
     return others;
   }
 
-  /// Returns whether the remaining nodes get more time to find an old write.
+  /// Returns whether the remaining nodes get more time to find an old write, or to rule out one
+  /// that [#mayBeOvertaken].
   boolean waits(LeaderlessEvent.LookUpRetry retry, long begunNanos, long roundTripNanos) {
-    boolean isUrgent = retry.isBlocked() && state.start().rules().winsByTime(retry.value());
-    long waitNanos = isUrgent ? roundTripNanos : REPLICA_WAIT_NANOS;
+    boolean winsByTime = state.start().rules().winsByTime(retry.value());
+    long waitNanos = winsByTime && retry.isBlocked() ? roundTripNanos : REPLICA_WAIT_NANOS;
     return state.start().replicaSet().canHandOff()
-        && retry.ageNanos() >= REPLICA_WAIT_NANOS
+        && (retry.ageNanos() >= REPLICA_WAIT_NANOS
+            || (winsByTime && hasLaterWrite(retry, begunNanos)))
         && state.nowNanos() - begunNanos
             < Math.min(waitNanos, (retry.deadlineNanos() - begunNanos) / 2);
   }

@@ -16,10 +16,12 @@ import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -78,6 +80,15 @@ final class AbandonedAttemptTest {
     sites.heal(cut);
 
     assertNull(sites.read("t", "k"));
+  }
+
+  @Test
+  void aRetryOnABusyKeyDoesNotFailWithoutAFault() {
+    create(new Quorums(2, 2, true, ConflictPolicy.LAST_WRITER_WINS));
+    write(clients.getFirst(), put("k", "concurrent"));
+    Call put = new Call.Put("t", Key.of("k"), Value.text("v"), ALWAYS, SECOND / 10);
+
+    write(clients.getFirst(), new Call.Named(put, ID, AttemptAge.repeated(SECOND / 5)));
   }
 
   private void create(Quorums quorums) {
