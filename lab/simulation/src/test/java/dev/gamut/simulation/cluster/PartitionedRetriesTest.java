@@ -62,11 +62,7 @@ final class PartitionedRetriesTest {
     }
     cluster.create(TableOptions.create("t", options));
     nodes.addAll(cluster.table("t").partitions().getFirst().participants());
-    for (NodeId node : nodes) {
-      clients.add(cluster.clientOf(node));
-      write(clients.getLast(), put("old", "v", TERMS));
-    }
-    cluster.world.runFor(12 * SECOND);
+    clients.addAll(cluster.warmClientsOf(nodes, put("old", "v", TERMS)));
   }
 
   private NetworkPartition isolateFirstNode() {
@@ -279,8 +275,7 @@ final class PartitionedRetriesTest {
   @Test
   void aDistantHandoffNodeAcceptsANewWriteJustAfterAMigration() {
     cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
-    cluster.nodes().forEach(node -> clients.add(cluster.clientOf(node)));
-    clients.forEach(client -> write(client, put("old", "v", TERMS)));
+    clients.addAll(cluster.warmClientsOf(cluster.nodes(), put("old", "v", TERMS)));
     cluster.setRoundTrip(SECOND / 5);
     cluster.world.runFor(12 * SECOND);
     Quorums sloppy = new Quorums(1, 1, true, ConflictPolicy.LAST_WRITER_WINS);
