@@ -250,7 +250,7 @@ public final class Leaderless {
         put.isRetry(),
         !put.name().isNone() && antiEntropy.leases().isGranted(),
         put.past(),
-        antiEntropy.common(),
+        antiEntropy.converged(),
         markers);
   }
 

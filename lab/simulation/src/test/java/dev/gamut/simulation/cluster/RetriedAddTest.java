@@ -22,6 +22,7 @@ import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// What the retry of an add-wins put replaces.
@@ -32,9 +33,9 @@ final class RetriedAddTest {
 
   /// The restarted nodes do not know that every replica has the value.
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aConvergedValueDoesNotReturnWhenItsReplacementExpires(boolean hasAge) {
-    putOldValue();
+  @CsvSource({"true, 2", "false, 2", "false, 1"})
+  void aConvergedValueDoesNotReturnWhenItsReplacementExpires(boolean hasAge, int copies) {
+    putOldValue(copies);
     sites.world.runFor(31 * SECOND);
     restartWithoutThirdNode();
     sites.world.runFor(15 * SECOND);
@@ -46,7 +47,7 @@ final class RetriedAddTest {
   @ParameterizedTest
   @ValueSource(strings = {"get", "session", "regular"})
   void anObservedValueDoesNotReturnWhenItsReplacementExpires(String read) {
-    putOldValue();
+    putOldValue(2);
     sites.world.runFor(SECOND / 2);
     SessionMarks session = new SessionMarks(SessionToken.EMPTY);
     Level level = read.equals("get") ? Level.session() : Level.parse(read);
@@ -61,12 +62,12 @@ final class RetriedAddTest {
     assertReplacedByRetry(WriteTerms.within(10 * SECOND).in(session), true);
   }
 
-  private void putOldValue() {
+  private void putOldValue(int copies) {
     sites.create(
         TableSpec.leaderless("t")
             .withReplicas(3)
             .withPartitions(1)
-            .with(new Quorums(2, 2, false, ConflictPolicy.ADD_WINS)));
+            .with(new Quorums(2, copies, false, ConflictPolicy.ADD_WINS)));
     sites.world.runFor(5 * SECOND);
     ThreeSites.write(sites.client, ConvertingCluster.put("t", "k", "old", ALWAYS));
   }

@@ -5,6 +5,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.RandomSource;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.strategy.leaderless.state.CutoverLock;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class Incarnation {
   static final int ORIGINS_MAX = 8;
 
+  private static final long CONVERGED_INTERVAL_NANOS = 5_000_000_000L;
+
   private final ReplicaHost host;
   private final ReplicaMarker initial;
   private final boolean isFirst;
@@ -38,6 +41,8 @@ final class Incarnation {
   private PartitionDescriptor partition;
   private long dotOrigin;
   private boolean isReleased;
+  private Frontier converged;
+  private long nextConvergedNanos = Long.MIN_VALUE;
 
   /// Whether the log has every dot of [#dotOrigin], provided that the disk is current.
   private boolean isComplete;
@@ -56,6 +61,7 @@ final class Incarnation {
     this.machine = machine;
     this.isFirst = recovered == null;
     this.isReleased = previous.isReleased();
+    this.converged = previous.converged();
     this.dotOrigin = previous.dotOrigin();
     this.isComplete = isFirst || previous.isStopped();
     this.loggedEpoch = isFirst ? 0 : previous.epoch();
@@ -85,6 +91,23 @@ final class Incarnation {
 
   boolean isReleased() {
     return isReleased;
+  }
+
+  /// Periodically logs the writes that every replica has. A retried add replaces them, and a node
+  /// that restarts in isolation could not determine them.
+  void recordConverged(Frontier writes) {
+    if (machine.rules().conflict() == ConflictPolicy.ADD_WINS
+        && host.monotonicNanos() >= nextConvergedNanos
+        && !converged.coversAll(writes)
+        && host.hasDiskSpace()) {
+      nextConvergedNanos = host.monotonicNanos() + CONVERGED_INTERVAL_NANOS;
+      converged = converged.join(writes);
+      log(false);
+    }
+  }
+
+  Frontier converged() {
+    return converged;
   }
 
   /// Logs that this process assigns no more dots.
@@ -135,7 +158,8 @@ final class Incarnation {
                 dotOrigin,
                 isStopped,
                 cutover.isOpenIn(partition.epoch()),
-                isReleased)
+                isReleased,
+                converged)
             .encode());
   }
 }

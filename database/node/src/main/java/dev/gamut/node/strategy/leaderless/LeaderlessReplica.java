@@ -136,6 +136,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     left = left.stream().filter(each -> machine.isAppliedAsLogged(each.sibling())).toList();
     core.setPermits(new WritePermits(this::writesMarkers, this::mayWrite));
     core.antiEntropy().restore(machine.sync());
+    core.antiEntropy().restoreConverged(incarnation.converged());
     core.start(machine.seen(), left, host.now(), effects);
     left = List.of();
     changes.begin();
@@ -425,6 +426,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
     // What expires in a copy, or in what is left of its table, nobody would hear of.
     collector.runMaintenance(!gate.isBeingFilled() && !gate.isReplaced());
+    incarnation.recordConverged(core.antiEntropy().common());
     copying.runMaintenance();
     paxos.runMaintenance();
     moveTask.runMaintenance();

@@ -88,8 +88,10 @@ final class IncarnationTest {
 
   @Test
   void theMarkerHasItsDocumentedLayout() {
-    ReplicaMarker marker = new ReplicaMarker(2, 3, true, Origins.derive(2, 5), true, true, false);
-    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("020301858088808040010100"));
+    ReplicaMarker marker =
+        new ReplicaMarker(
+            2, 3, true, Origins.derive(2, 5), true, true, false, Frontier.ofRange(2, 1, 7));
+    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("020301858088808040010100" + "0102010006"));
     assertEquals(golden, marker.encode());
     assertEquals(marker, ReplicaMarker.decode(golden));
     assertEquals(new ReplicaMarker(2, 3), ReplicaMarker.decode(golden.slice(0, 2)));

@@ -52,6 +52,7 @@ public final class AntiEntropy {
   private Frontier seen = Frontier.EMPTY;
   private Frontier unlisted = Frontier.EMPTY;
   private Frontier common = Frontier.EMPTY;
+  private Frontier formerlyCommon = Frontier.EMPTY;
   private TombstoneHorizon horizon;
   private boolean moved;
 
@@ -165,6 +166,16 @@ public final class AntiEntropy {
   /// The writes that every replica has seen, as far as this one knows.
   public Frontier common() {
     return common;
+  }
+
+  /// Returns [#common], together with the writes that every replica had before a restart.
+  public Frontier converged() {
+    return formerlyCommon.isEmpty() ? common : common.join(formerlyCommon);
+  }
+
+  /// Sets the writes that earlier processes recorded as [#common].
+  public void restoreConverged(Frontier writes) {
+    formerlyCommon = writes;
   }
 
   /// Returns the dots whose tombstones can be collected. Every replica has all writes that were

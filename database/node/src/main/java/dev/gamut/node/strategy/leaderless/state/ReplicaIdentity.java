@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
@@ -71,7 +72,8 @@ public final class ReplicaIdentity {
 
   /// The marker beside the log of this replica while it is in an epoch.
   public ReplicaMarker mark(PartitionDescriptor in) {
-    return new ReplicaMarker(origin, in.epoch(), isHandoffNode, origin, false, false, false);
+    return new ReplicaMarker(
+        origin, in.epoch(), isHandoffNode, origin, false, false, false, Frontier.EMPTY);
   }
 
   public CutoverLock cutover() {
@@ -124,12 +126,14 @@ public final class ReplicaIdentity {
   /// nothing else to tell that others have counted on its having left.
   ///
   /// `origin varint · epoch varint · handoff node u8 · dot origin varint · stopped u8 · unlocked u8
-  /// · released u8`. Release 0.5.0 writes two or three of these fields, and ignores the others.
+  /// · released u8 · converged frontier, unless empty`. Release 0.5.0 writes two or three of these
+  /// fields, and ignores the others.
   ///
   /// @param dotOrigin the origin of the latest dots that the replica assigned
   /// @param isStopped whether the process that assigned them shut down normally
   /// @param isUnlocked whether its [CutoverLock] is open in that epoch
   /// @param isReleased whether the replica has handed over its writes for a rebuild
+  /// @param converged on add-wins tables, writes that every replica has had
   public record ReplicaMarker(
       long origin,
       long epoch,
@@ -137,9 +141,10 @@ public final class ReplicaIdentity {
       long dotOrigin,
       boolean isStopped,
       boolean isUnlocked,
-      boolean isReleased) {
+      boolean isReleased,
+      Frontier converged) {
     public ReplicaMarker(long origin, long epoch) {
-      this(origin, epoch, false, origin, false, false, false);
+      this(origin, epoch, false, origin, false, false, false, Frontier.EMPTY);
     }
 
     public static ReplicaMarker decode(Bytes mark) {
@@ -153,7 +158,8 @@ public final class ReplicaIdentity {
             in.remaining() > 0 ? in.varint() : origin,
             in.remaining() > 0 && in.bool(),
             in.remaining() > 0 && in.bool(),
-            in.remaining() > 0 && in.bool());
+            in.remaining() > 0 && in.bool(),
+            in.remaining() > 0 ? Frontier.read(in) : Frontier.EMPTY);
       } catch (MalformedException e) {
         throw new IllegalStateException("the mark of a replica cannot be read", e);
       }
@@ -162,7 +168,11 @@ public final class ReplicaIdentity {
     public Bytes encode() {
       ByteWriter out = new ByteWriter(32).varint(origin).varint(epoch);
       out.u8(isHandoffNode ? 1 : 0).varint(dotOrigin);
-      return out.u8(isStopped ? 1 : 0).bool(isUnlocked).bool(isReleased).take();
+      out.u8(isStopped ? 1 : 0).bool(isUnlocked).bool(isReleased);
+      if (!converged.isEmpty()) {
+        converged.write(out);
+      }
+      return out.take();
     }
 
     /// Whether what lies beside a log is of a later epoch than one.
