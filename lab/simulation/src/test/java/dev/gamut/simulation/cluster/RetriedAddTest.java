@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
@@ -21,6 +22,9 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +66,41 @@ final class RetriedAddTest {
     assertReplacedByRetry(WriteTerms.within(10 * SECOND).in(session), true);
   }
 
+  /// The reader's node learns before the writer's that every replica has the value.
+  @Test
+  void aPutWithoutAnAgeReplacesWhatItsSessionReadOnAnotherNode() {
+    putOldValue(1);
+    Call old = ConvertingCluster.put("t", "k", "old", ALWAYS);
+    List<ProgramClient> clients = sites.warmClientsOf(sites.nodes().subList(0, 2), old);
+    ThreeSites.write(clients.get(1), withoutAge(ConvertingCluster.put("t", "x", "", ALWAYS), 1));
+    LinkProfile distant = new LinkProfile(2 * SECOND / 5, 0, 1L << 30, 1L << 26);
+    sites
+        .world
+        .network()
+        .between(sites.machine(new NodeId(2)), sites.machine(new NodeId(3)), distant);
+    for (int tenths = 2; tenths < 8; tenths++) {
+      ThreeSites.write(clients.get(0), old);
+      sites.world.runFor(tenths * SECOND / 10);
+      SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+      ReadTerms read = new ReadTerms(Level.session(), false, SECOND).in(session);
+      ThreeSites.expect(Reply.Read.class, clients.get(0), new Call.Get("t", Key.of("k"), read));
+
+      Call put = expiringPut(WriteTerms.within(10 * SECOND).in(session));
+      ThreeSites.write(clients.get(1), withoutAge(put, tenths));
+      sites.world.runFor(5 * SECOND);
+
+      assertNull(sites.read("t", "k"));
+    }
+  }
+
+  private static Call withoutAge(Call put, int number) {
+    return new Call.Named(put, new OperationId(9, number, 1, HybridTime.ofMillis(1L << 44)));
+  }
+
+  private static Call expiringPut(WriteTerms terms) {
+    return new Call.Put("t", Key.of("k"), Value.text("new").withTtl(1_000), ALWAYS, terms);
+  }
+
   private void putOldValue(int copies) {
     sites.create(
         TableSpec.leaderless("t")
@@ -82,7 +121,7 @@ final class RetriedAddTest {
     Reply.Granted id =
         ThreeSites.expect(
             Reply.Granted.class, sites.client, new Call.GrantClient(600_000, 10 * SECOND));
-    Call put = new Call.Put("t", Key.of("k"), Value.text("new").withTtl(1_000), ALWAYS, terms);
+    Call put = expiringPut(terms);
 
     OperationId operation = new OperationId(id.client(), 1, 1, id.expires());
     ThreeSites.write(

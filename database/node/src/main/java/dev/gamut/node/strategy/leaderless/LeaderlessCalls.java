@@ -300,9 +300,9 @@ final class LeaderlessCalls {
           case Condition.Always() ->
               RetriedAdds.context(
                   call,
-                  machine.rules().conflict(),
+                  terms,
                   WriteAttempts.isUndated(call) && core.quorumsOverlap(terms.writeQuorum(call)),
-                  host.now());
+                  host);
           case Condition.Seen(Context seen) -> seen;
           case Condition.Absent _,
               Condition.Present _,

@@ -8,6 +8,7 @@ import dev.gamut.model.Context;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.Operation;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +23,20 @@ final class RetriedAdds {
 
   private RetriedAdds() {}
 
-  /// Returns a context whose timestamp precedes every attempt, or null for any other write.
+  /// Returns a context with the timestamp up to which a retry replaces values, or null.
   ///
   /// @param isChecked whether the put has no age, and overlapping quorums show that no attempt was
   ///   acknowledged. It can then take effect as if it were the first
   static @Nullable Context context(
-      NodeCall call, ConflictPolicy policy, boolean isChecked, Now now) {
-    long ageNanos = call.ageNanos(now.monotonicNanos());
-    if (policy != ConflictPolicy.ADD_WINS
-        || (ageNanos == 0 && !isChecked)
+      NodeCall call, LeaderlessCapabilities terms, boolean isChecked, ReplicaHost host) {
+    if (terms.table().quorums().conflict() != ConflictPolicy.ADD_WINS
         || call.request().operation() instanceof Operation.Delete) {
       return null;
+    }
+    Now now = host.now();
+    long ageNanos = call.ageNanos(now.monotonicNanos());
+    if (ageNanos == 0 && !isChecked) {
+      return ofUndated(call, terms, host);
     }
     long firstMillis = now.wallMillis() - ageNanos / 1_000_000;
     long before = HybridTime.ofMillis(Math.max(0, firstMillis - MARGIN_MILLIS)).value();
@@ -47,5 +51,21 @@ final class RetriedAdds {
       before = Math.max(before, Math.min(limit, session.stamp().value()));
     }
     return new Context(Frontier.EMPTY, new HybridTime(before));
+  }
+
+  /// A put without an age replaces the values up to its session's timestamp. During a network
+  /// partition it does not, because another attempt of such a value may have replaced this put.
+  private static @Nullable Context ofUndated(
+      NodeCall call, LeaderlessCapabilities terms, ReplicaHost host) {
+    SessionNeed session = call.sessionNeed();
+    // The marks of sloppy tables omit nothing.
+    if (session == null
+        || terms.table().quorums().sloppy()
+        || !WriteAttempts.isUndated(call)
+        || Contexts.hasUnreachableNode(terms.descriptor(), host)) {
+      return null;
+    }
+    long limit = HybridTime.ofMillis(host.wallMillis()).value();
+    return new Context(Frontier.EMPTY, new HybridTime(Math.min(limit, session.stamp().value())));
   }
 }
