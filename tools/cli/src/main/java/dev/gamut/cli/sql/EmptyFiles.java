@@ -9,6 +9,8 @@ import java.util.List;
 /// plan that reads such files. Closing drops the tables.
 final class EmptyFiles implements AutoCloseable {
   private static final String SCHEMA = "memory.gamut_file_";
+  private static final List<String> BEFORE_TABLE =
+      List.of("from", "join", "using", "pivot", "unpivot", "summarize");
 
   private final DuckDb database;
   private int count;
@@ -50,16 +52,30 @@ final class EmptyFiles implements AutoCloseable {
   /// Returns the last token of the file that starts at an index, or the number of tokens.
   private static int lastOfFile(List<Token> tokens, int index) {
     Token token = tokens.get(index);
-    Token previous = tokens.get(index - 1);
     if (token.isQuoted()) {
       boolean isFile =
-          (previous.is("from") || previous.is("join"))
-              && token.text().matches("(?i).*\\.(csv|tsv|jsonl?|ndjson)(\\.gz|\\.zst)?");
+          token.text().matches("(?i).*\\.(csv|tsv|jsonl?|ndjson)(\\.gz|\\.zst)?")
+              && isTable(tokens, index);
       return isFile ? index : tokens.size();
     }
     return token.text().matches("(?i)read_(csv|json|ndjson)\\w*")
         ? Statement.find(tokens, index + 2, ")")
         : tokens.size();
+  }
+
+  /// Returns whether a token is at the position of a table, also in a comma-separated list.
+  private static boolean isTable(List<Token> tokens, int index) {
+    if (!tokens.get(index - 1).is(",")) {
+      return BEFORE_TABLE.stream().anyMatch(tokens.get(index - 1)::is);
+    }
+    for (int i = index - 1, depth = 0; i >= 0 && depth >= 0; i--) {
+      Token token = tokens.get(i);
+      if (depth == 0 && (token.is("from") || token.is("select") || token.is("by"))) {
+        return token.is("from");
+      }
+      depth += token.is(")") || token.is("]") ? 1 : token.is("(") || token.is("[") ? -1 : 0;
+    }
+    return false;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.gamut.cli.sql;
 
+import dev.gamut.cli.sql.SqlText.Token;
 import dev.gamut.schema.Identifiers;
 import java.util.HashSet;
 import java.util.List;
@@ -12,26 +13,52 @@ final class FloatArithmetic {
   private static final Set<String> ARITHMETIC =
       Set.of("+", "-", "*", "%", "add", "subtract", "multiply", "sum", "product", "list_sum");
 
-  private final Set<String> floats = new HashSet<>();
+  private final JsonNode tree;
+  private final List<Token> tokens;
+  private final Set<String> floats;
+  private final Set<String> arithmetic = new HashSet<>(ARITHMETIC);
 
-  private FloatArithmetic() {}
-
-  /// @param tree the query as `json_serialize_sql` returns it
+  /// @param tree the statement as `json_serialize_sql` returns it, or a missing node
   /// @param fields the folded names of those fields
-  static boolean isIn(JsonNode tree, List<String> fields) {
-    FloatArithmetic search = new FloatArithmetic();
-    search.floats.addAll(fields);
-    if (search.floats.isEmpty()) {
-      return false;
+  /// @param macros the functions of the session, which may contain arithmetic
+  FloatArithmetic(JsonNode tree, List<Token> tokens, Set<String> fields, Set<String> macros) {
+    this.tree = tree;
+    this.tokens = tokens;
+    this.floats = new HashSet<>(fields);
+    arithmetic.addAll(macros);
+    collectAliases(tree);
+  }
+
+  /// Returns the fields and their aliases.
+  Set<String> names() {
+    return floats;
+  }
+
+  boolean isFound() {
+    if (!tree.isMissingNode()) {
+      return hasArithmetic(tree);
     }
-    search.collectAliases(tree);
-    return search.hasArithmetic(tree);
+    boolean hasUncastField = false;
+    boolean hasOperator = false;
+    for (int i = 0; i < tokens.size(); i++) {
+      String word = Identifiers.fold(tokens.get(i).text());
+      boolean isCast =
+          (i + 1 < tokens.size() && tokens.get(i + 1).is(":"))
+              || (i >= 2 && tokens.get(i - 2).is("cast"));
+      hasUncastField |= floats.contains(word) && !isCast;
+      hasOperator |= arithmetic.contains(word);
+    }
+    return hasUncastField && hasOperator;
   }
 
   private void collectAliases(JsonNode node) {
     node.forEach(this::collectAliases);
+    JsonNode columns = node.path(node.has("aliases") ? "aliases" : "column_name_alias");
+    if (!columns.isEmpty() && (node.has("table_name") || usesFloat(node))) {
+      columns.forEach(name -> floats.add(Identifiers.fold(name.asString(""))));
+    }
     for (JsonNode item : node.path("select_list")) {
-      if (usesFloat(item)) {
+      if (!item.path("alias").asString("").isEmpty() && usesFloat(item)) {
         floats.add(Identifiers.fold(item.path("alias").asString("")));
       }
     }
@@ -40,10 +67,12 @@ final class FloatArithmetic {
   private boolean hasArithmetic(JsonNode node) {
     String function = node.path("function_name").asString("");
     JsonNode operands = node.path("children");
+    // The parser takes the x of x.add(1) for a schema.
+    String receiver = Identifiers.fold(node.path("schema").asString(""));
     boolean isSign = node.path("is_operator").asBoolean(false) && operands.size() == 1;
-    return (ARITHMETIC.contains(function)
+    return (arithmetic.contains(function)
             && !isSign
-            && usesFloat(operands)
+            && (usesFloat(operands) || floats.contains(receiver))
             && !hasFloatCast(operands))
         || node.valueStream().anyMatch(this::hasArithmetic);
   }
@@ -56,6 +85,7 @@ final class FloatArithmetic {
   private boolean usesFloat(JsonNode node) {
     return switch (node.path("class").asString("")) {
       case "CAST", "COMPARISON", "BETWEEN" -> false;
+      case "STAR" -> node.path("columns").asBoolean(false);
       case "COLUMN_REF" ->
           node.path("column_names")
               .valueStream()

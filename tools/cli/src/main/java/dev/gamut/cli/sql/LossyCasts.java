@@ -1,5 +1,6 @@
 package dev.gamut.cli.sql;
 
+import java.math.BigInteger;
 import java.sql.SQLException;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +51,7 @@ final class LossyCasts {
     JsonNode target = node.path("return_type");
     if (node.path("expression_class").asString("").equals("BOUND_CAST")
         && !explicit.contains(idOf(node, target))) {
-      checkCast(node.at("/child/return_type"), node.at("/child/value/type"), target);
+      checkCast(node.at("/child/return_type"), node.at("/child/value"), target);
     }
     for (JsonNode child : node) {
       check(child);
@@ -58,10 +59,10 @@ final class LossyCasts {
   }
 
   private void checkCast(JsonNode source, JsonNode constant, JsonNode target) throws SQLException {
-    List<Integer> from = scalesOf(source.isMissingNode() ? constant : source);
+    List<Integer> from = scalesOf(source.isMissingNode() ? constant.path("type") : source);
     List<Integer> to = scalesOf(target);
     for (int i = 0; from.size() == to.size() && i < from.size(); i++) {
-      if (from.get(i) > to.get(i)) {
+      if (from.get(i) > to.get(i) && !endsWithZeros(constant, from.get(i) - to.get(i))) {
         throw new SQLException(
             ROUNDS_DECIMAL + " from " + from.get(i) + " to " + to.get(i) + " decimal places");
       }
@@ -72,6 +73,13 @@ final class LossyCasts {
         && type.matches("DECIMAL|.*INT(EGER)?")) {
       throw new SQLException(ROUNDS_JSON + " to " + type);
     }
+  }
+
+  /// Returns whether a decimal constant, such as `0.00`, can lose digits without changing.
+  private static boolean endsWithZeros(JsonNode constant, int count) {
+    JsonNode unscaled = constant.path("value");
+    return unscaled.isIntegralNumber()
+        && unscaled.bigIntegerValue().mod(BigInteger.TEN.pow(count)).signum() == 0;
   }
 
   private static List<Integer> scalesOf(JsonNode type) {

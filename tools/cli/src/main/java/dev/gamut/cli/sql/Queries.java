@@ -8,7 +8,6 @@ import dev.gamut.cli.sql.SqlText.Token;
 import dev.gamut.client.snapshot.ClusterSnapshot.ViewLostException;
 import dev.gamut.schema.Content;
 import dev.gamut.schema.Identifiers;
-import dev.gamut.schema.JsonValue;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.HashMap;
@@ -20,7 +19,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Runs read-only SQL statements in an embedded DuckDB, on the tables of a cluster or a backup.
 ///
@@ -28,15 +26,13 @@ import tools.jackson.databind.json.JsonMapper;
 ///     load      read those tables from the [Source] into temporary files, and expose them as views
 ///               ([LoadedTables])
 ///     rewrite   cast dates and fields of mixed types where needed ([ImplicitCasts]), and reject a
-///               query in which DuckDB would silently round numbers ([LossyCasts])
+///               query in which DuckDB would silently round numbers ([RoundingCheck])
 ///     execute   run the statement, and remove the views and files
 ///
 /// Each statement reads its tables again, and starts over, up to a limit, if it loses its snapshot.
 /// No statement changes the source. A result that is incomplete or rounded is reported as such
 /// ([#isExact]).
 final class Queries implements AutoCloseable {
-  private static final JsonMapper MAPPER = JsonMapper.builder(JsonValue.FACTORY).build();
-
   private static final int WARNING_COUNT_MAX = 10;
   private static final int READ_ATTEMPTS_MAX = 3;
 
@@ -52,11 +48,9 @@ final class Queries implements AutoCloseable {
   private final DuckDb database;
   private final Set<String> warned = new HashSet<>();
   private final Map<String, Definition> definitions = new HashMap<>();
-  private final EvaluatedQueries evaluated = new EvaluatedQueries();
+  private final SqlParser parser;
+  private final RoundingCheck rounding;
   private boolean isExact = true;
-
-  /// The views and macros that may contain casts, which [LossyCasts] would take for DuckDB's own.
-  private final Set<String> storedCasts = new HashSet<>();
 
   /// What a statement that uses a view, macro or temporary table needs to know about it.
   ///
@@ -69,6 +63,8 @@ final class Queries implements AutoCloseable {
     this.progress = progress;
     this.bytesMax = bytesMax;
     this.database = DuckDb.open(progress, CastMacros.definitions());
+    this.parser = new SqlParser(database);
+    this.rounding = new RoundingCheck(database, parser);
   }
 
   /// Returns whether every statement so far has read all the data of its tables, and has kept their
@@ -121,7 +117,7 @@ final class Queries implements AutoCloseable {
     Definition used = withDefinitions(tokens);
     QueriedNames names = new QueriedNames(used.statements());
     boolean isWrite = WRITES.contains(Identifiers.fold(tokens.getFirst().text()));
-    JsonNode tree = parse(statement);
+    JsonNode tree = parser.parse(statement);
     Statement parts = Statement.of(statement);
     Set<String> needed = namedTables(tree, tokens);
     needed.retainAll(tables);
@@ -130,17 +126,7 @@ final class Queries implements AutoCloseable {
       try (LoadedTables loaded = new LoadedTables(database, names, isWrite)) {
         List<String> missing = loaded.load(source, needed, bytesMax);
         Result result = execute(parts, used, names, loaded, encoding);
-        boolean isRounded =
-            loaded.isRounded()
-                || FloatArithmetic.isIn(
-                    tree.isMissingNode() ? parseQuery(analyzable(parts)) : tree,
-                    loaded.floatFields());
-        isExact &= missing.isEmpty() && !isRounded;
-        if (isRounded) {
-          progress.accept(
-              "the result is rounded, because it needs more than 38 digits; to accept that, cast"
-                  + " an operand to DOUBLE");
-        }
+        isExact &= missing.isEmpty();
         missing.forEach(each -> progress.accept("the result is incomplete, missing: " + each));
         return result;
       } catch (ViewLostException e) {
@@ -173,17 +159,6 @@ final class Queries implements AutoCloseable {
       }
     }
     return all;
-  }
-
-  /// Returns the syntax tree of a SELECT statement, and a missing node for other statements.
-  private JsonNode parse(String statement) throws SQLException {
-    JsonNode tree =
-        MAPPER.readTree(
-            database.value("json_serialize_sql(" + SqlText.literal(statement) + "::varchar)"));
-    if (tree.path("error_type").asString("").equals("parser")) {
-      throw new SQLException(tree.path("error_message").asString());
-    }
-    return tree.path("error").asBoolean() ? MAPPER.missingNode() : tree;
   }
 
   /// Returns the folded names that the statement uses as tables.
@@ -239,10 +214,6 @@ final class Queries implements AutoCloseable {
           Result result = rewriteAndRun(statement, fields.contents(), loaded, encoding);
           if (statement.created() != null) {
             definitions.put(statement.created(), new Definition(used.statements(), fields));
-            evaluated.record(statement);
-            if (statement.sql().matches("(?is)create.*(view|macro|function).*(::|cast).*")) {
-              storedCasts.add(statement.created());
-            }
           }
           return result;
         } catch (SQLException e) {
@@ -262,18 +233,18 @@ final class Queries implements AutoCloseable {
       LoadedTables loaded,
       Result.Encoding encoding)
       throws SQLException {
-    JsonNode tree = parseQuery(statement.query());
+    JsonNode tree = parser.parseQuery(statement.query());
     if (tree.isMissingNode()) {
       String query = ImplicitCasts.addTo(statement.query(), contents);
       return runExactly(statement.withQuery(query), loaded, encoding);
     }
     boolean isRenamed = ColumnSpellings.resolve(tree, loaded.renamedSpellings());
-    Statement uncast = isRenamed ? withTree(statement, MAPPER.writeValueAsString(tree)) : statement;
+    Statement uncast = isRenamed ? withTree(statement, SqlParser.write(tree)) : statement;
     if (!ImplicitCasts.addTo(tree, contents)) {
       return runExactly(uncast, loaded, encoding);
     }
     try {
-      return runWithCasts(statement, MAPPER.writeValueAsString(tree), loaded, encoding);
+      return runWithCasts(statement, SqlParser.write(tree), loaded, encoding);
     } catch (SQLException withCasts) {
       try {
         Result result = runExactly(uncast, loaded, encoding);
@@ -313,68 +284,16 @@ final class Queries implements AutoCloseable {
         database.value("json_deserialize_sql(" + SqlText.literal(tree) + ")"));
   }
 
-  /// Returns the syntax tree of a statement's query, or a missing node.
-  private JsonNode parseQuery(String query) {
-    try {
-      return query.isEmpty() ? MAPPER.missingNode() : parse(query);
-    } catch (SQLException _) {
-      // The statement is valid, so its options are mistaken for a part of the query: WITH NO DATA.
-      return MAPPER.missingNode();
-    }
-  }
-
   private @Nullable Result runExactly(
       Statement statement, LoadedTables loaded, Result.Encoding encoding) throws SQLException {
-    boolean isChecked =
-        !(loaded.hasDecimals() || loaded.hasJsonFractions()) || checkRounding(statement, loaded);
+    String inexact = rounding.check(statement, loaded);
     Result result = runUnchecked(statement, encoding);
-    if (!isChecked) {
-      warn(List.of("this statement is not checked for DuckDB's implicit rounding of numbers"));
+    rounding.record(statement, loaded);
+    if (inexact != null) {
+      isExact = false;
+      progress.accept(inexact);
     }
     return result;
-  }
-
-  private String analyzable(Statement statement) {
-    String query = evaluated.of(statement);
-    return parseQuery(query).isMissingNode() ? EvaluatedQueries.withoutPivotColumns(query) : query;
-  }
-
-  /// @return whether the statement could be checked
-  private boolean checkRounding(Statement statement, LoadedTables loaded) throws SQLException {
-    String original = analyzable(statement);
-    if (original.isEmpty() || usesStoredCast(original)) {
-      return original.isEmpty();
-    }
-    try (EmptyFiles files = new EmptyFiles(database)) {
-      String query = files.substitute(original);
-      JsonNode tree = parseQuery(query);
-      if (tree.isMissingNode()) {
-        return false;
-      }
-      JsonNode plan = MAPPER.readTree(loaded.planOf(query));
-      try {
-        LossyCasts.reject(tree, plan, loaded.hasJsonFractions());
-        return !plan.path("error").asBoolean();
-      } catch (SQLException rounding) {
-        if (query.equals(statement.query()) && storedCasts.isEmpty()) {
-          throw rounding;
-        }
-        // Release 0.5.0 runs the other statements, so they still return their result.
-        if (!loaded.adaptTo(SqlErrors.message(rounding))) {
-          isExact = false;
-          progress.accept(
-              "the result can be rounded; cast the numbers that it combines to one type");
-          return true;
-        }
-      }
-    }
-    return checkRounding(statement, loaded);
-  }
-
-  private boolean usesStoredCast(String sql) {
-    return withDefinitions(SqlText.tokens(sql)).statements().stream()
-        .flatMap(List::stream)
-        .anyMatch(token -> storedCasts.contains(Identifiers.fold(token.text())));
   }
 
   private @Nullable Result runUnchecked(Statement statement, Result.Encoding encoding)

@@ -4,6 +4,7 @@ import dev.gamut.cli.sql.SqlText.Token;
 import dev.gamut.schema.Identifiers;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// One SQL statement, divided around the query that it is or contains.
@@ -59,7 +60,7 @@ record Statement(String prefix, String query, String suffix, @Nullable String cr
         sql.substring(0, from), sql.substring(from, to), sql.substring(to), created);
   }
 
-  private static boolean startsQuery(Token token) {
+  static boolean startsQuery(Token token) {
     return QUERIES.contains(Identifiers.fold(token.text()));
   }
 
@@ -74,6 +75,11 @@ record Statement(String prefix, String query, String suffix, @Nullable String cr
       depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
     }
     return tokens.size();
+  }
+
+  /// Returns the lowest index that [#find] returns for some words.
+  static int findFirst(List<Token> tokens, int from, String... words) {
+    return Stream.of(words).mapToInt(word -> find(tokens, from, word)).min().orElseThrow();
   }
 
   boolean isQuery() {

@@ -1,5 +1,6 @@
 package dev.gamut.cli.sql;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +11,7 @@ import dev.gamut.cli.CommandException;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,7 +115,23 @@ final class ExactResultsTest {
         "prepare q as select TOTAL from t where _key in (?, ?); execute q('a', 'b')",
         "select TOTAL from t join FILE on keys.k = _key",
         "select TOTAL from t, read_csv(FILE, header = true) f where f.k = _key",
-        "create macro text_of(x) as x::varchar; select TOTAL from t"
+        "select TOTAL from t, FILE where k = _key",
+        "create macro text_of(x) as x::varchar; select TOTAL from t",
+        "create macro m(x, y := 1) as x::decimal(38, 1) + y; select TOTAL, m(max(price)) from t",
+        "create macro m(n) as table select k, 0.25::decimal(2, 1) + n from FILE;"
+            + " select TOTAL from t, m(n := 2) where k = _key",
+        "create view v (price) as select price::decimal(21, 2), price::decimal(9, 1) from t, FILE;"
+            + " create view w as from v; select TOTAL from w",
+        "with s as (select _key, price from t) select a from (pivot s on _key using TOTAL)",
+        "select a from (pivot t on _key in (select 'a') using TOTAL)",
+        "prepare q as select TOTAL from t where _key = $k; execute q(k := 'a')",
+        "create temp table u as from t; select TOTAL from u",
+        "create temp table u as select 0.000 x, 0.0 y; update u set x = (select TOTAL from t),"
+            + " y = x::decimal(2, 1) + cast(x as numeric(2, 1)); from u",
+        "create temp table u as select unnest([0.125, 0.130]) x;"
+            + " delete from u where x <> (select TOTAL from t); from u",
+        "create temp table u (x decimal(4, 3)); merge into u using (select TOTAL y from t) on false"
+            + " when not matched then insert values (y); from u"
       })
   void roundingIsReportedInEveryKindOfStatement(String template, @TempDir Path directory)
       throws Exception {
@@ -152,14 +170,52 @@ final class ExactResultsTest {
     assertTrue(queries.isExact());
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "select least(sum(n * 0.5), 0.125) from t",
+        "prepare q as select least(sum(n * 0.5), $x) from t; execute q(x := 0.125)"
+      })
+  void roundingIsReportedForIntegerFields(String sql) throws Exception {
+    fill("{'n':1}");
+    assertEquals("0.1", column(sql));
+    assertFalse(queries.isExact());
+  }
+
   @Test
-  void onlyAStatementThatCannotBeCheckedHasAWarning() throws Exception {
-    fill("{'price':19.99}");
-    var _ = column("describe t; summarize t; pivot t on _key; explain from t");
-    var _ = column("create view v as select price::decimal(38, 1) p from t");
-    assertEquals(List.of(), warnings);
-    assertEquals("20.0", column("from v"));
-    assertTrue(warnings.toString().contains("not checked"), warnings.toString());
+  void aStatementThatCannotBeCheckedIsExactOnlyWithoutFractions(@TempDir Path directory)
+      throws Exception {
+    fill("{'n':1}");
+    Path file = Files.writeString(directory.resolve("keys.csv"), "k,m\na,1\n");
+    String from = " from t, query($$from " + SqlText.literal(file.toString()) + "$$)";
+    assertEquals("1", column("select sum(n)" + from));
+    assertTrue(queries.isExact());
+    assertEquals("0.1", column("select least(sum(n * 0.5), 0.125)" + from));
+    assertFalse(queries.isExact());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"19", "19.99"})
+  void ordinaryStatementsAreExact(String price, @TempDir Path directory) throws Exception {
+    fill(
+        "{'price':" + price + ",'n':3,'g':'x','d':'2026-01-05','l':[{'p':" + price + "}]}",
+        "{'price':5,'n':1,'g':'y','d':'2026-02-05','l':[]}");
+    Files.writeString(directory.resolve("rates.csv"), "g,rate\nx,0.5\n");
+    try (InputStream in = requireNonNull(getClass().getResourceAsStream("ordinary.sql"))) {
+      String script = new String(in.readAllBytes(), UTF_8).replace("DIR", directory.toString());
+      List<String> reported = new ArrayList<>();
+      for (String statement : SqlText.split(script, ";")) {
+        try {
+          var _ = column(statement + "; select 1");
+        } catch (CommandException e) {
+          warnings.add(e.text());
+        }
+        warnings.forEach(each -> reported.add(statement + ": " + each));
+        warnings.clear();
+      }
+      assertEquals("", String.join("\n", reported));
+    }
+    assertTrue(queries.isExact());
   }
 
   @Test
@@ -282,6 +338,12 @@ final class ExactResultsTest {
         "f * 3 from t",
         "* from (pivot t on n using sum(f))",
         "1; set variable x = (select sum(f) from t)",
+        "1; create macro total(x) as sum(x); select total(f) from t",
+        "1; create macro twice(x) as x + x; select f.twice() from t",
+        "1; create view v (g) as select f from t; select sum(g) from v",
+        "1; create temp table u as select abs(f) g from t; select sum(g) from u",
+        "1; create temp table u as from t; update u set f = f + 1; from u",
+        "sum(columns('f')) from t",
         "g + 1 from (select abs(f) g from t)",
         "sum(t.f) over () from t"
       })
