@@ -138,23 +138,40 @@ final class StagedCommit {
 
   /// Checks watched keys that do not fit into the deciding entry, or have no table. The written
   /// keys are locked, so the commit takes effect with the first slice. That has the missing keys,
-  /// because only a version shows that a key has not changed in the meantime.
+  /// because only a version shows that a key has not changed in the meantime. If they exceed it,
+  /// the commit takes effect when [MissingKeys] confirms them, before the others are checked.
   private TableAccess.Commit validate(List<ForeignWatch> watches) {
     TableAccess.Commit marked =
         access.commit(
             List.of(ItemWrite.put(InternalKeys.PENDING, VALIDATING)), ForeignWrites.IS_PENDING);
     List<ForeignWatch> missingFirst =
         watches.stream().sorted(Comparator.comparing(ForeignWatch::existed)).toList();
-    return isApplied(marked) ? check(missingFirst, ForeignWrites.IS_PENDING) : marked;
+    if (!isApplied(marked)) {
+      return marked;
+    }
+    List<ForeignWatch> missing = watches.stream().filter(each -> !each.existed()).toList();
+    if (missing.size() <= firstSlice(missingFirst).size()) {
+      return check(missingFirst, ForeignWrites.IS_PENDING);
+    }
+    // Of two commits that watch each other's keys, this check makes only one yield.
+    TableAccess.Commit checked = check(missing, ForeignWrites.IS_PENDING);
+    if (!isApplied(checked)) {
+      return checked;
+    }
+    return new MissingKeys(host, missing).confirm()
+        ? check(missingFirst.subList(missing.size(), watches.size()), ForeignWrites.IS_PENDING)
+        : new TableAccess.Commit.Conflict();
+  }
+
+  private List<ForeignWatch> firstSlice(List<ForeignWatch> watches) {
+    return ForeignWatch.within(watches, Math.max(spareBytes(List.of()), watches.getFirst().size()));
   }
 
   /// Checks watched keys of other databases, a slice at a time.
   private TableAccess.Commit check(List<ForeignWatch> watches, Map<Key, Condition> conditions) {
     TableAccess.Commit outcome = new TableAccess.Commit.Applied();
     for (int from = 0; from < watches.size() && isApplied(outcome); ) {
-      List<ForeignWatch> slice =
-          ForeignWatch.within(
-              watches.subList(from, watches.size()), entryBytes / 2L + watches.get(from).size());
+      List<ForeignWatch> slice = firstSlice(watches.subList(from, watches.size()));
       outcome = access.commit(List.of(), conditions, slice);
       from += slice.size();
     }

@@ -16,7 +16,6 @@ import dev.gamut.model.Table;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.data.ItemSource;
-import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.KeySlot;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
@@ -54,6 +53,11 @@ final class KeyTransaction {
   private static final Resp BUSY =
       new Resp.Fault(
           "TRYAGAIN not executed: the keys are contended, or their nodes are unreachable");
+
+  private static final Resp TOO_LARGE =
+      new Resp.Fault(
+          "ERR not executed: on a table without an executor, a transaction is limited to 2 MiB,"
+              + " including its watched keys");
 
   private final Tables tables;
   private final List<KeyJob> jobs;
@@ -225,7 +229,7 @@ final class KeyTransaction {
     written.removeIf(slot -> !slot.needsWrite());
     List<ForeignWatch> foreign = watches();
     if (written.isEmpty()) {
-      return slots.size() <= (foreign.isEmpty() ? 1 : 0) ? this::answer : () -> confirm(slots);
+      return slots.size() <= (foreign.isEmpty() ? 1 : 0) ? this::answer : () -> validate(slots);
     }
     // A watched key can be locked only in a table that exists.
     for (String missing : missingTables) {
@@ -236,25 +240,9 @@ final class KeyTransaction {
     WriteTerms terms = WriteTerms.within(leftNanos());
     Function<KeySlot, Call.ItemWrite> plain = slot -> slot.toCall(new Condition.Always(), terms);
     // A table rejects more keys than this in any case.
-    if (!foreign.isEmpty()
-        && slots.size()
-            <= (tables.hasTransactions(first.table()) ? Limits.TRANSACTION_KEY_COUNT_MAX : 1)) {
+    if (!foreign.isEmpty() && slots.size() <= keyCountMax()) {
       List<Call.Part> own = slots.stream().map(slot -> part(slot, plain)).toList();
-      long size =
-          sizeOf(written)
-              + own.stream()
-                  .filter(each -> each.write() == null)
-                  .mapToLong(each -> ItemWrite.sizeOf(each.key()))
-                  .sum();
-      List<ForeignWatch> included =
-          ForeignWatch.within(foreign, Limits.TRANSACTION_SIZE_MAX - size);
-      if (!included.isEmpty()) {
-        return () ->
-            check(
-                slots.getFirst(),
-                foreign.subList(included.size(), foreign.size()),
-                () -> commitWatching(own, included, () -> answerOnceApplied(own.getFirst())));
-      }
+      return () -> commitWatching(own, foreign, () -> answerOnceApplied(own.getFirst()));
     }
     List<Call> calls;
     if (slots.size() == 1) {
@@ -274,20 +262,50 @@ final class KeyTransaction {
     return () -> tables.askAll(first.principal(), calls, this::written);
   }
 
+  private int keyCountMax() {
+    return tables.hasTransactions(first.table()) ? Limits.TRANSACTION_KEY_COUNT_MAX : 1;
+  }
+
+  /// Validates an attempt without writes. Missing watched keys have no versions, so they are
+  /// checked in one commit: with the keys that were read, or else between two reads of those.
+  private void validate(List<KeySlot> slots) {
+    List<ForeignWatch> missing = watches().stream().filter(each -> !each.existed()).toList();
+    if (missing.isEmpty()) {
+      confirm(slots);
+    } else if (slots.size() <= keyCountMax()) {
+      commitWatching(conditions(slots), missing, () -> checkVersions(slots));
+    } else {
+      commitWatching(conditions(slots.subList(0, 1)), missing, () -> confirm(slots));
+    }
+  }
+
+  private void checkVersions(List<KeySlot> slots) {
+    check(slots.getFirst(), watches().stream().filter(ForeignWatch::existed).toList());
+  }
+
   /// Checks watched keys of other databases a slice at a time, at the partition of an own key.
-  private void check(KeySlot home, List<ForeignWatch> watches, Runnable next) {
+  private void check(KeySlot home, List<ForeignWatch> watches) {
     if (watches.isEmpty()) {
-      next.run();
+      answer();
       return;
     }
     List<ForeignWatch> slice = ForeignWatch.within(watches, Limits.TRANSACTION_SIZE_MAX / 2);
     commitWatching(
         List.of(new Call.Part(first.table(), name(home).key(), new Condition.Always(), null)),
         slice,
-        () -> check(home, watches.subList(slice.size(), watches.size()), next));
+        () -> check(home, watches.subList(slice.size(), watches.size())));
   }
 
   private void commitWatching(List<Call.Part> own, List<ForeignWatch> watches, Runnable next) {
+    long size = watches.stream().mapToLong(ForeignWatch::size).sum();
+    for (Call.Part part : own) {
+      size += part.key().size();
+      size += part.write() instanceof Call.Put put ? put.value().bytes().length() : 0;
+    }
+    if (size > Limits.TRANSACTION_SIZE_MAX) {
+      refuse(TOO_LARGE);
+      return;
+    }
     List<Call.Part> parts =
         Stream.concat(own.stream(), watches.stream().map(ForeignWatch::toPart)).toList();
     Intent intent = own.size() == 1 ? Intent.BATCH : Intent.TRANSACTIONAL_BATCH;
@@ -353,31 +371,33 @@ final class KeyTransaction {
           if (isSame
               && !before.equals(missingAt)
               && slots.size() > 1
-              && slots.size() <= Limits.TRANSACTION_KEY_COUNT_MAX
-              && tables.hasTransactions(first.table())) {
+              && slots.size() <= keyCountMax()) {
             confirmInLog(slots);
           } else if (isSame
               || (first.isDivisible()
                   && System.nanoTime() - begunNanos
                       > tables.withRoundTrips(SNAPSHOT_NANOS_MAX, 8))) {
-            check(slots.getFirst(), watches(), this::answer);
+            checkVersions(slots);
           } else {
             again();
           }
         });
   }
 
+  private List<Call.Part> conditions(List<KeySlot> slots) {
+    return slots.stream()
+        .map(slot -> new Call.Part(first.table(), name(slot).key(), slot.condition(), null))
+        .toList();
+  }
+
   private void confirmInLog(List<KeySlot> slots) {
-    List<Call.Part> parts =
-        slots.stream()
-            .map(slot -> new Call.Part(first.table(), name(slot).key(), slot.condition(), null))
-            .toList();
+    List<Call.Part> parts = conditions(slots);
     tables.ask(
         first.principal(),
         new Call.Transact(parts, WriteTerms.within(leftNanos()).withIntent(Intent.INTERNAL)),
         reply -> {
           if (Tables.isDone(reply)) {
-            check(slots.getFirst(), watches(), this::answer);
+            checkVersions(slots);
           } else {
             again();
           }

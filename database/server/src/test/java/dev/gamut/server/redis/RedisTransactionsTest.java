@@ -224,6 +224,31 @@ final class RedisTransactionsTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "500, false, set big 1, [+OK]",
+    "500, false, exists none, [:0]",
+    "600, true, exists none, [:0]",
+    "600, true, set rejected 1, -ERR not executed",
+    "600, false, set rejected 1, -ERR not executed",
+    "600, false, exists none, -ERR not executed"
+  })
+  void watchedKeysCountTowardTheSizeLimitWithoutAnExecutor(
+      int count, boolean exist, String command, String expected) throws IOException {
+    try (RespClient client = node.connect()) {
+      client.ask("set created 1");
+      List<String> keys =
+          IntStream.range(0, count).mapToObj(i -> exist + "x".repeat(4_000) + i).toList();
+      if (exist) {
+        client.pipeline(keys.stream().map(key -> "set " + key + " 1").toList());
+      }
+      client.pipeline(keys.stream().map(key -> "watch " + key).toList());
+      client.pipeline(List.of("select 2", "multi", command));
+      String reply = client.ask("exec");
+      assertTrue(reply.startsWith(expected), reply);
+    }
+  }
+
   @Test
   void aReadOnlyTransactionChecksTheWatchedKeysOfAnotherDatabase() throws IOException {
     assertEquals("[:0]", lastReply("set r 1", "watch r", "select 1", "multi", "exists r", "exec"));

@@ -284,11 +284,7 @@ final class RedisForeignWatchTest {
           for (int round = 0; round < 12; round++) {
             String key = "k" + round;
             String prefix = key + "x".repeat(4_000);
-            List<ForeignWatch> watches =
-                IntStream.range(0, 200)
-                    .mapToObj(i -> Bytes.utf8(prefix + i))
-                    .map(each -> new ForeignWatch(OTHER_TABLE, each, Version.NONE, Bytes.EMPTY))
-                    .toList();
+            List<ForeignWatch> watches = missingKeys(prefix);
             List<Job.Command> set = List.of(node.command("set", key, "1"));
             Sent sent = node.send(RedisHost.NODE, new Job.Transaction(List.of(), set, watches));
             it.world.runFor(SECOND / 500 * round * round);
@@ -313,6 +309,51 @@ final class RedisForeignWatchTest {
             }
           }
           assertEquals(Set.of("nil", "[OK]"), replies);
+        });
+  }
+
+  /// One of two watched keys, which are in different slices, exists at every moment.
+  @Test
+  void anItemThatMovesBetweenWatchedKeysIsNotOverlooked() {
+    RedisScenario.run(
+        it -> {
+          create(it, otherTable("consensus"));
+          Gateway node = it.leader();
+          WriteTerms terms = WriteTerms.within(10 * SECOND);
+          for (int round = 0; round < 12; round++) {
+            String prefix = round + "x".repeat(4_000);
+            Call.Put last = putWatched(prefix + 199);
+            it.write(last);
+            List<Job.Command> set = List.of(node.command("set", "k", "1"));
+            Job job = new Job.Transaction(List.of(), set, missingKeys(prefix));
+            Sent sent = node.send(RedisHost.NODE, job);
+            it.world.runFor(SECOND / 500 * round * round);
+            Call.Delete delete =
+                new Call.Delete(OTHER_TABLE, last.key(), new Condition.Always(), terms);
+            it.write(putWatched(prefix + 0));
+            it.write(delete);
+            assertEquals("nil", sent.received());
+          }
+        });
+  }
+
+  private static List<ForeignWatch> missingKeys(String prefix) {
+    return IntStream.range(0, 200)
+        .mapToObj(i -> Bytes.utf8(prefix + i))
+        .map(key -> new ForeignWatch(OTHER_TABLE, key, Version.NONE, Bytes.EMPTY))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local", "async", "consensus", "no table"})
+  void missingKeysBeyondOneLogEntryCanBeWatched(String kind) {
+    RedisScenario.run(
+        it -> {
+          if (!kind.equals("no table")) {
+            create(it, otherTable(kind));
+          }
+          assertEquals("[OK]", exec(it.leader(), TABLE, 2_000, "set", "k", "1").received());
+          assertEquals("[1]", exec(it.leader(), TABLE, 2_000, "get", "k").received());
         });
   }
 
