@@ -14,7 +14,7 @@ import java.util.List;
 /// See `docs/internals/protocols/causality.md`.
 ///
 /// @param own the writes that the session has made or observed
-/// @param inherited the past of the authors of its observations, including [TentativeDots]
+/// @param inherited the past of the authors of its observations
 public record CausalPast(SessionMark own, SessionMark inherited) {
   public static final CausalPast EMPTY = new CausalPast(SessionMark.NONE, SessionMark.NONE);
 

@@ -4,7 +4,6 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionGaps;
 import dev.gamut.model.SessionMark;
-import dev.gamut.model.TentativeDots;
 import java.util.Map;
 
 /// Stores a [CausalPast] in a token's mark of the catalog. One that is too large is replaced by a
@@ -29,13 +28,7 @@ final class CausalPastCodec {
       SessionMark marked = join(marks);
       own = own.filter(dot -> dot.sequence() > marked.sequenceOf(dot.origin()));
     }
-    SessionMark inherited = past.inherited();
-    // The two entries of a tentative dot are as long as three others.
-    if (inherited.dots().size() + TentativeDots.only(inherited).dots().size() / 2
-        > INHERITED_DOTS_MAX) {
-      inherited = TentativeDots.assumed(inherited);
-    }
-    return new CausalPast(limit(own, OWN_DOTS_MAX), limit(inherited, INHERITED_DOTS_MAX))
+    return new CausalPast(limit(own, OWN_DOTS_MAX), limit(past.inherited(), INHERITED_DOTS_MAX))
         .embed(ALL_MARKS)
         .and(SessionMark.of(ALL_MARKS, usesMarks ? 1 : 0));
   }

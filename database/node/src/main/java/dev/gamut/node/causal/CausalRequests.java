@@ -17,7 +17,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
-import dev.gamut.model.TentativeDots;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.StoredDots;
@@ -47,6 +47,7 @@ public final class CausalRequests {
   private static final long WAIT_NANOS_MAX = 20_000_000;
 
   private static final long POLL_NANOS = 5_000_000;
+  private static final int RELAYED_ATTEMPTS_MAX = 8;
 
   private final Shard first;
   private final BiConsumer<NodeCall, Shard> router;
@@ -67,6 +68,7 @@ public final class CausalRequests {
     this.router = router;
     this.confirmations = new Confirmations(node, checkCatalog, this::release);
     this.registry = new DependencyRegistry(node, network, confirmations);
+    node.shards().setPendingDependencies(registry::pendingOn);
   }
 
   public void start() {
@@ -108,6 +110,8 @@ public final class CausalRequests {
       }
     } else if (sent.isEmpty()) {
       router.accept(new Tracked(call, request, sent), from);
+    } else if (isPrepare(request)) {
+      first.run(() -> participate(call, sent));
     } else if (request.operation().changes()) {
       first.run(() -> write(call, sent));
     } else {
@@ -129,12 +133,38 @@ public final class CausalRequests {
   }
 
   /// A transaction reaches its other partitions in requests, which can overtake peer frames. So can
-  /// their responses.
+  /// their responses. The own mark of such a request lists the transaction's attempts as origins.
   private void prepare(NodeCall call) {
-    CausalPast past = new CausalPast(SessionMark.NONE, dependenciesOf(call.request()));
+    SessionMark attempts = SessionMark.NONE;
+    SessionMark dots = dependenciesOf(call.request());
+    for (Dependencies.Entry each : registry.current().pendingFor(List.of(nameOf(call)))) {
+      attempts = attempts.and(new Dot(each.attempt(), 1));
+      dots = dots.and(each.dot());
+    }
+    CausalPast past = new CausalPast(attempts, dots);
     Bytes need = past.appendTo(new SessionNeed(HybridTime.ZERO, SessionMark.NONE).encode());
     Request request = past.isEmpty() ? call.request() : withSession(call.request(), need);
-    router.accept(new Tracked(call, withReceipt(request), past), first);
+    router.accept(new Tracked(call, withReceipt(request), CausalPast.EMPTY), first);
+  }
+
+  /// Records the result of [#prepare] under the coordinator's attempts, which an abort withdraws.
+  private void participate(NodeCall call, CausalPast relayed) {
+    List<Long> attempts = relayed.own().dots().stream().map(Dot::origin).toList();
+    if (attempts.isEmpty() || attempts.size() > RELAYED_ATTEMPTS_MAX) {
+      attempts = List.of(registry.newAttempt());
+    }
+    for (long attempt : attempts) {
+      record(call, confirmations.remainder(relayed.inherited()), attempt);
+    }
+    router.accept(new Tracked(call, call.request(), CausalPast.EMPTY), first);
+  }
+
+  private void record(NodeCall write, SessionMark dots, long attempt) {
+    registry.add(confirmations.index().scopesOf(write.request()), dots, attempt, nameOf(write));
+  }
+
+  private static WriteName nameOf(NodeCall call) {
+    return WriteName.of(call.request().envelope().operation());
   }
 
   /// Records another node's dependencies of a request's keys, if they have overtaken its peer
@@ -142,11 +172,11 @@ public final class CausalRequests {
   private void adopt(Request request, CausalPast relayed) {
     SessionMark known = dependenciesOf(request);
     SessionMark missing =
-        registry
+        confirmations
             .remainder(relayed.inherited())
             .filter(dot -> known.sequenceOf(dot.origin()) < dot.sequence());
     if (!missing.isEmpty()) {
-      registry.adopt(confirmations.index().scopesOf(request), missing);
+      registry.add(confirmations.index().scopesOf(request), missing, 0, WriteName.NONE);
     }
   }
 
@@ -172,7 +202,7 @@ public final class CausalRequests {
   /// Returns the dots that may be confirmed soon, unlike those that are already recorded.
   private List<Dot> awaited(Waiting write) {
     List<Dot> recorded = registry.current().dots();
-    return TentativeDots.assumed(remainder(write)).dots().stream()
+    return remainder(write).dots().stream()
         .filter(dot -> dot.origin() != CausalPast.WILDCARD && !recorded.contains(dot))
         .toList();
   }
@@ -189,7 +219,7 @@ public final class CausalRequests {
             : SessionNeed.gaps(call.request().envelope().session());
     return new CausalPast(
         confirmations.remainder(sent.own().filter(dot -> !confirmations.lacksOnly(gaps, dot))),
-        registry.remainder(sent.inherited()));
+        confirmations.remainder(sent.inherited()));
   }
 
   private void schedulePoll() {
@@ -229,7 +259,8 @@ public final class CausalRequests {
     Tracked tracked = new Tracked(write.call(), request, write.sent());
     SessionMark remainder = remainder(write);
     if (!remainder.isEmpty()) {
-      tracked.attempts = registry.add(confirmations.index().scopesOf(request), remainder);
+      tracked.attempt = registry.newAttempt();
+      record(tracked, remainder, tracked.attempt);
     }
     router.accept(tracked, first);
   }
@@ -244,7 +275,8 @@ public final class CausalRequests {
       return request;
     }
     SessionMark inherited =
-        TentativeDots.assumed(registry.remainder(sent.inherited()))
+        confirmations
+            .remainder(sent.inherited())
             .filter(dot -> dot.origin() == CausalPast.WILDCARD || partition.isOrigin(dot.origin()));
     if (inherited.isEmpty()) {
       return request;
@@ -330,8 +362,8 @@ public final class CausalRequests {
     private final Request request;
     private final CausalPast sent;
 
-    /// The dependencies that this call has recorded.
-    private List<DependencyRegistry.Attempt> attempts = List.of();
+    /// Identifies the dependencies that this call has recorded; 0 if there are none.
+    private long attempt;
 
     Tracked(NodeCall call, Request request, CausalPast sent) {
       this.call = call;
@@ -351,8 +383,8 @@ public final class CausalRequests {
 
     @Override
     public void answer(Result result, @Nullable Receipt receipt) {
-      if (!attempts.isEmpty()) {
-        first.run(() -> registry.finish(attempts, isRejection(result)));
+      if (attempt != 0 && isRejection(result)) {
+        first.run(() -> registry.withdraw(attempt));
       }
       if (receipt != null && isPrepare(request) && !CausalPast.of(receipt).isEmpty()) {
         first.run(

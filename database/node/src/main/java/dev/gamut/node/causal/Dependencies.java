@@ -6,7 +6,7 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionMark;
-import dev.gamut.model.TentativeDots;
+import dev.gamut.model.WriteName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -15,11 +15,11 @@ import java.util.function.UnaryOperator;
 
 /// The unconfirmed writes on which the writes of some keys depend. Immutable.
 ///
-///     count · (table · key hash · origin · sequence · attempt · is withdrawn u8)…
+///     count · (table · key hash · origin · sequence · attempt · write · is withdrawn u8)…
 record Dependencies(List<Entry> entries) {
   static final Dependencies NONE = new Dependencies(List.of());
 
-  /// Limits what is added to each peer frame, and to the journal, to about 2 kB.
+  /// Limits what is added to each peer frame, and to the journal, to about 3 kB.
   static final int ENTRIES_MAX = 96;
 
   /// One key, all keys of a table, or everything.
@@ -36,13 +36,19 @@ record Dependencies(List<Entry> entries) {
     }
   }
 
-  /// Readers of the scope inherit the dot, and the earlier dots of its origin.
+  /// Readers of the scope inherit the dot, and the earlier dots of its origin, once the entry is
+  /// *active*. It is *pending* until some replica applies its write.
   ///
-  /// @param attempt a random number for this dot of a request; 0 if it cannot be withdrawn any more
-  /// @param isWithdrawn whether that request was rejected. The entry then only cancels its copies
-  record Entry(Scope scope, Dot dot, long attempt, boolean isWithdrawn) {
+  /// @param attempt a random number for the request that sent the write; 0 if the entry is active
+  /// @param isWithdrawn whether that request was rejected. The entry then only cancels its copies,
+  ///   so that they do not count toward the limit
+  record Entry(Scope scope, Dot dot, long attempt, WriteName write, boolean isWithdrawn) {
     Entry(Scope scope, Dot dot) {
-      this(scope, dot, 0, false);
+      this(scope, dot, 0, WriteName.NONE, false);
+    }
+
+    boolean isPending() {
+      return attempt != 0 && !isWithdrawn;
     }
 
     boolean implies(Entry other) {
@@ -94,21 +100,26 @@ record Dependencies(List<Entry> entries) {
             .map(
                 each ->
                     attempts.test(each.attempt())
-                        ? new Entry(each.scope(), each.dot(), each.attempt(), true)
+                        ? new Entry(each.scope(), each.dot(), each.attempt(), each.write(), true)
                         : each)
             .toList());
   }
 
-  /// Makes the entries of an attempt final.
-  Dependencies settle(long attempt) {
+  Dependencies activate(List<WriteName> applied) {
+    List<Entry> pending = pendingFor(applied);
     return new Dependencies(
         distinct(
-            entries,
-            each -> each.attempt() == attempt ? new Entry(each.scope(), each.dot()) : each));
+            entries, each -> pending.contains(each) ? new Entry(each.scope(), each.dot()) : each));
   }
 
-  boolean isPending(long attempt) {
-    return entries.stream().anyMatch(each -> each.attempt() == attempt && !each.isWithdrawn());
+  List<Entry> pendingFor(List<WriteName> writes) {
+    return entries.stream()
+        .filter(each -> each.isPending() && writes.contains(each.write()))
+        .toList();
+  }
+
+  boolean hasPending() {
+    return !entries.isEmpty() && entries.stream().anyMatch(Entry::isPending);
   }
 
   Dependencies without(Predicate<Dot> isConfirmed) {
@@ -116,12 +127,12 @@ record Dependencies(List<Entry> entries) {
         entries.stream().filter(each -> !isConfirmed.test(each.dot())).toList());
   }
 
-  /// Returns the dots that a reader of a scope inherits, including [TentativeDots].
+  /// Returns the dots that a reader of a scope inherits.
   SessionMark of(Scope read) {
     SessionMark inherited = SessionMark.NONE;
     for (Entry entry : entries) {
-      if (!entry.isWithdrawn() && (entry.scope().contains(read) || read.contains(entry.scope()))) {
-        inherited = inherited.and(TentativeDots.of(entry.attempt(), entry.dot()));
+      if (entry.attempt() == 0 && (entry.scope().contains(read) || read.contains(entry.scope()))) {
+        inherited = inherited.and(entry.dot());
       }
     }
     return inherited;
@@ -155,13 +166,15 @@ record Dependencies(List<Entry> entries) {
   void write(ByteWriter out) {
     out.list(
         entries,
-        each ->
-            out.varint(each.scope().table())
-                .varint(each.scope().keyHash())
-                .varint(each.dot().origin())
-                .varint(each.dot().sequence())
-                .varint(each.attempt())
-                .bool(each.isWithdrawn()));
+        each -> {
+          out.varint(each.scope().table())
+              .varint(each.scope().keyHash())
+              .varint(each.dot().origin())
+              .varint(each.dot().sequence())
+              .varint(each.attempt());
+          each.write().write(out);
+          out.bool(each.isWithdrawn());
+        });
   }
 
   static Dependencies read(ByteReader in) throws MalformedException {
@@ -173,6 +186,7 @@ record Dependencies(List<Entry> entries) {
                     new Scope(each.natural(), each.natural()),
                     new Dot(each.varint(), each.varint()),
                     each.varint(),
+                    WriteName.read(each),
                     each.bool())));
   }
 }

@@ -14,7 +14,7 @@ import dev.gamut.storage.journal.RecoveredJournal;
 import java.util.List;
 
 /// One loop's durable copy of the node's [Dependencies]. A loop's records become durable in order,
-/// so a dependent write needs no additional sync. Runs on that loop.
+/// so a write is never logged before its entries. Runs on that loop.
 ///
 /// The copy is the state of a group without entries: `format u8 = 1 · dependencies`.
 final class DependencyJournal {
@@ -34,6 +34,7 @@ final class DependencyJournal {
   private final Shard shard;
   private final PartitionId group;
   private Dependencies saved = Dependencies.NONE;
+  private Dependencies durable = Dependencies.NONE;
 
   DependencyJournal(Shard shard) {
     this.shard = shard;
@@ -85,6 +86,10 @@ final class DependencyJournal {
     }
   }
 
+  Dependencies durable() {
+    return durable;
+  }
+
   void save(Dependencies current) {
     if (current.equals(saved)) {
       return;
@@ -105,5 +110,6 @@ final class DependencyJournal {
       shard.appender().state(group, encode(next));
     }
     shard.journal().appended();
+    shard.journal().onceDurable(() -> durable = next);
   }
 }

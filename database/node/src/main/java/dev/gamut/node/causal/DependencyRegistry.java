@@ -8,17 +8,16 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.Member;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SiteTolerance;
-import dev.gamut.model.TentativeDots;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.shard.NodeContext;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.node.strategy.replica.PendingDependencies;
 import dev.gamut.storage.journal.RecoveredGroup;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
-import java.util.function.BiConsumer;
-import java.util.function.LongUnaryOperator;
+import java.util.SequencedSet;
 
 /// A node's [Dependencies], which it stores and sends to its peers until they are confirmed. There
 /// usually are none. Runs on the first loop.
@@ -35,20 +34,12 @@ final class DependencyRegistry {
 
   private final Map<NodeId, Dependencies> ofPeers = new HashMap<>();
 
-  /// Whether each recent attempt of any node was withdrawn.
-  private final SequencedMap<Long, Boolean> attempts = new LinkedHashMap<>();
-
-  /// The attempts of executed writes, until the outcomes of their causes are known.
-  private final List<Attempt> unsettled = new ArrayList<>();
+  /// The latest withdrawn attempts of any node.
+  private final SequencedSet<Long> withdrawn = new LinkedHashSet<>();
 
   private volatile Dependencies current = Dependencies.NONE;
   private boolean isRecovered;
   private boolean wasUsed;
-
-  /// The dependency of one request on one dot.
-  ///
-  /// @param cause the attempt from which its session has the dot; 0 if the dot is certain
-  record Attempt(long number, Dot dot, long cause) {}
 
   DependencyRegistry(NodeContext node, DependencyNetwork network, Confirmations confirmations) {
     this.node = node;
@@ -73,6 +64,7 @@ final class DependencyRegistry {
                             each.scope(),
                             confirmations.dated(each.dot()),
                             each.attempt(),
+                            each.write(),
                             each.isWithdrawn()))
                 .toList(),
             confirmations.wildcard());
@@ -86,97 +78,74 @@ final class DependencyRegistry {
     return current;
   }
 
-  /// Returns the inherited dots that have been neither confirmed nor withdrawn.
-  SessionMark remainder(SessionMark inherited) {
-    SessionMark rest = confirmations.remainder(TentativeDots.without(inherited));
-    for (Map.Entry<Long, Dot> each : TentativeDots.in(inherited).entrySet()) {
-      long attempt = each.getKey();
-      SessionMark sent = SessionMark.NONE.and(each.getValue());
-      SessionMark left = isWithdrawn(attempt) ? SessionMark.NONE : confirmations.remainder(sent);
-      boolean isTentative = left.equals(sent) && !isSettled(attempt);
-      rest = rest.and(isTentative ? TentativeDots.of(attempt, each.getValue()) : left);
-    }
-    return rest;
-  }
-
-  private boolean isWithdrawn(long attempt) {
-    return attempts.getOrDefault(attempt, false);
-  }
-
-  private boolean isSettled(long attempt) {
-    return attempt == 0 || (!attempts.getOrDefault(attempt, true) && !current.isPending(attempt));
+  long newAttempt() {
+    return 1 + (node.world().entropy().nextLong() >>> 23);
   }
 
   /// Records the dependencies of a write. Call it before the write is passed to its loop.
   ///
-  /// @return the argument for [#finish]
-  List<Attempt> add(List<Dependencies.Scope> scopes, SessionMark remainder) {
-    return add(scopes, remainder, _ -> 1 + (node.world().entropy().nextLong() >>> 23));
-  }
-
-  private List<Attempt> add(
-      List<Dependencies.Scope> scopes, SessionMark remainder, LongUnaryOperator numberByCause) {
-    SessionMark past =
+  /// @param attempt 0 if the write has already been applied
+  void add(List<Dependencies.Scope> scopes, SessionMark remainder, long attempt, WriteName write) {
+    List<Dot> dots =
         remainder.dots().size() > Dependencies.ENTRIES_MAX
-            ? SessionMark.NONE.and(confirmations.wildcard())
-            : remainder;
-    List<Attempt> all = new ArrayList<>();
-    BiConsumer<Long, Dot> include =
-        (cause, dot) -> all.add(new Attempt(numberByCause.applyAsLong(cause), dot, cause));
-    TentativeDots.without(past).dots().forEach(dot -> include.accept(0L, dot));
-    TentativeDots.in(past).forEach(include);
-    boolean fits = scopes.size() * all.size() <= Dependencies.ENTRIES_MAX;
+            ? List.of(confirmations.wildcard())
+            : remainder.dots();
+    boolean fits = scopes.size() * dots.size() <= Dependencies.ENTRIES_MAX;
+    boolean isWithdrawn = withdrawn.contains(attempt);
     List<Dependencies.Entry> added =
         scopes.stream()
             .map(scope -> fits ? scope : scope.wholeTable())
             .distinct()
             .flatMap(
                 scope ->
-                    all.stream()
+                    dots.stream()
                         .map(
-                            each ->
-                                new Dependencies.Entry(scope, each.dot(), each.number(), false)))
+                            dot -> new Dependencies.Entry(scope, dot, attempt, write, isWithdrawn)))
             .toList();
     announce(current.and(added, confirmations.wildcard()));
-    return all;
   }
 
-  /// Records dependencies that another node has relayed, under that node's attempts.
-  void adopt(List<Dependencies.Scope> scopes, SessionMark remainder) {
-    var _ = add(scopes, remainder, LongUnaryOperator.identity());
+  /// Releases the entries of a request that has written nothing.
+  void withdraw(long attempt) {
+    announce(current.withdraw(each -> each == attempt));
   }
 
-  /// Cancels the dependencies of a request that has written nothing, or else makes them final.
-  void finish(List<Attempt> added, boolean isRejected) {
-    if (isRejected) {
-      added.forEach(each -> attempts.put(each.number(), true));
-    } else {
-      unsettled.addAll(added);
-    }
-    settle();
-  }
-
-  private void settle() {
-    Dependencies next = current;
-    for (Attempt each : unsettled) {
-      if (isWithdrawn(each.cause())) {
-        attempts.put(each.number(), true);
-      } else if (isSettled(each.cause())) {
-        next = next.settle(each.number());
+  /// Returns the view of one loop's replicas.
+  PendingDependencies pendingOn(Shard shard) {
+    // A peer may have activated an entry that a crash would still recover as pending.
+    DependencyJournal journal = journals.get(shard.index());
+    return new PendingDependencies() {
+      @Override
+      public boolean exist() {
+        return current.hasPending() || journal.durable().hasPending();
       }
-    }
-    announce(next.withdraw(this::isWithdrawn));
-    unsettled.removeIf(each -> !current.isPending(each.number()));
+
+      @Override
+      public boolean activate(List<WriteName> applied, Runnable done) {
+        if (current.pendingFor(applied).isEmpty()
+            && journal.durable().pendingFor(applied).isEmpty()) {
+          return false;
+        }
+        node.shards()
+            .first()
+            .run(
+                () -> {
+                  announce(current.activate(applied));
+                  shard.loop().post(() -> shard.journal().onceDurable(done));
+                });
+        return true;
+      }
+    };
   }
 
   private void remember(Dependencies seen) {
     for (Dependencies.Entry each : seen.entries()) {
-      if (each.attempt() != 0) {
-        attempts.merge(each.attempt(), each.isWithdrawn(), Boolean::logicalOr);
+      if (each.isWithdrawn()) {
+        withdrawn.add(each.attempt());
       }
     }
-    while (attempts.size() > ATTEMPTS_MAX) {
-      attempts.pollFirstEntry();
+    while (withdrawn.size() > ATTEMPTS_MAX) {
+      withdrawn.removeFirst();
     }
   }
 
@@ -196,9 +165,9 @@ final class DependencyRegistry {
       ofPeers.put(from, received);
       lastReceived.put(from, Bytes.wrap(encoded.toByteArray()));
       remember(received);
-      Dependencies added = received.without(confirmations::isConfirmed).withdraw(this::isWithdrawn);
-      update(current.and(added.entries(), confirmations.wildcard()));
-      settle();
+      Dependencies added =
+          received.without(confirmations::isConfirmed).withdraw(withdrawn::contains);
+      update(current.withdraw(withdrawn::contains).and(added.entries(), confirmations.wildcard()));
     }
   }
 
@@ -220,7 +189,6 @@ final class DependencyRegistry {
   void runMaintenance() {
     if (wasUsed) {
       update(current.without(confirmations::isConfirmed));
-      settle();
       save();
       confirmations.poll(current.dots());
     }
@@ -230,10 +198,11 @@ final class DependencyRegistry {
     if (next.equals(current)) {
       return false;
     }
+    // A loop that sees an entry active must also send it.
+    network.publish(next);
     current = next;
     remember(next);
     wasUsed = true;
-    network.publish(next);
     save();
     return true;
   }

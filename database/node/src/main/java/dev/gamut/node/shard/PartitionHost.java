@@ -16,6 +16,7 @@ import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.node.strategy.replica.OpenViews;
 import dev.gamut.node.strategy.replica.OtherPartitions;
+import dev.gamut.node.strategy.replica.PendingDependencies;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -207,6 +208,11 @@ public final class PartitionHost implements ReplicaHost {
     shard.appender().remove(id);
     shard.pressure().logBegins(id, Long.MAX_VALUE);
     shard.journal().appended();
+  }
+
+  @Override
+  public PendingDependencies pendingDependencies() {
+    return node.shards().pendingDependencies(shard);
   }
 
   @Override

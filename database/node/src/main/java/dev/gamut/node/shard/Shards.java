@@ -4,14 +4,17 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.environment.NodeWorld;
 import dev.gamut.node.shard.Shard.ShardOwner;
+import dev.gamut.node.strategy.replica.PendingDependencies;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The shards of a node, one for each loop. Each partition belongs to one of them for its life.
 public final class Shards {
   private final List<Shard> all = new ArrayList<>();
   private final SnapshotSlots snapshotSlots = new SnapshotSlots();
+  private Function<Shard, PendingDependencies> pendingDependencies = _ -> PendingDependencies.NONE;
 
   public Shards(NodeSettings settings, NodeWorld world, ShardOwner owner) {
     for (int i = 0; i < world.loops().size(); i++) {
@@ -30,6 +33,15 @@ public final class Shards {
 
   SnapshotSlots snapshotSlots() {
     return snapshotSlots;
+  }
+
+  /// Must be called before any replica starts.
+  public void setPendingDependencies(Function<Shard, PendingDependencies> source) {
+    pendingDependencies = source;
+  }
+
+  PendingDependencies pendingDependencies(Shard shard) {
+    return pendingDependencies.apply(shard);
   }
 
   public Shard of(PartitionId partition) {

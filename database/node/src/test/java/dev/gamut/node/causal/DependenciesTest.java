@@ -12,7 +12,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
-import dev.gamut.model.TentativeDots;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.causal.Dependencies.Entry;
 import dev.gamut.node.causal.Dependencies.Scope;
 import java.util.HexFormat;
@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 
 final class DependenciesTest {
   private static final Dot DOT = new Dot(5, 7);
+  private static final WriteName WRITE = new WriteName(4, 2);
+  private static final List<WriteName> APPLIED = List.of(WRITE);
   private static final Dot WILDCARD = new Dot(CausalPast.WILDCARD, 99);
 
   private static List<Entry> overflow(IntFunction<Entry> entry) {
@@ -47,19 +49,25 @@ final class DependenciesTest {
   @Test
   void aWithdrawalCancelsOnlyTheCopiesOfItsOwnAttempt() {
     Scope key = new Scope(3, 1);
-    Dependencies first = new Dependencies(List.of(new Entry(key, DOT, 1, false)));
+    Dependencies first = new Dependencies(List.of(new Entry(key, DOT, 1, WRITE, false)));
     Dependencies withdrawn = first.withdraw(attempt -> attempt == 1);
-    assertEquals(SessionMark.NONE, withdrawn.and(first.entries(), WILDCARD).of(key));
+    assertEquals(
+        SessionMark.NONE, withdrawn.and(first.entries(), WILDCARD).activate(APPLIED).of(key));
     assertEquals(withdrawn, first.and(withdrawn.entries(), WILDCARD));
-    Dependencies both = first.and(List.of(new Entry(key, DOT, 2, false)), WILDCARD);
-    assertEquals(TentativeDots.of(2, DOT), both.withdraw(attempt -> attempt == 1).of(key));
-    assertEquals(first.of(key), both.withdraw(attempt -> attempt == 2).of(key));
+    Dependencies both = first.and(List.of(new Entry(key, DOT, 2, WRITE, false)), WILDCARD);
+    assertEquals(
+        SessionMark.NONE.and(DOT),
+        both.withdraw(attempt -> attempt == 1).activate(APPLIED).of(key));
+    assertEquals(
+        first.activate(APPLIED).of(key),
+        both.withdraw(attempt -> attempt == 2).activate(APPLIED).of(key));
   }
 
   @Test
   void theJournalFormatIsStable() {
-    Dependencies sample = new Dependencies(List.of(new Entry(new Scope(3, 300), DOT, 9, true)));
-    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103ac0205070901"));
+    Dependencies sample =
+        new Dependencies(List.of(new Entry(new Scope(3, 300), DOT, 9, WRITE, true)));
+    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103ac02050709040201"));
     assertEquals(golden, DependencyJournal.encode(sample));
     assertEquals(sample, DependencyJournal.decode(golden));
     for (int length = 1; length < golden.length(); length++) {
@@ -87,13 +95,12 @@ final class DependenciesTest {
   }
 
   @Test
-  void aTentativeDotHasAStableFormatAndBecomesCertain() {
+  void aDotIsInheritedOnlyOnceItsOwnWriteIsApplied() {
     Scope key = new Scope(3, 1);
-    Dependencies pending = new Dependencies(List.of(new Entry(key, DOT, 9, false)));
-
+    Dependencies pending = new Dependencies(List.of(new Entry(key, DOT, 9, WRITE, false)));
+    assertEquals(SessionMark.NONE, pending.activate(List.of(new WriteName(4, 3))).of(key));
     assertEquals(
-        List.of(new Dot((1L << 58) + 18, 5), new Dot((1L << 58) + 19, 7)), pending.of(key).dots());
-    assertEquals(List.of(DOT), TentativeDots.assumed(pending.of(key)).dots());
-    assertEquals(List.of(DOT), pending.settle(9).and(pending.entries(), WILDCARD).of(key).dots());
+        List.of(new Entry(key, DOT)),
+        pending.activate(APPLIED).and(pending.entries(), WILDCARD).entries());
   }
 }

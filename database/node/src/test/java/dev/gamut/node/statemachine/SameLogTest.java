@@ -109,7 +109,7 @@ final class SameLogTest {
     }
 
     private Applier applier(AppliedPosition from) {
-      return new Applier(buffer, machine, DESCRIPTOR.id(), from, this::applied);
+      return new Applier(buffer, machine, DESCRIPTOR.id(), from, (_, _) -> false, this::applied);
     }
 
     private void applied(List<Applier.Applied> entries) {

@@ -7,17 +7,13 @@ import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
-import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
-import dev.gamut.client.core.SessionMarks;
-import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
@@ -29,16 +25,13 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionMark;
-import dev.gamut.model.SessionToken;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.User;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.MessageFormat;
-import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
-import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -48,117 +41,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// An author's *cause* has its only copy on an isolated node, and readers observe the *effect* that
-/// the author wrote afterwards. Sessions pass through their tokens between all calls.
-final class CausalReadsTest {
-  private static final Condition ALWAYS = new Condition.Always();
-  private static final Key KEY = Key.of("k");
-  private static final Value VALUE = Value.text("v");
-  private static final int ISOLATED = 0;
-  private static final int MAJORITY = 1;
-
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
-  private final SimulatedWorld world = cluster.world;
-  private final List<SimulatedMachine> nodes = cluster.cluster.machines();
-  private final List<NodeClient> clients = new ArrayList<>();
-  private final List<NetworkPartition> cuts = new ArrayList<>();
-  private final User author = new User();
-  private final User reader = new User();
-
-  private final class User {
-    private SessionMarks session = new SessionMarks(SessionToken.EMPTY);
-
-    WriteTerms writing(int quorum) {
-      return new WriteTerms(true, quorum, TIMEOUT_NANOS).in(session);
-    }
-
-    ReadTerms reading(Level level) {
-      return new ReadTerms(level, true, TIMEOUT_NANOS / 2).in(session);
-    }
-
-    Reply call(int node, Call call) {
-      List<Reply> replies = new ArrayList<>();
-      clients.get(node).submit(call, replies::add);
-      world.runUntil(() -> !replies.isEmpty(), world.nowNanos() + 2 * TIMEOUT_NANOS);
-      session = new SessionMarks(SessionToken.parse(session.token().text()));
-      return replies.getFirst();
-    }
-
-    void write(int node, Call call) {
-      Reply reply = call(node, call);
-      assertNotNull(
-          assertInstanceOf(Reply.Written.class, reply).outcome().written(), reply::toString);
-    }
-
-    void put(int node, String table, Key key) {
-      write(node, new Call.Put(table, key, VALUE, ALWAYS, writing(node == ISOLATED ? 1 : 0)));
-    }
-
-    String get(int node, String table, Key key, Level level) {
-      Reply reply = call(node, new Call.Get(table, key, reading(level)));
-      return reply instanceof Reply.Read read
-          ? (read.item() == null ? "missing" : "found")
-          : assertInstanceOf(Reply.Failed.class, reply).failure().reason().name();
-    }
-
-    void observe(int node, Key key) {
-      assertEquals("found", get(node, "effects", key, Level.session()));
-    }
-
-    String readCause() {
-      return get(MAJORITY, "causes", KEY, Level.causal());
-    }
-  }
-
-  private static TableSpec leaderless(String name, int partitions) {
-    return TableSpec.leaderless(name)
-        .withReplicas(3)
-        .withPartitions(partitions)
-        .with(Quorums.majorities(3));
-  }
-
-  private static TableSpec ordered() {
-    return TableSpec.consensus("effects").withReplicas(3).withPartitions(2);
-  }
-
-  private void isolate(int partitions, TableSpec effects) {
-    cluster.create(leaderless("causes", partitions));
-    cluster.create(effects);
-    for (SimulatedMachine node : nodes.subList(0, 2)) {
-      NodeClient client = new NodeClient(world, node, cluster.cluster.addresses());
-      client.leaveWithItsNode(nodes);
-      client.await(ConvertingCluster.put("effects", "old", "v", ALWAYS), NodeClient::isApplied);
-      clients.add(client);
-    }
-    cut();
-  }
-
-  private void cut() {
-    cuts.add(world.network().partition(nodes.subList(0, 1), nodes.subList(1, 3)));
-    world.network().dropFrames(_ -> false);
-    world.runFor(6 * SECOND);
-  }
-
-  private void heal() {
-    world.network().mend(cuts.removeLast());
-    world.runFor(15 * SECOND);
-  }
-
-  private void writeCause(TableSpec effects) {
-    isolate(1, effects);
-    author.put(ISOLATED, "causes", KEY);
-  }
-
-  private void assertWaitsForCause() {
-    assertEquals("UNAVAILABLE", reader.readCause());
-    assertEquals("missing", reader.get(MAJORITY, "causes", KEY, Level.session()));
-    heal();
-    cut();
-    assertEquals("found", reader.readCause());
-  }
-
+/// Tests which readers inherit the cause of an effect.
+final class CausalReadsTest extends CausalScenario {
   @ParameterizedTest
   @ValueSource(ints = {ISOLATED, MAJORITY})
   void onlyTheReadersOfAnEffectWaitForItsCause(int node) {
@@ -210,39 +97,6 @@ final class CausalReadsTest {
             reader.reading(Level.linearizable()));
     assertEquals(List.of(), assertInstanceOf(Reply.Page.class, reader.call(MAJORITY, scan)).rows());
     assertWaitsForCause();
-  }
-
-  /// Places the only replica of the effects on the node that writes the causes.
-  private void createEffectsOnIsolatedNode() {
-    isolate(1, ordered().withPartitions(1).withReplicas(1).withChanges(Duration.ofHours(1)));
-    heal();
-    moveReplica("effects", ISOLATED);
-  }
-
-  private void moveReplica(String table, int node) {
-    PartitionDescriptor partition = cluster.table(table).partitions().getFirst();
-    NodeId from = partition.replicas().getFirst();
-    NodeId to = requireNonNull(nodes.get(node).id());
-    if (!from.equals(to)) {
-      cluster.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
-      world.runFor(10 * SECOND);
-    }
-  }
-
-  /// Keeps the causes from replicating. Client connections continue to work.
-  private void dropPeerFrames(boolean dropsDependencies) {
-    long causes = cluster.table("causes").partitions().getFirst().id().value();
-    WireFormat format = new WireFormat(_ -> null);
-    world
-        .network()
-        .dropFrames(
-            frame ->
-                format.split(MessageFormat.Traffic.PEER, frame).stream()
-                    .anyMatch(
-                        each ->
-                            each.partition() == causes
-                                || each.type().startsWith("Channel16")
-                                || (dropsDependencies && each.type().startsWith("Channel17"))));
   }
 
   @ParameterizedTest
@@ -430,10 +284,8 @@ final class CausalReadsTest {
     world.runFor(10 * SECOND);
     List<Reply> replies = new ArrayList<>();
     clients.get(MAJORITY).submit(write, replies::add);
-    while (reader.session.causalPast().inherited().isEmpty() && replies.isEmpty()) {
-      world.runFor(SECOND / 20);
-      reader.observe(MAJORITY, Key.of("old"));
-    }
+    world.runFor(SECOND / 20);
+    reader.observe(MAJORITY, Key.of("old"));
     meanwhile.run();
     assertEquals(List.of(), replies);
     world.runFor(TIMEOUT_NANOS);
@@ -442,8 +294,7 @@ final class CausalReadsTest {
 
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
-  void thePastOfAConcurrentWriteIsInheritedUnlessItIsRejected(
-      boolean isOrdered, boolean isApplied) {
+  void thePastOfAWriteIsNotInheritedBeforeItIsApplied(boolean isOrdered, boolean isApplied) {
     cluster.create(leaderless("replies", 1));
     writeCause(isOrdered ? ordered() : leaderless("effects", 1));
     Condition condition = isApplied ? new Condition.Present() : new Condition.Absent();
@@ -462,7 +313,56 @@ final class CausalReadsTest {
     User late = new User();
     assertEquals("found", late.get(MAJORITY, "replies", KEY, Level.session()));
     for (User user : List.of(reader, second, late)) {
-      assertEquals(isApplied ? "UNAVAILABLE" : "missing", user.readCause());
+      assertEquals("missing", user.readCause());
+    }
+    reader.observe(MAJORITY, Key.of("old"));
+    assertEquals(isApplied ? "UNAVAILABLE" : "missing", reader.readCause());
+  }
+
+  @Test
+  void manyRejectedWritesDoNotOverflowTheRegistry() {
+    writeCause(ordered());
+    for (int i = 0; i < 120; i++) {
+      Call put = new Call.Put("effects", KEY, VALUE, new Condition.Present(), author.writing(0));
+      assertFalse(NodeClient.isApplied(author.call(MAJORITY, put)));
+    }
+    assertEquals("missing", reader.get(MAJORITY, "effects", KEY, Level.session()));
+    assertEquals("missing", reader.readCause());
+  }
+
+  static List<TableSpec> strategies() {
+    return List.of(
+        TableSpec.local("t"),
+        TableSpec.singleLeader("t").withReplicas(3),
+        leaderless("t", 1).lastWriterWins(),
+        leaderless("t", 1).with(Quorums.majorities(3).orSloppy()).addWins(),
+        leaderless("t", 1).counters());
+  }
+
+  @ParameterizedTest
+  @MethodSource("strategies")
+  void everyStrategyPassesOnTheCauseOfAWriteAndOfADelete(TableSpec table) {
+    cluster.create(table.withPartitions(1));
+    if (table.strategy() == StrategyKind.LOCAL) {
+      moveReplica("t", MAJORITY);
+    }
+    writeCause(ordered());
+    Key deleted = Key.of("deleted");
+    for (User user : List.of(author, reader)) {
+      Key key = user.equals(author) ? KEY : deleted;
+      user.write(
+          MAJORITY,
+          table.quorums().conflict() == ConflictPolicy.COUNTER
+              ? new Call.Update("t", key, Change.add(1), ALWAYS, user.writing(0))
+              : new Call.Put("t", key, VALUE, ALWAYS, user.writing(0)));
+    }
+    author.write(MAJORITY, new Call.Delete("t", deleted, ALWAYS, author.writing(0)));
+    world.runFor(SECOND);
+    for (Key key : List.of(KEY, deleted)) {
+      User user = new User();
+      assertEquals(
+          key.equals(KEY) ? "found" : "missing", user.get(MAJORITY, "t", key, Level.session()));
+      assertEquals("UNAVAILABLE", user.readCause());
     }
   }
 

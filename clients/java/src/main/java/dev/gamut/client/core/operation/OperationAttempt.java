@@ -26,7 +26,6 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
-import dev.gamut.model.TentativeDots;
 import dev.gamut.model.WriteName;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.CatalogChange;
@@ -178,10 +177,6 @@ final class OperationAttempt extends ChannelRequest {
       sentPast = session.causalPast();
     } else if (pending.terms.level().rungs().getFirst().kind() == Level.Kind.CAUSAL) {
       sentPast = new CausalPast(SessionMark.NONE, session.causalPast().inherited());
-    } else if (!session.causalPast().inherited().isEmpty()) {
-      // The node resolves these, so that they do not accumulate.
-      sentPast =
-          new CausalPast(SessionMark.NONE, TentativeDots.only(session.causalPast().inherited()));
     }
     sentGaps = session.gaps();
     Frontier puts =

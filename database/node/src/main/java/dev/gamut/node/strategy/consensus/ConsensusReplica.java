@@ -149,7 +149,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   }
 
   private Applier newApplier(AppliedPosition applied) {
-    return new Applier(host.store(), machine, descriptor.id(), applied, this::applied);
+    return Applier.ordered(host, machine, descriptor.id(), applied, this::applied);
   }
 
   @Override

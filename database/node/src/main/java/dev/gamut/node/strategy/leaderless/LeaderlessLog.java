@@ -68,7 +68,9 @@ final class LeaderlessLog {
     this.machine = machine;
     this.partition = partition;
     this.recovered = recovered;
-    this.applier = new Applier(host.store(), machine, partition, start.applied(), this::applied);
+    DependencyGate gate = new DependencyGate(host.pendingDependencies());
+    this.applier =
+        new Applier(host.store(), machine, partition, start.applied(), gate, this::applied);
     LogEntry last = start.unapplied().isEmpty() ? null : start.unapplied().getLast();
     lastIndex = last == null ? start.applied().index() : last.index();
     lastTime = last == null ? start.applied().time() : last.time();
@@ -77,15 +79,13 @@ final class LeaderlessLog {
     firstIndex = start.firstIndex();
     turn.addAll(start.unapplied());
     ReplicaObserver probe = host.probe();
-    if (probe != null) {
-      machine.watch(
-          coordinated ->
-              probe.coordinated(
-                  partition,
-                  coordinated.encodedKey(),
-                  coordinated.sibling(),
-                  coordinated.superseded()));
-    }
+    machine.watch(
+        write -> {
+          gate.applied(write);
+          if (probe != null) {
+            probe.coordinated(partition, write.encodedKey(), write.sibling(), write.superseded());
+          }
+        });
   }
 
   /// Has somebody hear each time more is applied, after those who had appended it.

@@ -77,8 +77,7 @@ public final class LocalReplica implements Replica {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
-    this.applier =
-        new Applier(host.store(), machine, descriptor.id(), applied, this::answerApplied);
+    this.applier = Applier.ordered(host, machine, descriptor.id(), applied, this::answerApplied);
     this.items =
         new OrderedItems(host, descriptor, machine, () -> applier, this::handle, () -> true);
     this.reader = items.reader();

@@ -40,6 +40,7 @@ public final class Applier {
   private final StateMachine machine;
   private final PartitionId partition;
   private final Listener listener;
+  private final Gate gate;
   private final ApplyQueue queue;
   private final ArrayDeque<Consumer<Runnable>> between = new ArrayDeque<>();
   private final List<Applied> unannounced = new ArrayList<>();
@@ -68,12 +69,31 @@ public final class Applier {
     void applied(List<Applied> entries);
   }
 
+  /// Can delay a batch before it reaches the store.
+  public interface Gate {
+    /// Returns whether the batch must wait, and if so, calls `resume` in a later turn.
+    boolean holds(List<Applied> batch, Runnable resume);
+  }
+
+  /// Returns the applier of a log of commands.
+  public static Applier ordered(
+      ReplicaHost host,
+      StateMachine machine,
+      PartitionId partition,
+      AppliedPosition start,
+      Listener listener) {
+    Gate gate = new OrderedDependencyGate(host.pendingDependencies());
+    return new Applier(host.store(), machine, partition, start, gate, listener);
+  }
+
   public Applier(
       Store store,
       StateMachine machine,
       PartitionId partition,
       AppliedPosition start,
+      Gate gate,
       Listener listener) {
+    this.gate = gate;
     this.store = store;
     this.machine = machine;
     this.queue = new ApplyQueue(store, machine);
@@ -197,7 +217,17 @@ public final class Applier {
       store.write(apart);
     }
     batch.put(StoreKeys.position(partition), reached.encode());
+    if (gate.holds(unannounced, () -> resume(reached))) {
+      storeStalled = true;
+    } else {
+      tryWrite(reached);
+    }
+  }
+
+  private void resume(AppliedPosition reached) {
+    storeStalled = false;
     tryWrite(reached);
+    pump();
   }
 
   private void tryWrite(AppliedPosition reached) {
@@ -207,12 +237,7 @@ public final class Applier {
     long sequence = store.write(batch);
     if (sequence == Store.STALLED) {
       storeStalled = true;
-      store.onWritable(
-          () -> {
-            storeStalled = false;
-            tryWrite(reached);
-            pump();
-          });
+      store.onWritable(() -> resume(reached));
       return;
     }
     position = reached;

@@ -45,6 +45,10 @@ public interface ReplicaHost {
     return nanos;
   }
 
+  default PendingDependencies pendingDependencies() {
+    return PendingDependencies.NONE;
+  }
+
   Loop loop();
 
   Store store();

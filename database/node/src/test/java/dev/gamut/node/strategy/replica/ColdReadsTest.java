@@ -76,7 +76,8 @@ final class ColdReadsTest {
   private long lastIndex;
 
   private Applier applier(StateMachine machine) {
-    return new Applier(store, machine, PARTITION.id(), AppliedPosition.START, _ -> {});
+    return new Applier(
+        store, machine, PARTITION.id(), AppliedPosition.START, (_, _) -> false, _ -> {});
   }
 
   private static Bytes key(int number) {

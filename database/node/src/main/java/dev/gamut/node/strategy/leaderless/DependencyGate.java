@@ -1,0 +1,52 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
+import dev.gamut.node.strategy.replica.Applier;
+import dev.gamut.node.strategy.replica.PendingDependencies;
+import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.protocol.paxos.PaxosMessage;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Activates the [PendingDependencies] of the writes that a leaderless replica coordinates or
+/// commits. Every other write comes from a node that has already activated them.
+final class DependencyGate implements Applier.Gate {
+  private final PendingDependencies pending;
+  private final List<WriteName> writes = new ArrayList<>();
+
+  DependencyGate(PendingDependencies pending) {
+    this.pending = pending;
+  }
+
+  /// Adds a write to the current batch.
+  void applied(Write write) {
+    writes.add(write.sibling().name());
+  }
+
+  @Override
+  public boolean holds(List<Applier.Applied> batch, Runnable resume) {
+    boolean isHeld = false;
+    if (pending.exist()) {
+      batch.forEach(each -> addIfCommit(each.entry()));
+      isHeld = pending.activate(List.copyOf(writes), resume);
+    }
+    writes.clear();
+    return isHeld;
+  }
+
+  private void addIfCommit(LogEntry entry) {
+    try {
+      if (PaxosRecord.decode(entry.payload()) instanceof PaxosMessage.Commit commit
+          && PaxosRecord.proposal(commit.proposal())
+              instanceof LogRecord.ReplicatedWrite(Write write)) {
+        applied(write);
+      }
+    } catch (MalformedException e) {
+      throw new IllegalStateException("entry " + entry.index() + " cannot be read", e);
+    }
+  }
+}
