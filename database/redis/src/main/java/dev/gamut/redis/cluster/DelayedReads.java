@@ -2,7 +2,6 @@ package dev.gamut.redis.cluster;
 
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
-import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.executor.DirectRead;
 import dev.gamut.redis.protocol.Resp;
@@ -15,36 +14,23 @@ import java.util.Set;
 /// Answers the reads that wait too long for their executor, by a [DirectRead]. An executor takes
 /// time to fail over, and stalls while the table accepts no writes, as a `sync` table does without
 /// one of its replicas. The executor keeps the reads too, and the first reply counts.
-final class DelayedReads {
-  static final long DELAY_NANOS = 2_000_000_000L;
-  static final int DELAY_ROUND_TRIPS = 4;
-  static final long RETRY_NANOS = 500_000_000;
+final class DelayedReads extends FallbackReads {
   private static final int BATCH_COUNT_MAX = 32;
 
-  private final RedisService service;
-  private final RedisHost host;
-  private final String table;
-  private final Forwarder forwarder;
-  private final Collection<Ticket> tickets;
   private boolean isBusy;
 
-  /// @param tickets a view of the forwarder's unfinished jobs, in order
   DelayedReads(
       RedisService service, String table, Forwarder forwarder, Collection<Ticket> tickets) {
-    this.service = service;
-    this.host = service.host;
-    this.table = table;
-    this.forwarder = forwarder;
-    this.tickets = tickets;
+    super(service, table, forwarder, tickets);
   }
 
   /// Starts a batch of the reads that are due, unless one is running.
   void start() {
-    Table current = isBusy || tickets.isEmpty() ? null : host.catalog().table(table);
-    if (current == null || !current.isCut() || service.restriction(table) != null) {
+    Table current = isBusy || tickets.isEmpty() ? null : readableTable();
+    if (current == null) {
       return;
     }
-    long dueNanos = host.nanos() - host.withRoundTrips(DELAY_NANOS, DELAY_ROUND_TRIPS);
+    long dueNanos = host.nanos() - executorWaitNanos();
     boolean isDue =
         forwarder.route.isDetachedSince(dueNanos)
             || tickets.stream()

@@ -5,7 +5,6 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.redis.Privileges;
-import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.WouldBlock;
 import dev.gamut.redis.executor.DirectRead;
@@ -22,37 +21,26 @@ import java.util.Set;
 /// Answers the reads that [DelayedReads] must not share with an executor, while there is none:
 /// `WATCH`, a read-only `EXEC` after it, `XREAD BLOCK`, and scripts that turn out not to write.
 /// Each takes a [DirectRead] of its own, and a blocked one polls.
-final class DetachedReads {
+final class DetachedReads extends FallbackReads {
   private static final int RUNNING_COUNT_MAX = 8;
   private static final long GRACE_NANOS = 1_000_000_000L;
   private static final long WATCH_NANOS = 4_000_000_000L;
 
-  private final RedisService service;
-  private final RedisHost host;
-  private final String table;
-  private final Forwarder forwarder;
-  private final Collection<Ticket> tickets;
   private final Set<Ticket> running = new HashSet<>();
 
-  /// @param tickets a view of the forwarder's unfinished jobs, in order
   DetachedReads(
       RedisService service, String table, Forwarder forwarder, Collection<Ticket> tickets) {
-    this.service = service;
-    this.host = service.host;
-    this.table = table;
-    this.forwarder = forwarder;
-    this.tickets = tickets;
+    super(service, table, forwarder, tickets);
   }
 
   /// Starts the jobs that are due.
   void start() {
-    Table current = forwarder.route.executor() == null ? host.catalog().table(table) : null;
-    if (current == null || !current.isCut() || service.restriction(table) != null) {
+    Table current = forwarder.route.executor() == null ? readableTable() : null;
+    if (current == null) {
       return;
     }
     long now = host.nanos();
-    long dueNanos =
-        now - host.withRoundTrips(DelayedReads.DELAY_NANOS, DelayedReads.DELAY_ROUND_TRIPS);
+    long dueNanos = now - executorWaitNanos();
     for (Ticket ticket : candidates()) {
       if (!forwarder.route.isDetachedSince(dueNanos) && ticket.submittedNanos - dueNanos >= 0) {
         continue;
@@ -110,7 +98,7 @@ final class DetachedReads {
             result -> {
               claim.release();
               running.remove(ticket);
-              ticket.nextReadNanos = host.nanos() + DelayedReads.RETRY_NANOS;
+              ticket.nextReadNanos = host.nanos() + RETRY_NANOS;
               // An executor may have resolved the positions of a blocking read in the meantime.
               if (job.equals(ticket.job) && forwarder.isUnsent(ticket)) {
                 complete(ticket, result);
