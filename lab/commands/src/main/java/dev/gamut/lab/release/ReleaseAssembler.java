@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -19,7 +20,8 @@ import java.util.zip.ZipOutputStream;
 ///
 /// 1. Deletes the jars of other platforms, and rewrites the class path in `gamut.jar`.
 /// 2. Unpacks the platform's native libraries into `native`, and removes them from the RocksDB jar.
-/// 3. Writes the third-party notices and the SBOM from the files that remain.
+/// 3. Stores Gamut's own jars uncompressed. Third-party jars other than RocksDB's are unchanged.
+/// 4. Writes the third-party notices and the SBOM from the files that remain.
 ///
 /// The arguments are the release directory, the platform, Maven's SBOM of the build, and the
 /// directory of license texts.
@@ -56,9 +58,16 @@ final class ReleaseAssembler {
     for (Path jar : jars) {
       if (name(jar).startsWith("rocksdbjni-")) {
         unpack(jar, platform.rocksLibrary(), natives);
-        removeRocksLibraries(jar, platform);
+        // The library for musl stays in the jar, from where RocksDB loads it on Alpine Linux.
+        rewrite(
+            jar,
+            ZipEntry.DEFLATED,
+            name -> !name.startsWith("librocksdbjni") || platform.isMuslLibrary(name));
       } else if (name(jar).startsWith("netty-transport-native-epoll-")) {
         unpack(jar, ".so", natives);
+      } else if (name(jar).startsWith("gamut-")) {
+        // The archive compresses across classes, whereas a jar compresses each one separately.
+        rewrite(jar, ZipEntry.STORED, _ -> true);
       }
     }
     writeClassPath(release.resolve("lib").resolve(CLASS_PATH_JAR), jars);
@@ -84,23 +93,27 @@ final class ReleaseAssembler {
     }
   }
 
-  /// The library for musl stays in the jar, from where RocksDB loads it on Alpine Linux.
-  private static void removeRocksLibraries(Path jar, Platform platform) throws IOException {
-    Path reduced = jar.resolveSibling(name(jar) + ".new");
+  /// Replaces a jar by a copy of the selected entries, with the given compression method.
+  private static void rewrite(Path jar, int method, Predicate<String> isRetained)
+      throws IOException {
+    Path rewritten = jar.resolveSibling(name(jar) + ".new");
     try (ZipFile from = new ZipFile(jar.toFile());
-        ZipOutputStream to = new ZipOutputStream(Files.newOutputStream(reduced))) {
+        ZipOutputStream to = new ZipOutputStream(Files.newOutputStream(rewritten))) {
       for (ZipEntry entry : from.stream().toList()) {
         String name = entry.getName();
-        if (!name.startsWith("librocksdbjni") || platform.isMuslLibrary(name)) {
+        if (isRetained.test(name)) {
           ZipEntry copy = new ZipEntry(name);
           copy.setTimeLocal(entry.getTimeLocal());
+          copy.setMethod(method);
+          copy.setSize(entry.getSize());
+          copy.setCrc(entry.getCrc());
           to.putNextEntry(copy);
           from.getInputStream(entry).transferTo(to);
           to.closeEntry();
         }
       }
     }
-    Files.move(reduced, jar, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(rewritten, jar, StandardCopyOption.REPLACE_EXISTING);
   }
 
   private static void writeClassPath(Path file, List<Path> jars) throws IOException {
