@@ -57,7 +57,7 @@ final class ContractLoad implements Target {
   private final ContractTables process;
   private final SimulatedWorld world;
   private final RunParameters shape;
-  private final ReplicaLimits limits;
+  private final LimitFailures failures;
   private final Plan plan;
   private final List<Exchange> restores = new ArrayList<>();
   private List<ContractDriver> drivers;
@@ -75,7 +75,7 @@ final class ContractLoad implements Target {
       long nanos) {
     this.process = process;
     this.shape = shape;
-    this.limits = limits;
+    failures = new LimitFailures(limits, shape.strategy().ordersWrites());
     this.drivers = drivers;
     world = process.seat.process().machine().world();
     plan =
@@ -173,26 +173,13 @@ final class ContractLoad implements Target {
     TableHistory generated = recording.tables().getFirst();
     SortedMap<Long, Exchange> calls = new TreeMap<>();
     restores.forEach(call -> calls.put(call.start(), call));
-    generated.calls().forEach(call -> calls.put(call.start(), call));
+    generated.calls().forEach(call -> calls.put(call.start(), failures.classify(call)));
     var history =
         new TableHistory(generated.name(), generated.settings(), List.copyOf(calls.values()));
     return ContractChecker.check(history, recording.environment()).violations().stream()
-        .filter(violation -> !isCausedByLimit(violation))
         .map(ContractLoad::describe)
         .reduce(String::concat)
         .orElse(null);
-  }
-
-  /// The checker assumes the limits of a server. Guarantee 21 always permits `changes_gone`.
-  private boolean isCausedByLimit(Violation violation) {
-    ReplicaLimits usual = ReplicaLimits.DEFAULT;
-    String message = violation.message();
-    boolean limitsWrites =
-        limits.transactionBytes() < usual.transactionBytes()
-            || limits.replacedBytes() < usual.replacedBytes()
-            || limits.unfinishedWrites() < usual.unfinishedWrites();
-    return message.endsWith("ended as gone")
-        || (limitsWrites && message.endsWith("ended as rejected"));
   }
 
   private static String describe(Violation violation) {
