@@ -3,6 +3,7 @@ package dev.gamut.simulation.workload;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
+import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
 import dev.gamut.client.core.call.ChangeReader;
@@ -54,9 +55,36 @@ final class ChangeFollower extends LogicalProcess {
   }
 
   private ChangeReader reader() {
-    return gateways.isEmpty()
-        ? follow(table, position)
-        : follow(gateways.get(entropy.below(gateways.size())), table, position);
+    if (!gateways.isEmpty()) {
+      return follow(gateways.get(entropy.below(gateways.size())), table, position);
+    }
+    // The default page size exceeds the whole feed of a run.
+    int pageBytes = (int) entropy.between(100, entropy.chance(0.5) ? 1_200 : 12_000);
+    ChangeReader opened =
+        new ChangeReader(
+            (call, done) -> seat.core().submit(withPageSize(call, pageBytes), done),
+            seat.process().loops().getFirst(),
+            seat.process().clock(),
+            table,
+            position,
+            -1);
+    if (entropy.chance(0.5)) {
+      // The rest of what the partitions have sent stays buffered.
+      opened.limitPages((int) entropy.between(1_000, 10_000));
+    }
+    return opened;
+  }
+
+  private static Call withPageSize(Call call, int size) {
+    return call instanceof Call.ReadChanges read && read.sizeMax() > size
+        ? new Call.ReadChanges(
+            read.table(),
+            read.partition(),
+            read.after(),
+            size,
+            read.waitMillis(),
+            read.timeoutNanos())
+        : call;
   }
 
   void begin() {
@@ -83,6 +111,9 @@ final class ChangeFollower extends LogicalProcess {
                 "a page of %s says where it ends",
                 table);
             beginAnew(SECOND / 5);
+          } else if (entropy.chance(0.5)) {
+            // The reader buffers the responses that arrive during a pause.
+            sleepUpTo(SECOND / 5);
           }
         }
         case Reply.ChangesGone _ -> {

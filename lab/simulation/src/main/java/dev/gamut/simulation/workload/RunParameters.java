@@ -176,6 +176,7 @@ public record RunParameters(
                 Workload.EVENTUAL_READS,
                 Workload.HTTP_CALLERS,
                 Workload.INDEX_AND_EXPIRY,
+                Workload.MIXED_ITEMS,
                 Workload.REPEATED_WRITES,
                 Workload.SESSIONS,
                 Workload.TYPED_SCANS)

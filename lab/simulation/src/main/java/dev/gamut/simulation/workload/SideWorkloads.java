@@ -2,13 +2,11 @@ package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.call.ClientCore;
-import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Who else is at work while clients are.
@@ -28,7 +26,6 @@ final class SideWorkloads {
   private final @Nullable TransactionUsers transactions;
   private final @Nullable TravellingTables travelling;
   private final TypedCalls typed;
-  private final @Nullable MixedItems mixed;
 
   /// @param table of the load
   SideWorkloads(SimulatedWorld world, RunParameters shape, TableSpec table, RunRecords records) {
@@ -38,8 +35,6 @@ final class SideWorkloads {
     this.records = records;
     transactions = shape.hasTransactions(world) ? new TransactionUsers(table) : null;
     travelling = shape.hasTravellingTables(world) ? new TravellingTables(world, shape) : null;
-    boolean isMixed = shape.strategy().ordersWrites() && shape.has(world, Workload.MIXED_ITEMS);
-    mixed = isMixed ? new MixedItems(world, shape) : null;
     typed = new TypedCalls(world, shape);
   }
 
@@ -171,9 +166,6 @@ final class SideWorkloads {
     if (travelling != null) {
       travelling.new Author(seat, "author of " + client).begin(TravellingTables.VALUES);
       travelling.new Counter(seat, "counter of " + client).begin(TravellingTables.NUMBERS);
-      RandomSource entropy = world.entropy("travelling session of " + client);
-      Supplier<Key> keys = () -> travelling.keyOf("session of " + client, entropy);
-      new TravellingSession(seat, LogicalProcess.gateways(seat, addresses), keys, entropy).begin();
     }
     if (shape.focus() == Focus.MIGRATION
         && seat.process().machine() != seat.load().machines().getFirst()) {
@@ -182,9 +174,6 @@ final class SideWorkloads {
     if (travelling != null && transactions != null) {
       String name = "transfers of " + client;
       new NumberedTransfers(seat, travelling, name, world.entropy(name)).begin();
-    }
-    if (mixed != null) {
-      mixed.start(seat, addresses);
     }
     typed.start(seat, addresses);
     if (shape.hasSeats(world)) {

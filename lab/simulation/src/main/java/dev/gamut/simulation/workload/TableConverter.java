@@ -3,24 +3,19 @@ package dev.gamut.simulation.workload;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
-import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /// An operator who has tables replaced by copies with another strategy or other partitions, again
 /// and again, and now and then thinks better of it. Whoever uses them must not notice.
@@ -43,7 +38,7 @@ final class TableConverter extends Operator {
     this.workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, this::submitForCopy);
   }
 
-  /// Lets faults and other callers meet the steps of a copy.
+  /// Lets faults meet the steps of a copy.
   private void submitForCopy(
       Call call, Consumer<Reply> answer, BiConsumer<Call, Consumer<Reply>> client) {
     if (call instanceof Call.Change(CatalogChange.ProceedCopy proceed, _)) {
@@ -56,12 +51,6 @@ final class TableConverter extends Operator {
       load.copyProceeds(proceed.step());
     }
     client.accept(call, answer);
-    if (call instanceof TableBoundCall(_, CopyCall.AskOfCopy asked)
-        && asked.request() instanceof CopyRequest.LockAll
-        && asked.table().equals(TravellingTables.VALUES)) {
-      Supplier<Key> keys = () -> travelling.keyOf("behind the lock", entropy);
-      new TravellingSession(seat, List.of(seat.core()), keys, entropy).writeOnce();
-    }
   }
 
   /// What a fault holds up from now on is under way when the table is locked.

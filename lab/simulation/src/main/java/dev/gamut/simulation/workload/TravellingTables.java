@@ -46,8 +46,15 @@ final class TravellingTables {
 
   private static final long LIFETIME_MILLIS = 600_000;
 
+  /// Outlasts the run, whatever its clocks show.
+  private static final long LONG_TTL_MILLIS = Duration.ofDays(3_000).toMillis();
+
   private final SimulatedWorld world;
   private final RunParameters shape;
+
+  /// The tables for which a multi-leader definition has been drawn.
+  private final Set<String> multiLeaderTables = new HashSet<>();
+
   private int keyCount;
   private @Nullable String fault;
 
@@ -59,7 +66,7 @@ final class TravellingTables {
     /// Whether a write may or may not have taken effect.
     boolean isInDoubt;
 
-    /// Whether the last write was sent more than once: a leaderless table may give it two versions.
+    /// Whether the last write was retried, so that its version can be any attempt's (guarantee 2).
     boolean wasRepeated;
   }
 
@@ -108,6 +115,9 @@ final class TravellingTables {
     if (shape.strategy() == StrategyKind.LOCAL && entropy.chance(0.3)) {
       kind = TableSpec.local(name);
     }
+    if (kind.strategy().isOfSites()) {
+      multiLeaderTables.add(name);
+    }
     kind = name.equals(VALUES) ? kind.withChanges(Duration.ofDays(1)) : kind;
     return partitioned(kind, entropy);
   }
@@ -125,9 +135,9 @@ final class TravellingTables {
     return Key.of("k" + entropy.below(3) + "-" + writer + "-" + keyCount++);
   }
 
-  /// Whether a read sees all that was acknowledged before it: sites lag behind each other.
-  private boolean areReadsRecent() {
-    return shape.sites() == 1;
+  /// Returns whether a read must see every preceding write (guarantee 4, trade-off 2).
+  private boolean areReadsRecent(String table) {
+    return !multiLeaderTables.contains(table);
   }
 
   /// One who writes keys of its own.
@@ -247,7 +257,7 @@ final class TravellingTables {
       }
       long sum = item == null ? 0 : Long.parseLong(item.single().value().asText());
       check(
-          sum <= most && (sum >= least || !areReadsRecent()),
+          sum <= most && (sum >= least || !areReadsRecent(NUMBERS)),
           "%s is %d after %d to %d additions",
           key,
           sum,
@@ -290,7 +300,7 @@ final class TravellingTables {
       }
       boolean isAsExpected = isAsExpected(held, item);
       check(
-          isAsExpected || !areReadsRecent(),
+          isAsExpected || !areReadsRecent(VALUES),
           "%s holds %s instead of %s",
           key,
           String.valueOf(item),
@@ -298,7 +308,7 @@ final class TravellingTables {
       if (!isAsExpected) {
         return;
       }
-      if (held.wasRepeated || entropy.chance(0.03)) {
+      if (entropy.chance(0.03)) {
         leaveKey();
         return;
       }
@@ -312,7 +322,9 @@ final class TravellingTables {
     }
 
     private void replace(@Nullable Item read) {
-      boolean isConditional = read != null && areReadsRecent() && entropy.chance(0.3);
+      // A multi-leader table rejects conditions, and a retried write can change its version.
+      boolean isConditional =
+          read != null && shape.sites() == 1 && !held.wasRepeated && entropy.chance(0.3);
       Condition condition =
           read == null
               ? new Condition.Seen(Context.NOTHING)
@@ -332,7 +344,7 @@ final class TravellingTables {
 
     private Value nextValue() {
       String padding = entropy.chance(0.05) ? "-".repeat(entropy.below(1_500)) : "";
-      long ttlMillis = entropy.chance(0.2) ? ItemLog.LONG_TTL_MILLIS : 0;
+      long ttlMillis = entropy.chance(0.2) ? LONG_TTL_MILLIS : 0;
       return Value.text("v" + ++written + padding).withTtl(ttlMillis);
     }
 
@@ -353,7 +365,7 @@ final class TravellingTables {
 
     /// Null unless it was acknowledged.
     private Item.@Nullable Sibling write(Value value, Condition condition) {
-      SentCounter attempts = new SentCounter(null);
+      SentCounter attempts = new SentCounter();
       WriteTerms terms = WriteTerms.within(Load.TIMEOUT_NANOS).in(attempts);
       held.isInDoubt = true;
       Reply reply =
@@ -370,7 +382,9 @@ final class TravellingTables {
           condition,
           reply);
       held.isInDoubt = reply instanceof Reply.Written(Outcome.Unknown _, _);
-      held.wasRepeated |= attempts.count > 1;
+      if (isDone(reply)) {
+        held.wasRepeated = attempts.count > 1;
+      }
       return reply instanceof Reply.Written(Outcome.Applied(Version version), _)
           ? new Item.Sibling(version, value)
           : null;

@@ -41,7 +41,6 @@ public enum Workload {
   /// Applications use the update loops and transactions of the typed Java API.
   TYPED_CALLS,
 
-  /// Every kind of write, retry and slow reader meets on the same items.
   MIXED_ITEMS,
 
   /// Applications iterate over scans and index queries of the Java API.

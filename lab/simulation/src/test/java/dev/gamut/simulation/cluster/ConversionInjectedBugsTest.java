@@ -7,7 +7,6 @@ import static dev.gamut.simulation.workload.Workload.CONVERTED_TABLES;
 import static dev.gamut.simulation.workload.Workload.TRANSACTIONS;
 
 import dev.gamut.base.Defect;
-import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.TableSpec;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -20,12 +19,6 @@ import org.junit.jupiter.api.TestFactory;
 final class ConversionInjectedBugsTest {
   private static final TableSpec JOURNEYS =
       consensus("journeys", 1).withChanges(Duration.ofDays(1));
-  private static final TableSpec ASYNC_JOURNEYS =
-      TableSpec.singleLeader("journeys")
-          .with(Acknowledgement.ASYNC)
-          .withReplicas(3)
-          .withPartitions(1)
-          .withChanges(Duration.ofDays(1));
   private static final TableSpec LEADERLESS_JOURNEYS =
       TableSpec.leaderless("journeys")
           .withReplicas(3)
@@ -54,9 +47,10 @@ final class ConversionInjectedBugsTest {
             .converting(LEADERLESS_JOURNEYS, JOURNEYS)
             .clients(4)
             .seconds(6),
-        detect(Defect.ACKNOWLEDGE_BEHIND_LOCK, "a session has written .* and is shown")
-            .converting(ASYNC_JOURNEYS, JOURNEYS)
-            .latency(5),
+        detect(Defect.DROP_TTL_IN_COPY, "cutover precondition: key|its strategy: .* holds")
+            .converting(JOURNEYS.withPartitions(2), JOURNEYS)
+            .clients(4)
+            .seconds(6),
         detect(Defect.SWITCH_WHILE_PREPARED, "cutover precondition")
             .converting(repartitioned("bank"))
             .with(TRANSACTIONS, BACKUPS)

@@ -12,6 +12,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Flag;
@@ -19,12 +20,14 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -56,6 +59,41 @@ final class ScriptedInjectedBugsTest {
           assertEquals("v", cluster.read("t", "k"));
           cluster.call(delete);
           assertEquals("v", cluster.read("t", "k"), ONCE);
+        });
+  }
+
+  /// Some puts arrive while the lock of the cutover is being replicated.
+  @Test
+  void aWriteAcknowledgedDuringACutoverIsDetected() {
+    assertDetected(
+        Defect.ACKNOWLEDGE_BEHIND_LOCK,
+        "an acknowledged write is migrated",
+        () -> {
+          ConvertingCluster cluster = new ConvertingCluster(3);
+          cluster.create(
+              TableSpec.singleLeader("t")
+                  .with(Acknowledgement.ASYNC)
+                  .withReplicas(3)
+                  .withPartitions(1));
+          write(cluster.client, PUT);
+          cluster.setRoundTrip(SECOND / 25);
+          Table source = cluster.begin(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+          List<String> acknowledged = new ArrayList<>();
+          for (int i = 0; i < 400; i++) {
+            String key = "k" + i;
+            cluster.client.submit(
+                ConvertingCluster.put("t", key, "v", new Condition.Always()),
+                reply -> {
+                  if (NodeClient.isApplied(reply)) {
+                    acknowledged.add(key);
+                  }
+                });
+            cluster.world.runFor(SECOND / 50);
+          }
+          assertTrue(cluster.isReplacedWithin(source, 60));
+          for (String key : List.copyOf(acknowledged)) {
+            assertEquals("v", cluster.read("t", key), "an acknowledged write is migrated");
+          }
         });
   }
 

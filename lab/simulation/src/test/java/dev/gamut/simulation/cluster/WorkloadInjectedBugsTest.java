@@ -9,7 +9,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/// Injected bugs for the typed API, the mixed writes with slow readers, and the random operator.
+/// Injected bugs for the typed API, slow feed readers, and the random operator.
 @Tag("slow")
 final class WorkloadInjectedBugsTest {
   @TestFactory
@@ -30,14 +30,12 @@ final class WorkloadInjectedBugsTest {
         detect(Defect.CHECKPOINT_BEFORE_HANDLING, "a consumer processes every change")
             .with(Workload.TYPED_CONSUMERS)
             .seconds(20),
-        detect(Defect.DROP_TTL_IN_COPY, "cutover precondition: key")
-            .with(Workload.MIXED_ITEMS, Workload.CONVERTED_TABLES)
-            .seconds(8),
-        detect(Defect.SKIP_READ_AHEAD, "a change feed (has|delivers) every write")
-            .with(Workload.MIXED_ITEMS)
-            .seconds(12),
-        detect(Defect.KNOW_REPETITION_BY_ID, "another request with a used operation ID")
-            .with(Workload.MIXED_ITEMS),
+        detect(Defect.SKIP_READ_AHEAD, "no change is left out")
+            .changeFeed()
+            .partitions(3)
+            .clients(3)
+            .load(2, 12, 100)
+            .seconds(10),
         detect(Defect.MOVE_TO_LEAVING_NODE, "is leaving, but receives a replica")
             .cluster(4, 3)
             .with(Workload.HASTY_OPERATOR)
