@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
 /// What is applied again after a crash begins its window again, and so is kept a little longer.
 ///
 /// That clock may be wrong, for example before the node has compared it with others. So a stretch
-/// is deleted only once this process has also held it for a window of monotonic time, and values
-/// that this process added are listed until then.
+/// is deleted only once this process has also held it for a window of monotonic time, and its
+/// values are listed until then.
 ///
 /// A value, format 1: `format u8 = 1 · lost at millis varint · value` as [LostValue].
 ///
@@ -67,9 +67,6 @@ public final class ConflictLedger {
 
   private final ConflictWatches watches;
   private final ConflictWriteAhead writeAhead;
-
-  /// The number of the first value that was not loaded from the store.
-  private long firstAdded = 1;
 
   private long dropped;
   private long droppedMillis;
@@ -222,9 +219,7 @@ public final class ConflictLedger {
 
   /// Returns the number from which values are listed whatever the wall clock shows.
   private long firstRecent() {
-    long first =
-        stretches.stream().filter(this::isRecent).mapToLong(Stretch::first).min().orElse(next);
-    return Math.max(first, firstAdded);
+    return stretches.stream().filter(this::isRecent).mapToLong(Stretch::first).min().orElse(next);
   }
 
   /// The oldest stretch goes.
@@ -266,7 +261,6 @@ public final class ConflictLedger {
           } catch (MalformedException e) {
             throw new IllegalStateException("a conflict ledger cannot be read", e);
           }
-          firstAdded = next;
           if (found == null) {
             watches.reset(null);
             done.run();

@@ -177,10 +177,13 @@ final class ConflictLedgerTest {
   }
 
   @Test
-  void aRestartDoesNotListExpiredValuesAgain() {
+  void aRestartWithAnotherClockHidesNothingForAWindow() {
     lose(ledger(), value("a", 1));
+    stepClock(2 * WINDOW);
+    ConflictLedger restarted = ledger();
+    assertEquals(List.of(1L), all(restarted));
     nowMillis += WINDOW + 1;
-    assertEquals(List.of(), all(ledger()));
+    assertEquals(List.of(), all(restarted));
   }
 
   @Test
