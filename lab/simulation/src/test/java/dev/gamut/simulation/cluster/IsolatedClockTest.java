@@ -4,6 +4,7 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -19,11 +20,13 @@ import dev.gamut.model.Context;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -219,6 +222,46 @@ final class IsolatedClockTest {
                   "t", Key.of("x"), Value.text("v"), new Condition.Always(), plain.in(marks)));
       put(client, "t", "k", "v", plain);
       assertCurrent(client, "t", "k");
+    }
+  }
+
+  @Test
+  void anUnconfirmedClockFollowsNoTokenThatItsPartitionCanRefute() {
+    createOn(WRONG, "t", Quorums.majorities(1));
+    NetworkPartition _ = restartInIsolation(0);
+    put(wrong, "t", "k", "v", plain);
+    Dot unknown = new Dot(item(wrong, "t").single().dot().origin(), 1L << 30);
+    Context altered = new Context(Frontier.of(unknown), new HybridTime(1L << 60));
+    var _ = wrong.await(ConvertingCluster.put("t", "k", "v", new Condition.Seen(altered)));
+    put(wrong, "t", "k", "v", plain);
+    assertCurrent(wrong, "t", "k");
+  }
+
+  @Test
+  void aHandoffNodeServesASessionWhoseFutureTimestampIsFromAnotherTable() {
+    create(SITES);
+    createOn(WRONG, "s", Quorums.majorities(1).orSloppy());
+    NodeId handoff = sites.table("s").partitions().getFirst().peers().fallbacks().getFirst();
+    ProgramClient client = sites.clientOf(handoff);
+    put(client, "s", "k", "old", plain);
+    replicateFutureWrite("t");
+    put(client, "t", "future", "v", session);
+    NetworkPartition cut = sites.cutFromPeers(handoff);
+    sites.world.runFor(10 * SECOND);
+    put(client, "s", "k", "first", session);
+    put(client, "s", "k", "second", session);
+    sites.heal(cut);
+    assertEquals(List.of("second"), values(wrong, "s"));
+    assertTrue(item(wrong, "s").time().millis() < sites.world.wallMillis());
+  }
+
+  private void createOn(NodeId node, String table, Quorums quorums) {
+    create(TableSpec.leaderless(table).withReplicas(1).with(quorums).lastWriterWins());
+    PartitionDescriptor partition = sites.table(table).partitions().getFirst();
+    NodeId from = partition.replicas().getFirst();
+    if (!from.equals(node)) {
+      sites.change(new CatalogChange.MoveReplica(partition.id(), from, node, false));
+      sites.world.runFor(15 * SECOND);
     }
   }
 

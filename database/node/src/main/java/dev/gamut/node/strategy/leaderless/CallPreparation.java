@@ -59,6 +59,8 @@ final class CallPreparation {
         new SessionPastReads(host, machine, core.clock(), replica, polls, this::resume);
     core.antiEntropy().leases().watch(machine::crowdedWrites);
     core.clock().setVerification(host::isClockVerified);
+    core.clock()
+        .setPartitioned(() -> Contexts.hasUnreachableNode(replica.terms().descriptor(), host));
     core.clock().setStored(machine.stamps()::latest);
     shared.log().limitTime(core.clock()::last);
     core.setRoundTrip(() -> host.withRoundTrips(0, 1));

@@ -89,7 +89,7 @@ record SessionPastReads(
       return false;
     }
     if (lacksWriteQuorum(call)) {
-      // During the read, the key's readers would inherit the past of a write that then fails.
+      // The read would only delay the retry on another node.
       call.refuseForNow(
           Result.Reason.QUORUM_NOT_REACHED, "too few replicas are reachable to write");
       return true;
@@ -116,10 +116,21 @@ record SessionPastReads(
       NodeCall call, SessionNeed session, Bytes key, PartitionDescriptor partition) {
     Read read = new Read(call, key, session.mark(), Need.INSTEAD_OF_STAMP, partition);
     if (!partition.replicas().contains(host.self()) || partition.isRebuilding(host.self())) {
-      read.end(false);
+      read.end(isOfOwnHints(session.mark(), partition));
     } else if (!polls.start(call, partition, false, read)) {
       resume.accept(new PutWithPast(call, Frontier.EMPTY));
     }
+  }
+
+  /// Returns whether a session has seen only writes of this handoff node, which its clock follows.
+  /// The marks of a sloppy table omit nothing but the writes of a predecessor.
+  private boolean isOfOwnHints(@Nullable SessionMark mark, PartitionDescriptor partition) {
+    long origin = partition.originOf(host.self());
+    return mark != null
+        && machine.table().quorums().sloppy()
+        && !machine.isSuccessor()
+        && clock.latest().equals(clock.last())
+        && mark.dots().stream().allMatch(dot -> Origins.owner(dot.origin()) == origin);
   }
 
   private boolean lacksWriteQuorum(NodeCall call) {

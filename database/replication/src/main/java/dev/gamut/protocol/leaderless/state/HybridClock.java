@@ -37,6 +37,7 @@ public final class HybridClock {
 
   private HybridTime lastTime;
   private BooleanSupplier isVerified = () -> true;
+  private BooleanSupplier isPartitioned = () -> false;
   private long distrustUntilNanos = Long.MIN_VALUE;
   private final ClockRejections rejections;
 
@@ -130,17 +131,24 @@ public final class HybridClock {
   }
 
   /// Returns whether a write may follow the timestamp of a token. Tokens are not authenticated, so
-  /// a future timestamp is accepted only if this clock may be the wrong one.
+  /// a future timestamp is accepted only if this clock may be the wrong one, and if the write that
+  /// has the timestamp may be unreachable.
   public boolean acceptsFromClient(HybridTime stamp, Now now) {
     return !isFuture(stamp, now)
         || (isUpgraded.getAsBoolean()
             && !isVerified.getAsBoolean()
+            && isPartitioned.getAsBoolean()
             && stamp.compareTo(TOKEN_MAX) < 0);
   }
 
   /// Sets the test for whether most nodes agree on the wall-clock time.
   public void setVerification(BooleanSupplier test) {
     isVerified = test;
+  }
+
+  /// Sets the test for whether a node of the partition is unreachable.
+  public void setPartitioned(BooleanSupplier test) {
+    isPartitioned = test;
   }
 
   /// Sets the source of the latest stored timestamp to which other values can lose.
