@@ -173,7 +173,7 @@ final class SimulatedDriver implements Driver {
               process.loops().getFirst(),
               process.clock(),
               process.entropy(),
-              dialer(),
+              new RoundTripDialer(dialer()),
               _ -> {},
               () -> {});
       Gamut gamut = Gamut.simulated(options, world, process.steps());

@@ -366,7 +366,7 @@ final class SimulatedTarget implements Target {
               loop,
               process.clock(),
               process.entropy(),
-              process.dialer(),
+              new RoundTripDialer(process.dialer()),
               process.steps(),
               config(
                   IntStream.range(0, places.size())
