@@ -12,11 +12,14 @@ import dev.gamut.client.core.call.LeaseKeeper;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The timeouts of lock requests allow for a leader that is distant from its client and followers.
 final class DistantLocksTest {
@@ -65,6 +68,42 @@ final class DistantLocksTest {
           LockAnswer.State.BUSY,
           assertInstanceOf(Reply.LockIs.class, reply, reply::toString).answer().state());
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 800})
+  void aWaitEndsAsBusyIfTheLeaderFreezesNearItsEnd(long roundTripMillis) {
+    long roundTripNanos = roundTripMillis * 1_000_000;
+    long limitNanos = 5 * SECOND + 20 * roundTripNanos;
+    cluster.setRoundTrip(roundTripNanos);
+    Claim holder = new Claim(new ClaimId(1, 1), "lock", "app", 1, 3_600_000);
+    ThreeSites.expect(
+        Reply.LockIs.class, cluster.client, new LockCall.Acquire(holder, 0, 60 * SECOND));
+    List<Reply> replies = new ArrayList<>();
+    for (SimulatedMachine node : cluster.cluster.machines()) {
+      cluster.world.runFor(20 * SECOND);
+      int count = replies.size() + 10;
+      for (int i = 0; i < 10; i++) {
+        long waitNanos = limitNanos + i * SECOND / 10;
+        cluster.client.submit(
+            new LockCall.Acquire(longClaim(count + i), waitNanos, limitNanos), replies::add);
+      }
+      cluster.world.runFor(limitNanos - SECOND / 10);
+      node.pause(limitNanos);
+      cluster.world.runFor(limitNanos);
+      assertEquals(count, replies.size());
+    }
+    replies.forEach(reply -> assertInstanceOf(Reply.LockIs.class, reply, reply::toString));
+  }
+
+  @Test
+  void aLockIsGrantedAlthoughEveryRequestTakesMoreThanHalfOfItsLease() {
+    var _ = acquire();
+    Claim brief = new Claim(new ClaimId(1, 2), "other", "app", 1, 4_400);
+    Call request = new LockCall.Acquire(brief, 0, 27 * SECOND);
+    assertEquals(
+        LockAnswer.State.HELD,
+        ThreeSites.expect(Reply.LockIs.class, cluster.client, request).answer().state());
   }
 
   private static Claim longClaim(int number) {

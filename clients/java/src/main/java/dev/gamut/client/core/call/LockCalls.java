@@ -44,6 +44,11 @@ final class LockCalls {
   /// followers before it starts the next. One more round trip allows for jitter.
   private static final int ROUND_TRIPS = 6;
 
+  /// The time after the end of a wait in which its last renewal can find a new leader.
+  private static final long FAILOVER_NANOS = 4_000 * MILLI;
+
+  private static final int FAILOVER_ROUND_TRIPS = 18;
+
   private final ClientCore core;
   private final OperationDispatcher dispatcher;
   private final CatalogCalls changes;
@@ -172,6 +177,7 @@ final class LockCalls {
     private long pollMillis;
 
     private boolean hasAskedAfterLateAnswer;
+    private boolean isConfirmingGrant;
 
     /// Whether another request waits with the same claim, because a gateway's caller repeated its
     /// request. Neither knows which of them the caller still listens to.
@@ -201,11 +207,12 @@ final class LockCalls {
       }
       switch (answer.state()) {
         case HELD -> {
-          if (dispatcher.now() - questionNanos < claim.leaseMillis() * MILLI / 2) {
+          if (isGrantRecent()) {
             asked.answer(reply);
           } else {
             // The question was repeated for long, as when another node began to lead. Whether the
             // claim holds the lock still is asked anew, and its lease counts from then.
+            isConfirmingGrant = true;
             renew(0);
           }
         }
@@ -223,6 +230,24 @@ final class LockCalls {
         }
         case RELEASED -> throw Invariant.unreachable("an answer to a release: " + answer);
       }
+    }
+
+    /// Returns whether half of the lease remains, or as much as the distance to the leader allows.
+    private boolean isGrantRecent() {
+      long leaseNanos = claim.leaseMillis() * MILLI;
+      long usualNanos =
+          dispatcher
+              .channels()
+              .withRoundTrips(0, isConfirmingGrant ? ROUND_TRIPS : ROUND_TRIPS / 2);
+      return dispatcher.now() - questionNanos
+          < Math.clamp(usualNanos, leaseNanos / 2, leaseNanos * 5 / 6);
+    }
+
+    private long renewalDeadline() {
+      long failoverNanos =
+          dispatcher.channels().withRoundTrips(FAILOVER_NANOS, FAILOVER_ROUND_TRIPS);
+      return Math.max(
+          asked.deadlineNanos(), untilNanos + Math.min(failoverNanos, asked.call().timeoutNanos()));
     }
 
     @Override
@@ -252,9 +277,7 @@ final class LockCalls {
         // the same claim. A release would take the lock from it.
         hasAskedAfterLateAnswer = true;
         pollMillis = 0;
-        ask(
-            new LockRequest.Renew(claim.id(), 0),
-            Math.max(asked.deadlineNanos(), giveUpDeadline()));
+        ask(new LockRequest.Renew(claim.id(), 0), Math.max(renewalDeadline(), giveUpDeadline()));
       } else {
         giveUp();
       }
@@ -267,9 +290,7 @@ final class LockCalls {
       if (dispatcher.now() < asked.deadlineNanos()) {
         soon = dispatcher.channels().withRoundTrips(soon, ROUND_TRIPS);
       }
-      ask(
-          new LockRequest.Renew(claim.id(), (int) waitMillis),
-          Math.max(asked.deadlineNanos(), soon));
+      ask(new LockRequest.Renew(claim.id(), (int) waitMillis), Math.max(renewalDeadline(), soon));
     }
 
     private long giveUpDeadline() {
