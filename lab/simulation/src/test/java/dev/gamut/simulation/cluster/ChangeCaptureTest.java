@@ -50,6 +50,8 @@ final class ChangeCaptureTest {
     final ConvertingCluster cluster = new ConvertingCluster(3);
     final Map<String, String> copy = new TreeMap<>();
     Map<String, Bytes> positions = Map.of();
+    long timeoutNanos = 2 * SECOND;
+    Runnable beforeRead = () -> {};
     int largeFirstPages;
     long mergesPerRoundMax;
     boolean isEpochUnconfirmed;
@@ -112,7 +114,7 @@ final class ChangeCaptureTest {
 
     @Override
     public long timeoutNanos() {
-      return 2 * SECOND;
+      return timeoutNanos;
     }
 
     void put(String key, String text) {
@@ -125,6 +127,7 @@ final class ChangeCaptureTest {
         Reply.Views views =
             ask(new BackupCall.OpenViews(List.of("t"), 1, 10 * SECOND), Reply.Views.class);
         Table table = requireNonNull(views.catalog().table("t"));
+        beforeRead.run();
         Captured captured =
             new ChangeCapture(this, views.views(), List.of(down), 2, this::add)
                 .read(List.of(table), _ -> positions)
@@ -324,5 +327,21 @@ final class ChangeCaptureTest {
     assertEquals(1, captured.reasons().size());
     follower.isEpochUnconfirmed = false;
     follower.assertContinues(Map.of("k", "v"));
+  }
+
+  @Test
+  void aFrozenReplicaIsWaitedForOnlyIfItIsNeeded() {
+    Follower follower = new Follower(TableSpec.leaderless("t").lastWriterWins().forNodes(3), true);
+    follower.timeoutNanos = 30 * SECOND;
+    follower.put("k", "1");
+    follower.beforeRead = () -> follower.cluster.machine(ALL.get(0)).pause(600 * SECOND);
+    long startNanos = follower.cluster.world.nowNanos();
+    follower.assertContinues(Map.of("k", "1"));
+    long nanos = follower.cluster.world.nowNanos() - startNanos;
+    assertTrue(nanos < 5 * SECOND, nanos + " ns");
+
+    follower.put("k", "2");
+    follower.beforeRead = () -> follower.cluster.machine(ALL.get(1)).pause(8 * SECOND);
+    follower.assertContinues(Map.of("k", "2"));
   }
 }

@@ -7,6 +7,7 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -122,9 +123,16 @@ final class ReplicaMerge {
     Reply moved =
         Reply.Failed.of(Failure.Reason.UNAVAILABLE, "the partition's replicas have changed");
     ReadTerms terms = new ReadTerms(Level.eventual(), false, call.timeoutNanos());
-    dispatcher.submit(
-        table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(call.node()),
-        reply -> {
+    Reply silent = Reply.Failed.of(Failure.Reason.UNAVAILABLE, call.node() + " did not respond");
+    ReplicaRound round =
+        new ReplicaRound(
+            dispatcher,
+            () -> isDispensable(call, table.table(), dispatcher),
+            omitted -> omitted.forEach(node -> asked.answer(silent)));
+    round.start(
+        List.of(call.node()),
+        node -> table.spec(call.from(), call.read(), terms, asked.deadlineNanos()).at(node),
+        (node, reply) -> {
           Runnable answer = () -> asked.answer(epoch.isAt(call.epoch()) ? reply : moved);
           if (reply instanceof Reply.Part && dependsOnEpoch) {
             epoch.confirm(needsRebuilt, asked.deadlineNanos(), answer, answer, asked::answer);
@@ -132,6 +140,20 @@ final class ReplicaMerge {
             answer.run();
           }
         });
+  }
+
+  /// Returns whether the other responsive nodes have every acknowledged write.
+  private static boolean isDispensable(
+      BackupCall.ListChangedKeys call, Table table, OperationDispatcher dispatcher) {
+    PartitionDescriptor partition = table.locate(call.from());
+    List<NodeId> missing = new ArrayList<>(partition.peers().rebuilding());
+    for (NodeId node : partition.participants()) {
+      RequestChannel channel = ViewCalls.node(dispatcher, node);
+      if (node.equals(call.node()) || channel == null || !channel.isInReach(dispatcher.now())) {
+        missing.add(node);
+      }
+    }
+    return new ReplicaCoverage(table.spec(), partition).isComplete(missing, partition.replicas());
   }
 
   /// Returns a leaderless table, or null after rejecting the call.

@@ -27,7 +27,7 @@ final class ReplicaRound extends TimedTask {
   private final Consumer<List<NodeId>> done;
   private final Map<NodeId, PendingOperation> awaited = new TreeMap<>();
 
-  /// @param hasEnough whether the replies so far suffice
+  /// @param hasEnough whether the nodes that have not replied can be omitted
   /// @param done receives the nodes that were omitted
   ReplicaRound(
       OperationDispatcher dispatcher, BooleanSupplier hasEnough, Consumer<List<NodeId>> done) {
@@ -56,13 +56,17 @@ final class ReplicaRound extends TimedTask {
   private void proceed() {
     if (awaited.isEmpty()) {
       finish();
-    } else if (!dispatcher.isClosed() && hasEnough.getAsBoolean()) {
+    } else if (!dispatcher.isClosed()) {
       dispatcher.queue().set(this, fromNow(PAUSE_NANOS, 1));
     }
   }
 
   @Override
   public void fire(long nowNanos) {
+    if (!hasEnough.getAsBoolean()) {
+      proceed();
+      return;
+    }
     List<NodeId> nodes = List.copyOf(awaited.keySet());
     ResponseCollector<Boolean> responded = new ResponseCollector<>(nodes.size(), this::probed);
     for (int i = 0; i < nodes.size(); i++) {
@@ -88,7 +92,7 @@ final class ReplicaRound extends TimedTask {
     if (awaited.isEmpty()) {
       return;
     }
-    if (responded.contains(true)) {
+    if (responded.contains(true) || !hasEnough.getAsBoolean()) {
       proceed();
     } else {
       finish();
