@@ -77,6 +77,7 @@ final class Router {
     this.catalog = node.catalog();
     this.registry = registry;
     this.forwarder = forwarder;
+    forwarder.authorizeWith(catalog::permits);
     this.metrics = metrics;
     this.catalogReads = new CatalogResponder(node, registry.memory());
     this.probe =

@@ -48,6 +48,7 @@ public final class RelayWorld {
   public final StepLoop loop = new StepLoop();
   public final RequestCounters counts = new RequestCounters();
   public final RequestForwarder forwarder;
+  public boolean isPermitted = true;
   private final Catalog catalog;
   private final Map<String, Far> nodes = new TreeMap<>();
 
@@ -72,6 +73,7 @@ public final class RelayWorld {
                 _ -> {}),
             bytesMax,
             counts);
+    forwarder.authorizeWith(_ -> isPermitted);
   }
 
   private static Requests request() {
@@ -96,6 +98,14 @@ public final class RelayWorld {
   /// Why a request was refused.
   public static Result.Reason refusal(Asked asked) {
     return ((Result.Refused) asked.answer()).reason();
+  }
+
+  /// Returns the response of a node that has a version of the catalog. This node has version 2.
+  public Result catalogAt(long version) {
+    Catalog first = Catalog.first(new UUID(1, 2), catalog.members());
+    Table table = requireNonNull(catalog.table("carts"));
+    return Result.CatalogResult.of(
+        version < 2 ? first : first.with(version, table, first.counters()), 2);
   }
 
   public Far node(int number) {

@@ -3,6 +3,7 @@ package dev.gamut.node.forwarding;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
 import dev.gamut.channel.ChannelRequest;
 import dev.gamut.channel.TimedTask;
 import dev.gamut.model.Outcome;
@@ -12,6 +13,7 @@ import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
@@ -33,6 +35,18 @@ public final class ForwardedCall implements NodeCall {
   private boolean held;
   private boolean isAnsweredElsewhere;
   private boolean isEnded;
+
+  /// What a hop sends. If a replica denies a request that this node has permitted, one of them has
+  /// missed a change of privileges, and the one with the newer catalog decides.
+  enum Step {
+    FIRST,
+    /// A request for the catalog of the replica that has denied the first step.
+    GET_CATALOG,
+    /// The request with its principal, which the replica checks again.
+    RECHECK,
+    /// The request without its principal.
+    AUTHORIZED
+  }
 
   public ForwardedCall(NodeCall caller, RequestForwarder forwarder) {
     this.caller = caller;
@@ -93,8 +107,13 @@ public final class ForwardedCall implements NodeCall {
     return refusal != null;
   }
 
-  boolean mayTryAnotherReplica() {
-    return !isForLeader() && hops < HOPS_MAX;
+  /// Returns whether a replica has denied a request whose principal serves only for authorization.
+  private boolean mayHaveMissedGrant(Result result) {
+    return result instanceof Result.Refused refused
+        && refused.reason() == Result.Reason.FORBIDDEN
+        && !request().envelope().principal().isEmpty()
+        && !request().envelope().partition().equals(PartitionId.CATALOG)
+        && !(request().operation() instanceof Operation.OfCut);
   }
 
   boolean isHeld() {
@@ -108,8 +127,8 @@ public final class ForwardedCall implements NodeCall {
 
   /// It goes to this node now. Each hop is a request of its own: one that was given up may still
   /// lie in the queue of its channel.
-  Hop sendTo(NodeId to, TableId table) {
-    Hop next = new Hop(to, table);
+  Hop sendTo(NodeId to, TableId table, Step step) {
+    Hop next = new Hop(to, table, step);
     hop = next;
     return next;
   }
@@ -124,10 +143,12 @@ public final class ForwardedCall implements NodeCall {
   final class Hop extends ChannelRequest {
     final NodeId to;
     private final TableId table;
+    private final Step step;
 
-    private Hop(NodeId to, TableId table) {
+    private Hop(NodeId to, TableId table, Step step) {
       this.to = to;
       this.table = table;
+      this.step = step;
     }
 
     @Override
@@ -147,8 +168,13 @@ public final class ForwardedCall implements NodeCall {
 
     @Override
     protected void write(MessageBatch out, long requestId, long nowNanos) {
-      hops++;
-      Envelope asked = request().envelope();
+      if (step == Step.GET_CATALOG) {
+        new KeepAlive(forwarder.catalogVersion()).write(out, requestId, nowNanos);
+        return;
+      }
+      hops += step == Step.FIRST ? 1 : 0;
+      Envelope asked =
+          step == Step.AUTHORIZED ? request().envelope().inNameOf("") : request().envelope();
       long left =
           Defect.RESTART_DEADLINE_AT_HOP.isPlanted()
               ? asked.remainingNanos()
@@ -159,7 +185,15 @@ public final class ForwardedCall implements NodeCall {
 
     @Override
     protected void answered(Response answer) {
-      if (!isEnded) {
+      if (isEnded) {
+        return;
+      }
+      if (step == Step.GET_CATALOG) {
+        boolean isAuthorized = forwarder.overrules(answer.result(), request());
+        forwarder.proceed(ForwardedCall.this, isAuthorized ? Step.AUTHORIZED : Step.RECHECK);
+      } else if (step == Step.FIRST && mayHaveMissedGrant(answer.result())) {
+        forwarder.proceed(ForwardedCall.this, Step.GET_CATALOG);
+      } else {
         answeredElsewhere();
         forwarder.answered(ForwardedCall.this, answer);
       }
@@ -189,7 +223,9 @@ public final class ForwardedCall implements NodeCall {
   /// It was sent, and its answer cannot come any more: a write may have taken effect, or may yet.
   void lost(Outcome.Cause cause) {
     boolean inDoubt =
-        request().operation().changes() && !Defect.REFUSE_WHAT_WAS_LOST_ON_THE_WAY.isPlanted();
+        request().operation().changes()
+            && hop().step != Step.GET_CATALOG
+            && !Defect.REFUSE_WHAT_WAS_LOST_ON_THE_WAY.isPlanted();
     end(
         inDoubt ? new Result.Written(new Outcome.Unknown(cause)) : RequestForwarder.ANSWER_LOST,
         null);

@@ -1,5 +1,7 @@
 package dev.gamut.node.forwarding;
 
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.channel.ChannelConfig;
@@ -16,6 +18,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.resilience.CircuitBreaker;
+import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
@@ -80,6 +83,7 @@ public final class RequestForwarder {
   private Set<TableId> tablesOfSites = Set.of();
   private List<NodeId> site = List.of();
   private Predicate<NodeId> isUnreachable = _ -> false;
+  private Predicate<Request> isPermitted = _ -> false;
   private long usedBytes;
   private boolean isClosed;
 
@@ -118,6 +122,11 @@ public final class RequestForwarder {
   /// Sets the test for the nodes that the failure detector does not reach.
   public void avoid(Predicate<NodeId> unreachable) {
     isUnreachable = unreachable;
+  }
+
+  /// Sets the test of a request's principal against this node's current catalog.
+  public void authorizeWith(Predicate<Request> permitted) {
+    isPermitted = permitted;
   }
 
   /// How the nodes look that requests were passed on to.
@@ -166,6 +175,10 @@ public final class RequestForwarder {
   }
 
   private void forward(ForwardedCall call, @Nullable NodeId to) {
+    forward(call, to, ForwardedCall.Step.FIRST);
+  }
+
+  private void forward(ForwardedCall call, @Nullable NodeId to, ForwardedCall.Step step) {
     long now = channels.now();
     long size = RequestChain.weigh(call.request());
     if (now >= call.deadlineNanos()) {
@@ -192,7 +205,8 @@ public final class RequestForwarder {
       usedBytes += size;
     }
     PartitionDescriptor partition = partitions.get(partition(call));
-    channel.enqueue(call.sendTo(receiver, partition == null ? TableId.CATALOG : partition.table()));
+    channel.enqueue(
+        call.sendTo(receiver, partition == null ? TableId.CATALOG : partition.table(), step));
     awaitAnswer(call, now);
   }
 
@@ -285,19 +299,34 @@ public final class RequestForwarder {
   /// A node has answered; what it cannot do another replica may.
   void answered(ForwardedCall call, Response answer) {
     PartitionId partition = partition(call);
-    Result.Reason reason = answer.result() instanceof Result.Refused it ? it.reason() : null;
-    // This node has authorized the request, so the replica may have missed a grant.
-    boolean isForbidden = reason == Result.Reason.FORBIDDEN;
-    if (isForbidden || (reason != null && reason.isRetryable())) {
+    if (answer.result() instanceof Result.Refused refused && refused.reason().isRetryable()) {
       turnFrom(partition, call.hop().to);
     } else if (partitions.containsKey(partition)) {
       preferred.put(partition, call.hop().to);
     }
-    if (isForbidden && call.mayTryAnotherReplica()) {
-      forward(call, null);
-    } else {
-      call.answer(answer.result(), answer.receipt());
+    call.answer(answer.result(), answer.receipt());
+  }
+
+  long catalogVersion() {
+    return dependencies.catalog().get().version();
+  }
+
+  /// Returns whether this node permits a request by a catalog at least as new as another node's.
+  ///
+  /// @param other that node's response to a request for its catalog
+  boolean overrules(Result other, Request request) {
+    try {
+      return other instanceof Result.CatalogResult(Bytes encoded)
+          && (encoded.isEmpty() || Catalog.decode(encoded).version() <= catalogVersion())
+          && isPermitted.test(request);
+    } catch (MalformedException _) {
+      return false;
     }
+  }
+
+  /// Sends the next step of a call to the node that has responded to the previous one.
+  void proceed(ForwardedCall call, ForwardedCall.Step step) {
+    forward(call, call.hop().to, step);
   }
 
   private void turnFrom(PartitionId partition, NodeId by) {

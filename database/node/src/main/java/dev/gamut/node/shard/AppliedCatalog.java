@@ -8,6 +8,8 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.request.MigratedPartitions;
+import dev.gamut.wire.Request;
+import dev.gamut.world.Caller;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -48,6 +50,11 @@ public final class AppliedCatalog implements Supplier<Catalog> {
   public void tellCatalog(Consumer<Catalog> listener) {
     this.ofCatalog = listener;
     listener.accept(catalog);
+  }
+
+  /// Returns whether the principal that a request names may send it.
+  public boolean permits(Request request) {
+    return access.check(Caller.NODE, request) == null;
   }
 
   @Override

@@ -131,23 +131,48 @@ final class RequestForwarderTest {
     assertEquals(APPLIED, second.answer());
   }
 
-  @Test
-  void anotherReplicaIsAskedIfOneHasMissedAGrant() {
-    Asked asked = world.ask(put());
+  /// Returns a user's write that its leader, node 2, has denied.
+  private Asked denied() {
+    Request write = new Request(put().envelope().inNameOf("ann"), put().operation());
+    Asked asked = world.ask(write, leads(2));
     world.loop.settle();
-    world.node(1).answer(FORBIDDEN);
-    assertEquals(APPLIED, world.node(2).answer(APPLIED, asked));
+    world.node(2).answer(FORBIDDEN);
+    assertEquals(0, asked.count());
+    return asked;
   }
 
   @Test
-  void aDenialByTheLeaderOrASecondReplicaIsFinal() {
-    Asked asked = world.ask(put());
-    world.loop.settle();
-    world.node(1).answer(FORBIDDEN);
+  void aReplicaThatHasMissedAGrantDoesNotCheckTheUserAgain() {
+    Asked asked = denied();
+    world.node(2).answer(world.catalogAt(1));
+    assertEquals("", world.node(2).only().envelope().principal());
+    world.node(2).answer(leads(3));
+    assertEquals("ann", world.node(3).only().envelope().principal());
+    assertEquals(APPLIED, world.node(3).answer(APPLIED, asked));
+  }
+
+  @Test
+  void aReplicaWithANewerCatalogDecides() {
+    Asked asked = denied();
+    world.node(2).answer(world.catalogAt(3));
+    assertEquals("ann", world.node(2).only().envelope().principal());
     assertEquals(FORBIDDEN, world.node(2).answer(FORBIDDEN, asked));
-    Asked forLeader = world.ask(put(), leads(2));
-    world.loop.settle();
-    assertEquals(FORBIDDEN, world.node(2).answer(FORBIDDEN, forLeader));
+  }
+
+  @Test
+  void aRevocationThatThisNodeHasReceivedSinceApplies() {
+    Asked asked = denied();
+    world.isPermitted = false;
+    world.node(2).answer(world.catalogAt(2));
+    assertEquals("ann", world.node(2).only().envelope().principal());
+    assertEquals(FORBIDDEN, world.node(2).answer(FORBIDDEN, asked));
+  }
+
+  @Test
+  void aDeniedWriteIsNotInDoubtIfTheConnectionEnds() {
+    Asked asked = denied();
+    world.node(2).end();
+    assertEquals(RequestForwarder.ANSWER_LOST, asked.answer());
   }
 
   @Test
