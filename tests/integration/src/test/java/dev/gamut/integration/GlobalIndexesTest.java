@@ -1,6 +1,7 @@
 package dev.gamut.integration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,11 @@ import dev.gamut.client.Query;
 import dev.gamut.client.Row;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
@@ -44,6 +50,20 @@ final class GlobalIndexesTest {
     return query.stream().map(Row::keyText).sorted().toList();
   }
 
+  /// Waits until queries read the index instead of the table.
+  private static void awaitBuild(Gamut gamut, String table, String index) {
+    Call query =
+        new Call.Query(
+            table,
+            IndexRange.equalTo(index, List.of(0)),
+            PageRequest.first(1),
+            ReadTerms.within(TimeUnit.SECONDS.toNanos(60)));
+    Reply.Queried page;
+    do {
+      page = assertInstanceOf(Reply.Queried.class, gamut.call(query));
+    } while (page.reads().isEmpty());
+  }
+
   /// What was there before the index is found, and so is what comes later.
   @Test
   void documentsAreFoundByAFieldAndThenByRanges(Gamut gamut) {
@@ -53,6 +73,7 @@ final class GlobalIndexesTest {
       orders.put("o" + i, new Order("c" + i % 10, "2026-12-" + (10 + i / 20), i));
     }
     table.openIndex(IndexSpec.global("by-customer", "customer", "day"));
+    awaitBuild(gamut, "orders", "by-customer");
     assertEquals(30, keys(table.query("by-customer").equalTo("c3")).size());
     assertEquals(
         List.of("o43", "o53", "o63", "o73"),
@@ -97,6 +118,7 @@ final class GlobalIndexesTest {
                   }
                 });
     table.openIndex(IndexSpec.global("by-kind", "kind"));
+    awaitBuild(gamut, "busy", "by-kind");
     Table patient = table.within(Duration.ofSeconds(60));
     assertEquals(300, keys(patient.query("by-kind").equalTo(3)).size());
     isDone.set(true);
@@ -112,6 +134,7 @@ final class GlobalIndexesTest {
     }
     for (int i = 0; i < 4; i++) {
       table.openIndex(IndexSpec.global("by", i % 2 == 0 ? "kind" : "city"));
+      awaitBuild(gamut, "anew", "by");
       assertEquals(50, keys(table.within(Duration.ofSeconds(30)).query("by").equalTo(1)).size());
       table.dropIndex("by");
     }

@@ -220,7 +220,9 @@ final class GlobalIndexUser extends LogicalProcess {
         && found.resume() == null
         && index.now != null
         && index.made == made) {
-      isAnswered = !load.isRunning();
+      // A query that has scanned the table does not show that the index is ever built.
+      boolean isFromTable = found.reads().isEmpty() && found.knownMillis() != 0;
+      isAnswered = !load.isRunning() && !isFromTable;
       judge(asked, group, found);
     }
   }

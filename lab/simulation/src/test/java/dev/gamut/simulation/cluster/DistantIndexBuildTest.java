@@ -50,7 +50,9 @@ final class DistantIndexBuildTest {
     cluster.change(
         new CatalogChange.CreateIndex(
             "t", IndexSpec.local("by", "n").with(IndexSpec.Scope.GLOBAL)));
-    ReadTerms terms = new ReadTerms(Level.eventual(), false, 5 * SECOND + 20 * ROUND_TRIP_NANOS);
+    // A query that waited longer would scan the table.
+    ReadTerms terms = new ReadTerms(Level.eventual(), false, SECOND / 4);
+    cluster.world.runFor(5 * SECOND + 20 * ROUND_TRIP_NANOS - terms.timeoutNanos());
     Call query =
         new Call.Query(
             "t", IndexRange.between("by", List.of(1), null, null), PageRequest.first(10), terms);

@@ -60,6 +60,7 @@ final class IndexQueriesTest {
     create(scope);
     put("small2", "2");
     put("small4", "4");
+    sites.world.runFor(5 * SECOND);
     assertEquals(List.of("small2", "small4"), query(1, 9, 9, STRONG));
     String filler = "0,".repeat(Limits.INDEX_ENTRY_COUNT_MAX);
     put("large1", filler + "7,1");
@@ -213,6 +214,7 @@ final class IndexQueriesTest {
     put("kept", "2");
     put("moved", "3");
     put("removed", "4");
+    sites.world.runFor(5 * SECOND);
     assertEquals(List.of("kept", "moved", "removed"), query(1, 8, 9, STRONG));
     sites.copier.machine().pause(600 * SECOND);
 

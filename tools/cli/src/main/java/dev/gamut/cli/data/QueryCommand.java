@@ -197,7 +197,10 @@ public final class QueryCommand extends DataCommand.OfTable {
               knownMillis == 0
                   ? "local index, stored with each partition"
                   : Text.format(
-                      "global index, read from one partition, up to date as of %.1f s ago",
+                      "global index, %s, up to date as of %.1f s ago",
+                      reads.isEmpty()
+                          ? "not built yet, so the table was scanned"
+                          : "read from one partition",
                       Math.max(0, System.currentTimeMillis() - knownMillis) / 1e3)));
       for (Reply.PartitionRead read : reads.values()) {
         out.append(

@@ -30,7 +30,9 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Table;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -40,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// While the index is built the query waits, and in a session until the index has all that the
 /// session has written. At a stronger level, it waits for every acknowledged write. See
-/// [IndexBacklog].
+/// [IndexBacklog] and [SmallTableScan].
 final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private static final long PAUSE_NANOS = 10_000_000;
 
@@ -74,12 +76,14 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private final List<Reply.Row> found = new ArrayList<>();
   private final OverflowRows overflow;
   private final IndexBacklog backlog;
+  private final SmallTableScan smallTable;
   private final boolean recordsHorizon;
   private IndexHeader before = new IndexHeader(null, null, 0);
 
   /// Collects the header that was read after the latest rows, and the page, in parallel.
   private ResponseCollector<Reply> result = new ResponseCollector<>(2, this::verify);
 
+  private boolean isFromTable;
   private long sizeLeft;
   private long examined;
   private long knownMillis;
@@ -110,6 +114,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
             table.table(),
             () -> within(Level.OF_TABLE).timeoutNanos(),
             overflow::add);
+    this.smallTable = new SmallTableScan(this::askTable, table.table());
     this.recordsHorizon =
         IndexObservation.isRecorded(terms, table.table(), dispatcher.catalog().view());
     this.startNanos = dispatcher.now();
@@ -254,9 +259,10 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
             IndexState state = IndexState.of(before.state());
             knownMillis = state.knownMillis();
             if (state.position() == null) {
-              waitFor("is being built");
+              waitForBuild();
             } else {
-              backlog.cover(state, dispatcher.now(), isCovered -> proceed(header, isCovered));
+              backlog.cover(
+                  state, dispatcher.now() - startNanos, isCovered -> proceed(header, isCovered));
             }
           } catch (MalformedException e) {
             answerUnreadable(e);
@@ -334,7 +340,23 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private void waitForBuild() {
     found.clear();
     sizeLeft = query.page().sizeMax();
-    waitFor("is being built");
+    Runnable wait = () -> waitFor("is being built");
+    if (smallTable.isDue(dispatcher.now() - startNanos)) {
+      knownMillis = dispatcher.channels().clock().wall().earliestMillis();
+      smallTable.read(terms, within(Level.OF_TABLE).timeoutNanos(), this::answerFrom, wait);
+    } else {
+      wait.run();
+    }
+  }
+
+  /// Returns the page that the index would return, given all documents of the table.
+  private void answerFrom(List<Reply.Row> documents) {
+    OverflowRows matches = new OverflowRows(cursor, query.range(), this);
+    Map<Key, Reply.Row> byRow = new HashMap<>();
+    documents.forEach(each -> matches.add(each).ifPresent(row -> byRow.put(row, each)));
+    Reply.Page page = matches.addTo(new Reply.Page(List.of(), null), cursor.resume());
+    isFromTable = true;
+    take(page, 0, page.rows().stream().map(row -> requireNonNull(byRow.get(row.key()))).toList());
   }
 
   /// Reads documents of a page of rows from one on: at first few, as nobody knows how large they
@@ -410,7 +432,11 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private void answer(@Nullable Bytes next) {
     Bytes token = next == null ? null : cursor.token(next);
-    result.part(1).accept(new Reply.Queried(found, token, reads(), knownMillis));
+    if (isFromTable) {
+      asked.answer(new Reply.Queried(found, token, List.of(), knownMillis));
+    } else {
+      result.part(1).accept(new Reply.Queried(found, token, reads(), knownMillis));
+    }
   }
 
   /// Returns the page, unless a rebuild may have deleted some of its rows.

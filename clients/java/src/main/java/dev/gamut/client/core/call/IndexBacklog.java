@@ -101,14 +101,17 @@ final class IndexBacklog {
   }
 
   /// Reports whether the query has all required changes, from a built index or from the feed.
-  void cover(IndexState state, long nowNanos, Consumer<Boolean> done) throws MalformedException {
+  ///
+  /// @param waitedNanos the time since the query started
+  void cover(IndexState state, long waitedNanos, Consumer<Boolean> done) throws MalformedException {
     ChangePosition position = requireNonNull(state.position());
     if (!position.equals(indexed)) {
+      // A distant query has no time to read the state twice.
+      readAtNanos = (indexed == null ? 0 : waitedNanos) + STALL_NANOS;
       indexed = position;
-      readAtNanos = nowNanos + STALL_NANOS;
     }
     boolean isIncluded = state.includes(needed);
-    if (isIncluded || nowNanos < readAtNanos) {
+    if (isIncluded || waitedNanos < readAtNanos) {
       done.accept(isIncluded);
       return;
     }

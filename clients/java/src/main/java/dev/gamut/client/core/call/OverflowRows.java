@@ -13,6 +13,7 @@ import dev.gamut.model.IndexRange;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -61,15 +62,17 @@ final class OverflowRows {
         });
   }
 
-  /// Adds the row by which the query returns a document, if it matches.
-  void add(Reply.Row document) {
+  /// Adds the row by which the query returns a document, if it matches, and returns its key.
+  Optional<Key> add(Reply.Row document) {
     Bytes entry = cursor.firstEntry(document.item(), range);
-    if (entry != null) {
-      Bytes encodedKey = document.key().place(cursor.table().spec().partitionBy());
-      Key row = IndexRows.row(entry, encodedKey);
-      Item value = Item.of(document.item().single().version(), IndexRows.value(encodedKey));
-      rows.put(cursor.rows().place(row), new Reply.Row(row, value));
+    if (entry == null) {
+      return Optional.empty();
     }
+    Bytes encodedKey = document.key().place(cursor.table().spec().partitionBy());
+    Key row = IndexRows.row(entry, encodedKey);
+    Item value = Item.of(document.item().single().version(), IndexRows.value(encodedKey));
+    rows.put(cursor.rows().place(row), new Reply.Row(row, value));
+    return Optional.of(row);
   }
 
   /// Returns a page of stored rows together with the omitted rows in its range.
