@@ -39,6 +39,8 @@ public final class Shipments implements Workload {
   private static final Duration TTL = Duration.ofSeconds(3);
   private static final Duration LEASE = Duration.ofSeconds(2);
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration CONVERGENCE = Duration.ofSeconds(30);
+  private static final Duration CLOCK_SKEW = Duration.ofSeconds(1);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private final Findings findings;
@@ -109,11 +111,16 @@ public final class Shipments implements Workload {
     for (IndexSpec index : INDEXES) {
       Supplier<List<String>> query =
           () -> patient.query(index.name()).equalTo(DEPOT).stream().map(Row::keyText).toList();
-      await(() -> new HashSet<>(query.get()).containsAll(stored));
+      if (index.scope() == IndexSpec.Scope.GLOBAL) {
+        await(
+            () -> new HashSet<>(query.get()).containsAll(stored), stopped + CONVERGENCE.toNanos());
+      }
       log.verify(
           query.get(), new Contents("the " + index.name() + " index", Map.of(), stopped, stopped));
     }
-    if (!await(() -> !patient.scanPrefix(RESERVATION).iterator().hasNext())) {
+    BooleanSupplier areExpired = () -> !patient.scanPrefix(RESERVATION).iterator().hasNext();
+    await(areExpired, stopped + TTL.plus(CLOCK_SKEW).toNanos());
+    if (!areExpired.getAsBoolean()) {
       findings.violation("not-expired", "a reservation has outlived its TTL");
     }
   }
@@ -129,15 +136,11 @@ public final class Shipments implements Workload {
     return shipments(keys.stream());
   }
 
-  /// Returns whether the condition came to hold in time.
-  private static boolean await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - deadline >= 0) {
-        return false;
-      }
+  /// Waits until the condition is satisfied or the deadline has passed.
+  private static void await(BooleanSupplier condition, long deadlineNanos)
+      throws InterruptedException {
+    while (!condition.getAsBoolean() && System.nanoTime() - deadlineNanos < 0) {
       Thread.sleep(POLL_INTERVAL);
     }
-    return true;
   }
 }
