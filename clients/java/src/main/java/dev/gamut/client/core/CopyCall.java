@@ -8,7 +8,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.wire.CopyRequest;
 import org.jspecify.annotations.Nullable;
 
-/// Calls that a node makes while it fills an index or the copy of a table.
+/// Internal calls for index builds and migrations.
 public sealed interface CopyCall extends Call.OfNodes {
   /// Asks a partition for a step by which a table is replaced by its copy.
   ///
@@ -24,6 +24,16 @@ public sealed interface CopyCall extends Call.OfNodes {
       requireGiven(table, "table");
       requireGiven(partition, "partition");
       requireGiven(request, "request");
+      Call.requireTime(timeoutNanos);
+    }
+  }
+
+  /// Lists the failover losses of a key, as [Call.GetConflicts] does. If a migration has replaced
+  /// the table of a known loss, it only checks that one for later writes.
+  record RefreshLoss(String table, Reply.Conflict known, long timeoutNanos) implements CopyCall {
+    public RefreshLoss {
+      requireGiven(table, "table");
+      requireGiven(known, "known");
       Call.requireTime(timeoutNanos);
     }
   }

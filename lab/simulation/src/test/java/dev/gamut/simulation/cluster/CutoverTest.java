@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.backup.item.LostWrite;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
@@ -219,6 +220,9 @@ final class CutoverTest {
         cluster.call(new Call.Get("t", key, LostWrite.readTerms(table.spec(), 5 * SECOND)));
     Reply listed = cluster.call(new Call.GetConflicts(source, key, 1, 5 * SECOND));
     Reply.Conflict loss = assertInstanceOf(Reply.Conflicts.class, listed).conflicts().getFirst();
+    Reply all = cluster.call(new Call.GetConflicts(source, null, 1, 5 * SECOND));
+    Reply.Conflict known = assertInstanceOf(Reply.Conflicts.class, all).conflicts().getFirst();
+    assertEquals(listed, cluster.call(new CopyCall.RefreshLoss(source, known, 5 * SECOND)));
     return LostWrite.of(LostWrite.Ledger.LOSSES, loss, table)
         .restorationAfter(assertInstanceOf(Reply.Read.class, read), false, 0);
   }
@@ -243,6 +247,24 @@ final class CutoverTest {
     cluster.world.runFor(70 * SECOND);
 
     assertEquals(new LostWrite.Restoration.DeletedSince(), restorationOfLoss());
+  }
+
+  @Test
+  void updatingAKnownLossDoesNotReadTheReportAgain() {
+    cluster.machine(loseAWrite()).restart();
+    cluster.convert(CONSENSUS.withPartitions(1));
+    cluster.world.runFor(5 * SECOND);
+    Reply all = cluster.call(new Call.GetConflicts("t", null, 1, 5 * SECOND));
+    Reply.Conflict known = assertInstanceOf(Reply.Conflicts.class, all).conflicts().getFirst();
+    cluster.setRoundTrip(SECOND / 10);
+    long listing = roundTripsOf(new Call.GetConflicts("t", known.key(), 1, 5 * SECOND));
+    assertEquals(listing - 1, roundTripsOf(new CopyCall.RefreshLoss("t", known, 5 * SECOND)));
+  }
+
+  private long roundTripsOf(Call list) {
+    long startNanos = cluster.world.nowNanos();
+    assertInstanceOf(Reply.Conflicts.class, cluster.call(list));
+    return (cluster.world.nowNanos() - startNanos) / (SECOND / 10);
   }
 
   @Test

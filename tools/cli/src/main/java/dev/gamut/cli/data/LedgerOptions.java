@@ -65,11 +65,17 @@ final class LedgerOptions {
     return found == null ? List.of() : ledger.sources(catalog, found);
   }
 
+  /// Returns the name under which all [#sources] are listed.
+  String newestSource(TcpClient client, Ledger ledger, long timeoutNanos)
+      throws InterruptedException {
+    List<Table> sources = sources(client, ledger, timeoutNanos);
+    return sources.isEmpty() ? table : sources.getFirst().name();
+  }
+
   Reply.Conflicts ask(
       TcpClient client, Ledger ledger, @Nullable Key of, int countMax, long timeoutNanos)
       throws InterruptedException {
-    List<Table> sources = sources(client, ledger, timeoutNanos);
-    String newest = sources.isEmpty() ? table : sources.getFirst().name();
+    String newest = newestSource(client, ledger, timeoutNanos);
     return client.ask(
         new Call.GetConflicts(newest, of, countMax, timeoutNanos), Reply.Conflicts.class);
   }

@@ -16,6 +16,7 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.LedgerOptions.LedgerNotes;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -389,10 +390,12 @@ public final class LossesCommand extends DataCommand {
 
     private Reply.Conflict listAgain(Ledger ledger, Reply.Conflict loss)
         throws InterruptedException {
-      return of
-          .ask(client, ledger, loss.key(), LedgerOptions.ALL, timeoutNanos)
-          .conflicts()
-          .stream()
+      String source = of.newestSource(client, ledger, timeoutNanos);
+      Call list =
+          ledger == Ledger.LOSSES
+              ? new CopyCall.RefreshLoss(source, loss, timeoutNanos)
+              : new Call.GetConflicts(source, loss.key(), LedgerOptions.ALL, timeoutNanos);
+      return client.ask(list, Reply.Conflicts.class).conflicts().stream()
           .filter(each -> each.lost().version().equals(loss.lost().version()))
           .findFirst()
           .orElse(loss);

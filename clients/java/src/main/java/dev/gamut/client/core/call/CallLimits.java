@@ -60,6 +60,7 @@ final class CallLimits {
       case Call.ChooseLeader unused -> null;
       case Call.ReadChanges unused -> null;
       case CopyCall.AskOfCopy unused -> null;
+      case CopyCall.RefreshLoss unused -> null;
       case CopyCall.ScanStored unused -> null;
       case Call.OfCatalog unused -> null;
       case Call.OfCluster unused -> null;

@@ -432,6 +432,7 @@ public final class ClientCore {
       case Call.GetTable unused -> false;
       case Call.Explain unused -> false;
       case Call.GetConflicts unused -> false;
+      case CopyCall.RefreshLoss unused -> false;
       case Call.Query query -> table != null && table.table().index(query.range().index()) != null;
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
       default -> (table != null || tableOf(call) == null) && !ItemCalls.isTooLarge(call, view);
@@ -479,6 +480,7 @@ public final class ClientCore {
       case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, asked, of, table);
       case Call.GetConflicts of -> ConflictsRun.start(dispatcher, asked, of, table);
       case CopyCall.AskOfCopy of -> CopyCalls.ask(dispatcher, asked, of, table);
+      case CopyCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, asked, of, table);
       case CopyCall.ScanStored of -> CopyCalls.scan(dispatcher, asked, of, table);
     }
   }

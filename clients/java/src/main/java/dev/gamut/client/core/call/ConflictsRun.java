@@ -11,6 +11,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
@@ -117,12 +118,32 @@ final class ConflictsRun {
       ClientCore.Asked asked,
       Call.GetConflicts call,
       TableView table) {
+    start(dispatcher, asked, call, table, null);
+  }
+
+  static void refresh(
+      OperationDispatcher dispatcher,
+      ClientCore.Asked asked,
+      CopyCall.RefreshLoss call,
+      TableView table) {
+    var list =
+        new Call.GetConflicts(
+            call.table(), call.known().key(), Integer.MAX_VALUE, call.timeoutNanos());
+    start(dispatcher, asked, list, table, call.known());
+  }
+
+  private static void start(
+      OperationDispatcher dispatcher,
+      ClientCore.Asked asked,
+      Call.GetConflicts call,
+      TableView table,
+      Reply.@Nullable Conflict known) {
     Catalog catalog = requireNonNull(dispatcher.catalog().view()).catalog();
     List<Table> tables = LossReports.ofNewestKind(catalog, table.table());
     Reply.Failed wrong = tables.isEmpty() ? ErrorMessages.noLedger(table.table().spec()) : null;
     if (wrong == null) {
       ConflictsRun run = new ConflictsRun(dispatcher, asked, call, tables);
-      dispatcher.steps().start(run::merge, asked.done());
+      dispatcher.steps().start(() -> known == null ? run.merge() : run.update(known), asked.done());
     } else {
       asked.answer(wrong);
     }
@@ -135,6 +156,23 @@ final class ConflictsRun {
         partition.participants().forEach(n -> sources.add(new Source(n, partition.id(), table)));
       }
     }
+  }
+
+  /// Updates a loss of a replaced table without reading its report, which has no index by key.
+  private Reply update(Reply.Conflict known) {
+    long origin = known.lost().dot().origin();
+    for (Table table : tables) {
+      if (TableCopy.isReplaced(table.spec())
+          && table.partitions().stream().anyMatch(each -> each.origin() == origin)) {
+        Bytes encodedKey = known.key().place(table.spec().partitionBy());
+        LostValue value =
+            withLaterWrites(table, new LostValue(encodedKey, known.lost(), known.winner()));
+        Reply.Conflict updated =
+            new Reply.Conflict(known.key(), value.lost(), known.winner(), known.foundMillis());
+        return new Reply.Conflicts(List.of(updated), List.of(), List.of());
+      }
+    }
+    return merge();
   }
 
   private Reply merge() {

@@ -62,6 +62,8 @@ final class UnsplitTables {
       case CopyCall.AskOfCopy(var unused, var partition, var unused2, var unused3, var unused4) ->
           asked.answer(ChangesRun.noPartition(table, partition));
       case Call.ChooseLeader unused -> readUncut(asked, table, new Reply.Changed(0));
+      case CopyCall.RefreshLoss unused ->
+          readUncut(asked, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
       case Call.GetConflicts unused ->
           readUncut(asked, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
       case Call.ItemWrite unused -> preSplit(asked, table, List.of(), null);
