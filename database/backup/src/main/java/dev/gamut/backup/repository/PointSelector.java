@@ -153,10 +153,15 @@ final class PointSelector {
   }
 
   /// Returns whether the cluster of the chosen state has a later point that cannot be restored.
+  /// Points from after the requested tables were dropped do not count.
   boolean hasUnusableNewerPoint(Manifest chosen) throws IOException {
     for (Archive archive : archives) {
-      if (unusableNewerPoint(archive, chosen) != null) {
-        return true;
+      for (RestorePoint point = unusableNewerPoint(archive, chosen);
+          point != null && point.millis() > chosen.snapshotMillis() && !isUsable(archive, point);
+          point = archive.previousSpan(point)) {
+        if (names(point).stream().anyMatch(point.manifest().tableNames()::contains)) {
+          return true;
+        }
       }
     }
     return false;

@@ -368,6 +368,18 @@ final class ArchiveTest {
   }
 
   @Test
+  void theLastStateOfADroppedTableIsExact() throws IOException {
+    archive.hasSecondTable = true;
+    archive.point(32);
+    var _ = archive.base(35);
+    archive.point(40);
+    archive.hasSecondTable = false;
+    archive.point(50);
+    assertTrue(selector().forTables(List.of("u"), null).isExact());
+    assertFalse(selector().forTables(List.of("t", "u"), null).isExact());
+  }
+
+  @Test
   void pruningKeepsThePointsThatARestoredClusterLacksUntilTheOriginalIsForgotten()
       throws IOException {
     String copy = backUpCopy(archive.points.getLast(), 35);
