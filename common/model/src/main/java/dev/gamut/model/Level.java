@@ -217,15 +217,14 @@ public record Level(List<Rung> rungs) {
   }
 
   /// Returns a copy of this level whose last rung times out after `time`. The read then falls back
-  /// to the next rung. Zero selects the default, an equal share of the remaining time.
+  /// to the next rung. Zero or less selects the default, an equal share of the remaining time.
   ///
-  /// @throws IllegalArgumentException if `time` is negative or exceeds 100 years
+  /// @throws IllegalArgumentException if `time` exceeds 100 years
   public Level within(Duration time) {
     Invariant.requireGiven(time, "time");
-    Invariant.require(!time.isNegative(), "the timeout of a level must not be negative: %s", time);
     List<Rung> changed = new ArrayList<>(rungs);
     Rung last = changed.removeLast();
-    changed.add(new Rung(last.kind(), last.stalenessNanos(), nanos(time)));
+    changed.add(new Rung(last.kind(), last.stalenessNanos(), time.isNegative() ? 0 : nanos(time)));
     return new Level(changed);
   }
 
