@@ -75,6 +75,20 @@ final class InterruptedSnapshotTest {
     assertTrue(nanos < topology.deadline().toNanos(), nanos + " ns");
   }
 
+  @Test
+  void aSnapshotDoesNotWaitForAReachableReplicaWithAnOutdatedCatalog() {
+    world.runFor(10 * SECOND);
+    world.network().partition(List.of(node(1), node(2)), List.of(node(3)));
+    time(
+        new Request.Command(
+            "t",
+            Request.Verb.CREATE,
+            Map.of("partitions", "3", "replicas", "3", "strategy", "leaderless")));
+    world.runFor(10 * SECOND);
+    long nanos = time(SNAPSHOT);
+    assertTrue(nanos < topology.deadline().toNanos(), nanos + " ns");
+  }
+
   private SimulatedMachine node(int number) {
     return requireNonNull(world.node(new NodeId(number)));
   }

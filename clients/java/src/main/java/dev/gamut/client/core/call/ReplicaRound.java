@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.TimedTask;
@@ -7,7 +9,9 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.Catalog;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -85,7 +89,17 @@ final class ReplicaRound extends TimedTask {
         channel,
         new Operation.GetCatalog(view.catalog().version()),
         fromNow(PROBE_NANOS, channel.isOpen() ? 2 : 4),
-        reply -> responded.accept(reply instanceof Reply.Part));
+        reply -> responded.accept(hasVersion(reply, view.catalog().version())));
+  }
+
+  /// A node with an older catalog may hold or reject the read for as long as it is isolated.
+  private static boolean hasVersion(Reply reply, long version) {
+    try {
+      return reply instanceof Reply.Part(Result.CatalogResult(Bytes encoded))
+          && (encoded.isEmpty() || Catalog.decode(encoded).version() >= version);
+    } catch (MalformedException e) {
+      return false;
+    }
   }
 
   private void probed(List<Boolean> responded) {
