@@ -83,6 +83,7 @@ final class PendingTransaction {
   private SessionMark locked = SessionMark.NONE;
 
   private boolean isAwaitingTurns;
+  private boolean hasMetCutover;
   private Loop.@Nullable Timer timeUp;
   private @Nullable TransactionEntry decision;
 
@@ -125,6 +126,7 @@ final class PendingTransaction {
     if (isContended || home.queue.isBusy(id, own)) {
       untilNanos = halfOfTheTimeLeft();
       isAwaitingTurns = true;
+      hasMetCutover = home.state.locks().isAllLocked();
       awaitTurns(List.copyOf(parts.keySet()));
     } else {
       prepareAll();
@@ -154,7 +156,7 @@ final class PendingTransaction {
       return;
     }
     if (now >= untilNanos) {
-      abort(missing(next));
+      stopWaiting(missing(next));
       return;
     }
     List<Step> steps = parts.getOrDefault(next, List.of());
@@ -177,7 +179,7 @@ final class PendingTransaction {
     }
     if (result.equals(LockQueue.COLLISION)) {
       noteConflict();
-      abort(Outcome.Aborted.COLLISION);
+      stopWaiting(Outcome.Aborted.COLLISION);
     } else if (result.equals(LockQueue.FREE) || result.equals(LockQueue.FREED)) {
       if (result.equals(LockQueue.FREED)) {
         noteConflict();
@@ -192,6 +194,18 @@ final class PendingTransaction {
     } else {
       note(left.getFirst(), result);
       home.host.loop().schedule(home.host.monotonicNanos() + RETRY_NANOS, () -> awaitTurns(left));
+    }
+  }
+
+  /// Stores no abort because of a cutover, so that a retry can commit if the cutover fails.
+  private void stopWaiting(Outcome.Aborted why) {
+    if ((hasMetCutover || home.state.locks().isAllLocked())
+        && !home.state.retries().hasFingerprint(operation(), id.request())) {
+      isAwaitingTurns = false;
+      home.queue.leave(id);
+      end(IN_CUTOVER, null);
+    } else {
+      abort(why);
     }
   }
 

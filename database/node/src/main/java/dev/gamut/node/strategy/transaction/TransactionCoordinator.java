@@ -50,6 +50,9 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionCoordinator {
   private static final long LOOK_NANOS = 100_000_000;
 
+  /// A client can wait for the former leader for one attempt timeout, by default a second.
+  private static final long RESEND_NANOS = 1_200_000_000;
+
   private static final Result.Refused UNFINISHED =
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "other partitions have yet to finish transactions");
@@ -382,9 +385,10 @@ public final class TransactionCoordinator {
     applied();
   }
 
-  /// A new leader presumes no abort until distant clients have had time to resend their commits.
+  /// A new leader presumes no abort until clients have had time to resend their commits.
   private boolean awaitsRetries() {
-    return term != 0 && host.monotonicNanos() < host.withRoundTrips(termStartNanos, 4);
+    return term != 0
+        && host.monotonicNanos() < host.withRoundTrips(termStartNanos + RESEND_NANOS, 4);
   }
 
   /// What is known only here belongs to one term.

@@ -379,13 +379,15 @@ final class TransactionCoordinatorTest {
     send(question);
     assertEquals(List.of(), log);
 
-    loop.pass(4 * host.roundTripNanos);
+    loop.pass(1_200_000_000 + 4 * host.roundTripNanos);
     send(question);
     assertEquals(Outcome.Aborted.COLLISION, aborted());
   }
 
   @Test
   void aParticipantThatAsksIsNotToldTheOutcomeOfAnotherTransaction() {
+    send(new TransactionRequest.Abort(77, Outcome.Aborted.COLLISION));
+    loop.pass(1_200_000_000);
     Caller participant = send(new TransactionRequest.Abort(77, Outcome.Aborted.COLLISION));
     log.getLast().answer(APPLIED, null);
     assertAborted(participant);
