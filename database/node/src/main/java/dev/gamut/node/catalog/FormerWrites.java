@@ -82,23 +82,28 @@ public final class FormerWrites {
       // The cluster that made the backup may have applied the write.
       return Verdict.UNKNOWN;
     }
-    SequenceWindow used = SequenceWindow.EMPTY;
-    boolean isPending = false;
-    for (NameDeparture each : departures.values()) {
-      if (each.name().equals(write.name())
-          && !each.table().equals(write.current())
-          && each.millis() > grantedMillis) {
-        if (each.mayLack(id) || each.pending().stream().anyMatch(isDown)) {
-          return Verdict.UNKNOWN;
-        }
-        isPending |= !each.pending().isEmpty();
-        used = used.union(each.usedBy(id.client()));
-      }
-    }
-    if (used.contains(id.sequence())) {
+    // A table can accept writes after the time of its departure, which precedes the commit.
+    List<NameDeparture> former =
+        departures.values().stream()
+            .filter(
+                each -> each.name().equals(write.name()) && !each.table().equals(write.current()))
+            .toList();
+    if (former.stream().anyMatch(each -> each.usedBy(id.client()).contains(id.sequence()))) {
       return Verdict.USED;
     }
-    return isPending ? null : id.sequence() > used.highest() ? Verdict.LATER : Verdict.UNUSED;
+    boolean isPending = false;
+    boolean isLater = true;
+    for (NameDeparture each : former) {
+      boolean isBlocked = each.pending().stream().anyMatch(isDown);
+      if (each.millis() > grantedMillis && (isBlocked || each.mayLack(id))) {
+        return Verdict.UNKNOWN;
+      }
+      isPending |= !isBlocked && !each.pending().isEmpty();
+      isLater &=
+          id.sequence() > each.usedBy(id.client()).highest()
+              && each.pending().stream().allMatch(node -> catalog.member(node) == null);
+    }
+    return isPending ? null : isLater ? Verdict.LATER : Verdict.UNUSED;
   }
 
   private boolean isOwn(OperationId id, Catalog catalog) {

@@ -31,10 +31,19 @@ import java.util.List;
 /// A retry that states its age is *unknown* if the name has changed since its first attempt. A
 /// write without an age can be as old as its client id. It proceeds unless a former table has
 /// received its sequence number. If a fault hides that, the client id counts as expired.
+///
+/// A table that is not locked accepts writes after the recorded time of the change, until its
+/// replicas learn of the commit. Later writes are therefore looked up too, but proceed if a fault
+/// hides their numbers, because the new table must remain available.
 final class FormerTables {
   static final Reply EXPIRED = new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null);
 
   private static final int CACHED_COUNT_MAX = 1_024;
+
+  /// With [#REPORT_ROUND_TRIPS], the time in which connected nodes report their numbers.
+  private static final long REPORT_NANOS = 1_000_000_000;
+
+  private static final int REPORT_ROUND_TRIPS = 4;
 
   private final OperationDispatcher dispatcher;
 
@@ -54,7 +63,7 @@ final class FormerTables {
   }
 
   /// Returns whether the catalog's history omits a change of some name after the given time.
-  boolean areForgottenSince(long millis) {
+  private boolean areForgottenSince(long millis) {
     return view().catalog().history().forgottenMillis() > millis;
   }
 
@@ -75,50 +84,65 @@ final class FormerTables {
         || view().departures(name).stream().anyMatch(event -> event.millis() > millis);
   }
 
-  /// Continues with a write if no former table can have applied it.
-  void requireNew(Asked asked, Call.Named named, Runnable proceed) {
+  /// Continues with a write unless a former table may have applied it.
+  ///
+  /// @param sentMillis the earliest time of its first attempt
+  void requireNew(Asked asked, Call.Named named, long sentMillis, Runnable proceed) {
     Catalog catalog = view().catalog();
     OperationId id = named.operation();
-    long grantedMillis = OperationId.grantedMillis(id.expires());
+    long sinceMillis = Math.max(sentMillis, OperationId.grantedMillis(id.expires()));
+    long retainedMillis = Math.max(0, sinceMillis - TableHistory.RETENTION_MILLIS);
     List<Writer> doubtful = new ArrayList<>();
     for (String name : names(named)) {
       Table table = catalog.table(name);
       if (table != null
           && catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-          && (areForgottenSince(grantedMillis) || hasChangedSince(name, grantedMillis))) {
+          && (areForgottenSince(sinceMillis) || hasChangedSince(name, retainedMillis))) {
         doubtful.add(new Writer(id.client(), name, table.id(), NameGeneration.of(table.spec())));
       }
     }
     doubtful.removeIf(writer -> id.sequence() >= unusedFrom.getOrDefault(writer, Long.MAX_VALUE));
-    lookUp(asked, id, doubtful, proceed);
+    lookUp(asked, id, sinceMillis, doubtful, proceed);
   }
 
-  private void lookUp(Asked asked, OperationId id, List<Writer> doubtful, Runnable proceed) {
+  private void lookUp(
+      Asked asked, OperationId id, long sinceMillis, List<Writer> doubtful, Runnable proceed) {
     if (doubtful.isEmpty()) {
       proceed.run();
       return;
     }
     Writer writer = doubtful.removeLast();
-    Runnable next = () -> lookUp(asked, id, doubtful, proceed);
+    Runnable next = () -> lookUp(asked, id, sinceMillis, doubtful, proceed);
+    boolean needsVerdict =
+        areForgottenSince(sinceMillis) || hasChangedSince(writer.name(), sinceMillis);
+    long deadlineNanos = needsVerdict ? asked.deadlineNanos() : reportDeadline(asked);
     Operation find =
         new FindFormerWrite(writer.name(), writer.table(), id, view().catalog().version());
     dispatcher.submit(
-        new PendingOperation.Spec(find, ReadTerms.NONE, asked.deadlineNanos(), null),
+        new PendingOperation.Spec(find, ReadTerms.NONE, deadlineNanos, null),
         reply -> {
-          if (!(reply instanceof Reply.Changed(long ordinal))) {
-            asked.answer(reply);
-            return;
-          }
-          Verdict verdict = Verdict.values()[Math.clamp(ordinal, 0, Verdict.UNKNOWN.ordinal())];
+          Verdict verdict =
+              reply instanceof Reply.Changed(long ordinal)
+                  ? Verdict.values()[Math.clamp(ordinal, 0, Verdict.UNKNOWN.ordinal())]
+                  : Verdict.UNKNOWN;
           if (verdict == Verdict.LATER) {
             remember(writer, id.sequence());
           }
-          switch (verdict) {
-            case LATER, UNUSED -> dispatcher.steps().run(asked.done(), next);
-            case USED -> asked.answer(RepeatedWrite.UNKNOWN);
-            case UNKNOWN -> asked.answer(EXPIRED);
+          if (verdict == Verdict.USED) {
+            asked.answer(RepeatedWrite.UNKNOWN);
+          } else if (verdict == Verdict.UNKNOWN && needsVerdict) {
+            asked.answer(reply instanceof Reply.Changed ? EXPIRED : reply);
+          } else {
+            dispatcher.steps().run(asked.done(), next);
           }
         });
+  }
+
+  /// Leaves at least half of the remaining time to the write.
+  private long reportDeadline(Asked asked) {
+    long nanos = dispatcher.channels().withRoundTrips(REPORT_NANOS, REPORT_ROUND_TRIPS);
+    long now = dispatcher.now();
+    return now + Math.min(nanos, (asked.deadlineNanos() - now) / 2);
   }
 
   private void remember(Writer writer, long sequence) {

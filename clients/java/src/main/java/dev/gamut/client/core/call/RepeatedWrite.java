@@ -57,11 +57,11 @@ final class RepeatedWrite {
         && former.predatesHistory(named.operation())) {
       asked.answer(FormerTables.EXPIRED);
     } else if (age.equals(AttemptAge.UNKNOWN)) {
-      former.requireNew(asked, named, proceed);
+      former.requireNew(asked, named, 0, proceed);
     } else if (isRetry(age) && former.haveChangedSince(named, earliestMillis(age))) {
       asked.answer(UNKNOWN);
-    } else if (isRetry(age) && former.areForgottenSince(earliestMillis(age))) {
-      former.requireNew(asked, named, proceed);
+    } else if (isRetry(age)) {
+      former.requireNew(asked, named, earliestMillis(age), proceed);
     } else {
       proceed.run();
     }

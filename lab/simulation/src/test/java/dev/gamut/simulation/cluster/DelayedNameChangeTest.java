@@ -1,0 +1,78 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
+import dev.gamut.client.core.AttemptAge;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Condition;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.TableOptions;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Retries of writes that a table accepts between the proposal and the commit of its drop or
+/// rename.
+final class DelayedNameChangeTest {
+  private static final TableSpec TABLE =
+      TableOptions.create(
+          "t",
+          Map.of("strategy", "leaderless", "replicas", "3", "readQuorum", "1", "writeQuorum", "1"));
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void theNextTableAppliesOnlyNewWrites(boolean isRename, boolean hasAge) {
+    cluster.create(TABLE.withPartitions(1));
+    cluster.stop(new NodeId(3));
+    cluster.world.runFor(5 * SECOND);
+    // Lets the client find the catalog leader.
+    cluster.create(TableSpec.consensus("other").withPartitions(1).withReplicas(1));
+    NetworkPartition cut = cluster.world.network().partition(side(1), side(2));
+    CatalogChange change =
+        isRename ? new CatalogChange.RenameTable("t", "u") : new CatalogChange.DropTable("t");
+    List<Reply> replies = new ArrayList<>();
+    cluster.client.submit(new AdminCall(change, true, 60 * SECOND), replies::add);
+    cluster.world.runFor(5 * SECOND);
+
+    Reply.Granted id = (Reply.Granted) cluster.call(new Call.GrantClient(600_000, TIMEOUT_NANOS));
+    long sentNanos = cluster.world.nowNanos();
+    assertInstanceOf(Outcome.Applied.class, put(id, 1, AttemptAge.first(0)));
+    cluster.world.network().mend(cut);
+    assertTrue(cluster.holdsWithin(() -> !replies.isEmpty(), 20));
+    cluster.create(TableSpec.consensus("t").withPartitions(1).withReplicas(3));
+
+    AttemptAge age =
+        hasAge ? AttemptAge.repeated(cluster.world.nowNanos() - sentNanos) : AttemptAge.UNKNOWN;
+    assertEquals(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), put(id, 1, age));
+    assertNull(cluster.read("t", "k1"));
+    assertInstanceOf(Outcome.Applied.class, put(id, 2, age));
+  }
+
+  private List<SimulatedMachine> side(int node) {
+    return List.of(cluster.machine(new NodeId(node)));
+  }
+
+  private Outcome put(Reply.Granted grant, long number, AttemptAge age) {
+    OperationId id = new OperationId(grant.client(), number, 1, grant.expires());
+    Call put = ConvertingCluster.put("t", "k" + number, "v", new Condition.Always());
+    Reply reply = cluster.call(new Call.Named(put, id, age));
+    return assertInstanceOf(Reply.Written.class, reply, reply::toString).outcome();
+  }
+}
