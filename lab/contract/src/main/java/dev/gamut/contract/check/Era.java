@@ -37,10 +37,11 @@ record Era(Timeline timeline, @Nullable Exchange opening, @Nullable Exchange clo
         && (closing == null || call.end() < closing.start());
   }
 
-  /// Returns whether a write can have been applied to this era's table.
+  /// Returns whether a write can have been applied to this era's table. A retry can reach an exempt
+  /// node although the first attempt went to the next table.
   boolean mayContain(Access write) {
     return (opening == null || opening.start() < write.end)
-        && mayPrecedeEnd(write.attempts.getFirst());
+        && write.attempts.stream().anyMatch(this::mayPrecedeEnd);
   }
 
   /// Returns whether a read can have been served by this era's table.

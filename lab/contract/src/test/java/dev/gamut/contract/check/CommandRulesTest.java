@@ -28,6 +28,22 @@ final class CommandRulesTest {
   }
 
   @Test
+  void aRetryReachesTheDroppedTableOnlyThroughAnExemptNode() {
+    Script sites = new Script("strategy=multi-leader", "replicas=1", "conflict=siblings");
+    sites.put("a");
+    forceWithoutN1(sites, Verb.DROP, Map.of());
+    sites.command(Verb.CREATE, Map.of());
+    sites.use("n2", "eventual");
+    sites.version = "1";
+    putWithId(sites, "b");
+    sites.put("c");
+    sites.use("n1", "eventual");
+    putWithId(sites, "b");
+    sites.get("eventual", "a", "b");
+    sites.assertViolatedBy(Guarantee.NAMES, () -> sites.get("eventual", "a", "b", "c"));
+  }
+
+  @Test
   void aForcedRenameExemptsNodesOnlyUntilTheyReconnect() {
     forceWithoutN1(script, Verb.RENAME, Map.of("to", "u"));
     script.use("n1", "linearizable");
