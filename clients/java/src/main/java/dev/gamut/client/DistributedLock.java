@@ -186,8 +186,9 @@ public final class DistributedLock {
     return new ClaimId(random.getMostSignificantBits(), random.getLeastSignificantBits());
   }
 
+  /// Outlasts the outage that failed the request, because a failover restarts the claim's lease.
   private void withdraw(Claim claim) {
-    var release = new LockCall.Release(claim.id(), gamut.deadline().toNanos());
+    var release = new LockCall.Release(claim.id(), gamut.longestDeadline().toNanos());
     gamut.resources.add(gamut.send(release), ending -> {});
   }
 

@@ -79,7 +79,7 @@ public final class LockClient {
     ServiceRequestContext context = ServiceRequestContext.current();
     boolean isRepeatable = !wanted.claim().isEmpty();
     if (!isRepeatable) {
-      var _ = context.whenRequestCancelled().thenRun(() -> giveUp(claim, timeoutNanos, context));
+      var _ = context.whenRequestCancelled().thenRun(() -> giveUp(claim, context));
     }
     CompletableFuture<Reply> asked = client.ask(new LockCall.Acquire(claim, wait, timeoutNanos));
     return (wait == 0 ? Revocation.guard(context, asked) : Revocation.guardWait(context, asked))
@@ -87,7 +87,7 @@ public final class LockClient {
             (reply, _) -> {
               boolean isAnswered = reply instanceof Reply.LockIs;
               if (!isRepeatable && (!isAnswered || context.isCancelled())) {
-                giveUp(claim, timeoutNanos, context);
+                giveUp(claim, context);
               }
             })
         .thenApply(
@@ -101,8 +101,10 @@ public final class LockClient {
             });
   }
 
-  private void giveUp(Claim claim, long timeoutNanos, ServiceRequestContext context) {
-    var _ = client.askAnyway(new LockCall.Release(claim.id(), timeoutNanos), context);
+  /// Outlasts the outage that failed the request, because a failover restarts the claim's lease.
+  private void giveUp(Claim claim, ServiceRequestContext context) {
+    var release = new LockCall.Release(claim.id(), GatewayClient.TIMEOUT_NANOS_MAX);
+    var _ = client.askAnyway(release, context);
   }
 
   private static void requireHeld(LockAnswer answer, String name) {

@@ -1,0 +1,74 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.ClientOptions;
+import dev.gamut.client.DistributedLock;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.LockCall;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.lock.Claim;
+import dev.gamut.model.lock.ClaimId;
+import dev.gamut.model.lock.LockAnswer;
+import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.wire.ClientApi;
+import dev.gamut.world.ClientWorld;
+import dev.gamut.world.Loop;
+import dev.gamut.world.Steps;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+final class FailedLockWaitTest {
+  private static final Duration LEASE = Duration.ofMinutes(10);
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+
+  @Test
+  void aWaitThatFailsDuringAnOutageIsWithdrawnAfterIt() {
+    assertEquals(LockAnswer.State.HELD, tryAcquire(1));
+    List<GamutException> failures = startWaiter();
+    cluster.world.runFor(SECOND);
+    cluster.machine(new NodeId(1)).pause(40 * SECOND);
+    cluster.machine(new NodeId(2)).pause(40 * SECOND);
+    assertTrue(cluster.holdsWithin(() -> !failures.isEmpty(), 20));
+    cluster.world.runFor(50 * SECOND);
+
+    var _ = cluster.call(new LockCall.Release(new ClaimId(1, 1), 5 * SECOND));
+    assertEquals(LockAnswer.State.HELD, tryAcquire(2));
+  }
+
+  private LockAnswer.State tryAcquire(int number) {
+    Claim claim = new Claim(new ClaimId(1, number), "lock", "app", 1, LEASE.toMillis());
+    LockCall call = new LockCall.Acquire(claim, 0, 30 * SECOND);
+    return ThreeSites.expect(Reply.LockIs.class, cluster.client, call).answer().state();
+  }
+
+  /// Returns the list that receives the waiter's exception.
+  private List<GamutException> startWaiter() {
+    SimulatedProcess process = requireNonNull(cluster.client.machine().process());
+    Loop loop = process.loops().getFirst();
+    Steps steps = process.steps();
+    Gamut gamut =
+        Gamut.simulated(
+            ClientOptions.of(ClientConfig.of(cluster.cluster.addresses()), ClientApi.JAVA),
+            new ClientWorld(
+                loop, process.clock(), process.entropy(), process.dialer(), _ -> {}, () -> {}),
+            steps);
+    DistributedLock lock = gamut.lock("lock").withLease(LEASE);
+    Supplier<GamutException> wait =
+        () -> assertThrows(GamutException.class, () -> lock.acquire(Duration.ofSeconds(3)));
+    List<GamutException> failures = new ArrayList<>();
+    loop.post(() -> steps.start(wait, failures::add));
+    return failures;
+  }
+}
