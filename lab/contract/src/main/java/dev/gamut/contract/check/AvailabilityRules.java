@@ -5,6 +5,7 @@ import dev.gamut.contract.driver.Fault;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Auxiliary;
 import dev.gamut.contract.history.Environment;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.contract.history.Settings;
@@ -56,6 +57,7 @@ final class AvailabilityRules {
             && (mayBeRetry(call)
                 || mayLackLossReport(call)
                 || isContended(call)
+                || mayAwaitCoordinator(call, faults)
                 || isInterrupted(call, faults)
                 || lacksCausalPast(call, faults)
                 || accesses.mayHaveLostPast(call)))) {
@@ -170,6 +172,28 @@ final class AvailabilityRules {
         && call.firstFailure().status() == Status.UNKNOWN
         && faults.stream()
             .anyMatch(fault -> fault.fromNanos() > call.start() - Environment.RECOVERY_NANOS);
+  }
+
+  /// Trade-off 12: a transaction that a fault interrupts locks its keys until its coordinator,
+  /// which can be in its other table, is available. Participants can learn the outcome after the
+  /// client.
+  private boolean mayAwaitCoordinator(Exchange call, List<Fault> faults) {
+    return timeline.table.calls().stream()
+            .filter(other -> other.witness() != null && other.start() < call.end())
+            .filter(other -> other.keys().stream().anyMatch(key -> usesKey(call, key)))
+            .anyMatch(other -> faults.stream().anyMatch(fault -> mayInterrupt(fault, other)))
+        && !new Quorums(timeline, call, faults).reaches(Auxiliary.WITNESSES);
+  }
+
+  private static boolean mayInterrupt(Fault fault, Exchange transaction) {
+    return transaction.start() < fault.fromNanos()
+        && fault.fromNanos() < transaction.end() + Environment.RECOVERY_NANOS;
+  }
+
+  private static boolean usesKey(Exchange call, String key) {
+    return (call.request() instanceof Request.Read read && read.keys().isEmpty())
+        ? read.covers(key)
+        : call.keys().contains(key);
   }
 
   private boolean isContended(Exchange call) {

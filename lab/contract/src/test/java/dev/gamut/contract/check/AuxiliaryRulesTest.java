@@ -56,13 +56,51 @@ final class AuxiliaryRulesTest {
         new Request.Read("t", Request.Path.QUERY, List.of(), "global", "", 0, null));
   }
 
-  private void assertOnlyTheMinorityMayFail(Auxiliary table, Request request) {
-    Result failed = Result.of(Status.UNAVAILABLE, "");
+  @Test
+  void anIsolatedCoordinatorBlocksOnlyTheKeysOfItsTransaction() {
+    isolateAfterTransaction(0, "n1");
+    failToGet("k");
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> failToGet("other"));
+  }
+
+  @Test
+  void aFinishedTransactionBlocksNoKeys() {
+    isolateAfterTransaction(11_000, "n1");
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> failToGet("k"));
+  }
+
+  @Test
+  void aCoordinatorWithAMajorityBlocksNoKeys() {
+    isolateAfterTransaction(0, "n1", "n2", "n3");
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> failToGet("k"));
+  }
+
+  private void isolateAfterTransaction(long pauseMillis, String... witnessReplicas) {
+    describe(Auxiliary.WITNESSES, witnessReplicas);
+    transact(Status.OK);
+    script.time += pauseMillis;
+    script.cutFrom("n2", "n3");
+    script.time += 11_000;
+    script.node = "n2";
+  }
+
+  private void failToGet(String key) {
+    script.key = key;
+    script.status = Status.UNAVAILABLE;
+    script.get("");
+  }
+
+  private void describe(Auxiliary table, String... replicas) {
     script.describe("n1", "n2", "n3");
     script.add(
         new Request.Command(table.nameFor("t"), Request.Verb.DESCRIBE, Map.of()),
-        Result.ok(List.of(script.item("n1", "n2", "n3")), ""),
+        Result.ok(List.of(script.item(replicas)), ""),
         null);
+  }
+
+  private void assertOnlyTheMinorityMayFail(Auxiliary table, Request request) {
+    Result failed = Result.of(Status.UNAVAILABLE, "");
+    describe(table, "n1", "n2", "n3");
     script.cutFrom("n2", "n3");
     script.time += 11_000;
     script.add(request, failed, null);
