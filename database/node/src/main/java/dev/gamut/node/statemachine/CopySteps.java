@@ -103,7 +103,7 @@ public final class CopySteps {
     return marks.isDropped();
   }
 
-  /// Returns whether a replaced leaderless table may have applied a write and evicted its client.
+  /// Returns whether a replaced table may have applied a write and evicted its client.
   public boolean mayBeEvicted(OperationId id) {
     return outcomes.adopted(EarlierWrites.evictionOf(id)) != null && outcomes.stored(id) == null;
   }
@@ -202,12 +202,14 @@ public final class CopySteps {
       fences.writeTo(seen);
     }
     ByteWriter out = new ByteWriter().bytes(seen.take());
+    EarlierWrites.writeEvictions(outcomes, version.time(), out);
     WriteName next = outcomes.writeFrom(asked.from(), asked.sizeMax(), _ -> true, out);
     return new Result.CopyState(out.take(), next, version);
   }
 
   private Result read(CopyRequest.ReadOutcomes asked, Version version) {
     ByteWriter out = new ByteWriter().bytes(Bytes.EMPTY);
+    EarlierWrites.writeEvictions(outcomes, version.time(), out);
     WriteName next =
         outcomes.writeFrom(
             asked.from(), asked.sizeMax(), each -> mayBeAfter(asked.afterIndex(), each), out);

@@ -25,8 +25,8 @@ public final class EarlierWrites {
   /// Longer than a client id is good: leaderless replicas do not know when one expires.
   private static final long KEPT_MILLIS = 2 * 86_400_000L;
 
-  /// The client whose write numbers are the expiry times of the IDs that a leaderless table has
-  /// evicted. They are thus stored, exchanged and migrated like any other numbers.
+  /// The client whose write numbers are the expiry times of the IDs that a table may have evicted.
+  /// They are thus stored, exchanged and migrated like any other numbers.
   public static final long EVICTED_IDS = WriteName.OWN_CLIENT_MIN - 1;
 
   private EarlierWrites() {}
@@ -35,6 +35,17 @@ public final class EarlierWrites {
   /// evicted.
   public static WriteName evictionOf(OperationId id) {
     return new WriteName(EVICTED_IDS, id.expires().millis());
+  }
+
+  /// Adds the IDs that an ordered partition treats as expired to a page, as a client without
+  /// outcomes. A leaderless copy would otherwise accept their retries as new writes.
+  static void writeEvictions(DeduplicationTable outcomes, HybridTime now, ByteWriter out) {
+    if (outcomes.grantedMillis() > 0) {
+      ClientOutcomes evicted = new ClientOutcomes(EVICTED_IDS);
+      evicted.expiresAt(HybridTime.ofMillis(now.millis() + KEPT_MILLIS));
+      evicted.forgetBelow(outcomes.grantedMillis() + 1, _ -> {});
+      long _ = evicted.write(out.varint(EVICTED_IDS), 0, 1, _ -> true, _ -> 0);
+    }
   }
 
   /// How a copy combines a page with what it already knows.

@@ -266,6 +266,9 @@ public final class TableStateMachine implements StateMachine {
   @Override
   public void listSequences(BiConsumer<Long, SequenceWindow> each) {
     outcomes.listSequences(each);
+    if (outcomes.grantedMillis() > 0) {
+      each.accept(EarlierWrites.EVICTED_IDS, SequenceWindow.below(outcomes.grantedMillis() + 1));
+    }
   }
 
   @Override

@@ -2,11 +2,13 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.statemachine.RetryMatcher;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -146,8 +148,9 @@ final class CopyGate {
     if (!name.isOfCaller() || !(call.request().operation() instanceof Operation.Write)) {
       return null;
     }
-    if (records.marks().openedFor() != 0) {
-      return records.inherited().adopted(name);
+    Outcome inherited = records.marks().openedFor() == 0 ? null : records.inherited().adopted(name);
+    if (inherited != null) {
+      return inherited;
     }
     return !isDelayed(call) && mayMissEarlierOutcome(call)
         ? new Outcome.Unknown(Outcome.Cause.FORGOTTEN)
@@ -158,15 +161,18 @@ final class CopyGate {
     return call.request().envelope().attempts().isDelayed();
   }
 
-  /// Handoff nodes and later replicas have not inherited the outcomes of the replaced table.
+  /// Handoff nodes and later replicas have not inherited the outcomes of the replaced table, and no
+  /// replica has those of the clients that it had evicted.
   private boolean mayMissEarlierOutcome(NodeCall call) {
+    OperationId id = call.request().envelope().operation();
     long switched = TableCopy.switchedMillis(table);
     long sentMillis = host.wallMillis() - age(call) / 1_000_000;
     return switched != 0
-        && records.marks().openedFor() == 0
-        && WriteName.of(call.request().envelope().operation()).isOfCaller()
+        && WriteName.of(id).isOfCaller()
         && age(call) > 0
-        && sentMillis < switched + MARGIN_MILLIS;
+        && sentMillis < switched + MARGIN_MILLIS
+        && (records.marks().openedFor() == 0
+            || records.inherited().adopted(EarlierWrites.evictionOf(id)) != null);
   }
 
   /// Returns whether the [#earlierOutcome] of a call belongs to a different request.

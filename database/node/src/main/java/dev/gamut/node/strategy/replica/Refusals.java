@@ -53,11 +53,12 @@ public final class Refusals {
     CopySteps copying = machine.copying();
     if (copying != null
         && write.request().operation() instanceof Operation.Write
-        && isUndated(write)) {
+        && WriteName.of(id).isOfCaller()
+        && (isUndated(write) || write.request().envelope().attempts().ageNanos() > 0)) {
       if (copying.mayBeEvicted(id)) {
         return new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED));
       }
-      if (inheritedCount > 0 && !copying.isWhole()) {
+      if (inheritedCount > 0 && !copying.isWhole() && isUndated(write)) {
         return APPLYING_INHERITED;
       }
     }
