@@ -15,6 +15,7 @@ import dev.gamut.model.NameGeneration;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
@@ -68,14 +69,24 @@ final class FormerTables {
   }
 
   /// Returns whether an id is so old that the catalog may have discarded later changes. Leaderless
-  /// tables accept expired ids, so they would not reject it.
-  boolean predatesHistory(OperationId id) {
-    long grantedMillis = OperationId.grantedMillis(id.expires());
+  /// tables accept expired ids, so they would not reject it. Likewise, a migrated table may have
+  /// discarded the outcomes that it inherited.
+  ///
+  /// @param sentMillis the earliest time of the write's first attempt
+  boolean predatesHistory(Call.Named named, long sentMillis) {
+    long grantedMillis = OperationId.grantedMillis(named.operation().expires());
+    long sinceMillis = Math.max(sentMillis, grantedMillis);
     long nowMillis = dispatcher.channels().clock().wall().latestMillis();
     return grantedMillis > 0
         && grantedMillis < nowMillis - TableHistory.RETENTION_MILLIS
-        && view().catalog().history().events().stream()
-            .anyMatch(event -> event.millis() > grantedMillis);
+        && (view().catalog().history().events().stream()
+                .anyMatch(event -> event.millis() > grantedMillis)
+            || names(named).stream().anyMatch(name -> isMigratedSince(name, sinceMillis)));
+  }
+
+  private boolean isMigratedSince(String name, long millis) {
+    Table table = view().catalog().table(name);
+    return table != null && TableCopy.switchedMillis(table.spec()) > millis;
   }
 
   private boolean hasChangedSince(String name, long millis) {

@@ -54,7 +54,7 @@ final class RepeatedWrite {
     if (named.write() instanceof Call.PutMany) {
       proceed.run();
     } else if ((isRetry(age) || age.equals(AttemptAge.UNKNOWN))
-        && former.predatesHistory(named.operation())) {
+        && former.predatesHistory(named, isRetry(age) ? earliestMillis(age) : 0)) {
       asked.answer(FormerTables.EXPIRED);
     } else if (age.equals(AttemptAge.UNKNOWN)) {
       former.requireNew(asked, named, 0, proceed);
