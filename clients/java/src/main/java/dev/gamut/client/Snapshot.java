@@ -226,10 +226,10 @@ public final class Snapshot implements AutoCloseable {
   }
 
   private TrackedPosition positionOf(Reply.PartitionView view) {
-    Reply reply =
-        gamut.call(
-            new BackupCall.ReadChangedItems(
-                view, Bytes.EMPTY, Bytes.EMPTY, 1, 1, gamut.deadline().toNanos()));
+    BackupCall read =
+        new BackupCall.ReadChangedItems(
+            view, Bytes.EMPTY, Bytes.EMPTY, 1, 1, gamut.deadline().toNanos());
+    Reply reply = ClientSnapshotCalls.unchecked(() -> reader.readView(read));
     if (!(reply instanceof Reply.Part(TrackedChanges changes))) {
       throw reply instanceof Reply.Failed(Failure failure)
               && failure.reason() == Failure.Reason.BAD_REQUEST

@@ -260,6 +260,16 @@ public final class ClusterSnapshot implements AutoCloseable {
     }
   }
 
+  /// Reads from a view, and retries after transient failures.
+  public Reply readView(BackupCall read) throws InterruptedException {
+    Reply reply = client.ask(read);
+    for (int failures = 1; failures <= retries(client, reply); failures++) {
+      client.sleep(PAUSE_MILLIS);
+      reply = client.ask(read);
+    }
+    return reply;
+  }
+
   /// Returns how often a read that has failed in this way is worth retrying.
   ///
   /// @throws RuntimeException see [SnapshotCalls#failure], if the user may not read the table

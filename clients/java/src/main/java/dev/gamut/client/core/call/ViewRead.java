@@ -1,16 +1,22 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.TimedTask;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ViewAddress;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
+import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -22,6 +28,9 @@ import java.util.stream.Stream;
 
 /// Reads from the node that opened a view. If that node fails or is slow, the other replicas of the
 /// partition are asked too, because they may have the same view. The first page is returned.
+///
+/// If the opener has just failed, the others may open the view only after an election. The view is
+/// therefore lost only if it is still missing after a leader has applied all committed entries.
 final class ViewRead extends TimedTask {
   private static final long HEDGE_NANOS = 1_000_000_000;
 
@@ -36,9 +45,11 @@ final class ViewRead extends TimedTask {
       Reply.Failed.of(
           Failure.Reason.BAD_REQUEST, "the node that holds the snapshot has left the cluster");
 
-  /// How often the other replicas have been asked.
+  /// How often the other replicas have been asked, since the start or the leader's response.
   private int rounds;
 
+  private boolean hasProbedLeader;
+  private boolean awaitsLeader;
   private boolean isDone;
 
   ViewRead(
@@ -126,19 +137,52 @@ final class ViewRead extends TimedTask {
   }
 
   private void proceed() {
-    if (isDone || !awaited.isEmpty()) {
+    if (isDone || awaitsLeader || !awaited.isEmpty()) {
       return;
     }
     // Followers apply entries with a delay. Callers retry only if the opener was unavailable.
     boolean isRetried =
         failure instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.UNAVAILABLE;
     long pauseNanos = rounds == 0 ? 0 : hedgeNanos();
-    if (rounds >= (isRetried ? 1 : 2)
+    if ((isRetried ? rounds >= 1 : hasProbedLeader && rounds >= 2)
         || dispatcher.now() + pauseNanos >= deadlineNanos
         || otherHolders().isEmpty()) {
       finish(failure);
+      return;
+    }
+    hedgeAfter(pauseNanos);
+    if (rounds > 0 && !hasProbedLeader) {
+      probeLeader();
+    }
+  }
+
+  /// Sends a linearizable read without an effect, unless the partition has been replaced.
+  private void probeLeader() {
+    hasProbedLeader = true;
+    CatalogView known = requireNonNull(dispatcher.catalog().view());
+    PartitionDescriptor partition = known.catalog().partitions().get(view.partition());
+    Table table = partition == null ? null : known.catalog().table(partition.table());
+    CatalogView.TableView routes = table == null ? null : known.table(table.name());
+    if (partition == null || routes == null) {
+      return;
+    }
+    Operation step = new Operation.OfCut(0, CutStep.RELEASE, List.of(partition.id()));
+    ReadTerms terms = new ReadTerms(Level.linearizable(), false, deadlineNanos - dispatcher.now());
+    PendingOperation probe =
+        dispatcher.prepare(
+            routes.spec(partition.from(), step, terms, deadlineNanos), this::leaderAnswered);
+    awaitsLeader = true;
+    pending.add(probe);
+    dispatcher.submit(probe);
+  }
+
+  private void leaderAnswered(Reply reply) {
+    awaitsLeader = false;
+    if (reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.CLOSED) {
+      finish(reply);
     } else {
-      hedgeAfter(pauseNanos);
+      rounds = 0;
+      proceed();
     }
   }
 
