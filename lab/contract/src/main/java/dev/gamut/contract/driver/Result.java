@@ -1,6 +1,7 @@
 package dev.gamut.contract.driver;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// What a client observed.
@@ -66,6 +67,23 @@ public record Result(
   /// Returns a copy with a session token.
   public Result inSession(@Nullable String next) {
     return new Result(status, message, items, next, token);
+  }
+
+  /// Returns a copy in which the status of the request and of every item is replaced.
+  public Result mapStatus(UnaryOperator<Status> change) {
+    List<Item> changed =
+        items.stream()
+            .map(
+                item ->
+                    new Item(
+                        item.key,
+                        change.apply(item.status),
+                        item.values,
+                        item.context,
+                        item.receipt,
+                        item.before))
+            .toList();
+    return new Result(change.apply(status), message, changed, session, token);
   }
 
   /// Returns whether the request as a whole succeeded.

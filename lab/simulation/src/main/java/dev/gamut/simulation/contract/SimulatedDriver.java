@@ -89,9 +89,7 @@ final class SimulatedDriver implements Driver {
     Result result = target.runOn(process, () -> send(request));
     pending.remove(request);
     // The load is too light for overload to be an excuse.
-    return result.status() == Status.OVERLOADED
-        ? Result.of(Status.UNAVAILABLE, result.message()).inSession(result.session())
-        : result;
+    return result.mapStatus(status -> status == Status.OVERLOADED ? Status.UNAVAILABLE : status);
   }
 
   /// Changes the catalog without a record in the history.

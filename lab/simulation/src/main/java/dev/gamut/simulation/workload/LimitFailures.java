@@ -1,11 +1,9 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.contract.driver.Request;
-import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Exchange;
 import dev.gamut.node.statemachine.ReplicaLimits;
-import java.util.List;
 
 /// Identifies the failures that the limits of a run explain. The contract checker assumes the
 /// limits of a server, and accepts every report of overload (guarantee 30).
@@ -14,30 +12,12 @@ record LimitFailures(ReplicaLimits limits, boolean isOrdered) {
   /// Returns the call with `OVERLOADED` for an explained failure. Any other overload becomes
   /// `UNAVAILABLE`, which is a violation once the faults and the load have ended.
   Exchange classify(Exchange call) {
-    Result result = call.result();
-    List<Result.Item> items =
-        result.items().stream()
-            .map(
-                item ->
-                    new Result.Item(
-                        item.key(),
-                        status(call, item.status()),
-                        item.values(),
-                        item.context(),
-                        item.receipt(),
-                        item.before()))
-            .toList();
     return new Exchange(
         call.driver(),
         call.node(),
         call.session(),
         call.request(),
-        new Result(
-            status(call, result.status()),
-            result.message(),
-            items,
-            result.session(),
-            result.token()),
+        call.result().mapStatus(reported -> status(call, reported)),
         call.start(),
         call.end(),
         call.basis());
