@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A client's description of the call that a request belongs to. Nodes record when they last served
 /// each one, and the check before a conversion tests them against the new table with
-/// [RequestRules#check]. Admission never relies on it.
+/// [RequestRules#check]. Access control never relies on it.
 ///
 /// It travels in the envelope as 64 bits, from the lowest:
 ///

@@ -6,11 +6,13 @@ import dev.gamut.model.Level;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
-import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.RedisItems;
+import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TableUse;
 import org.jspecify.annotations.Nullable;
 
 /// Applies what a table gives up under load, as it declared. A read that gets less than usual says
@@ -20,20 +22,22 @@ public final class DegradedCall {
 
   /// Why a call is refused by what its table gives up; null when it is not.
   public static Result.@Nullable Refused refusal(NodeCall call, Degradation given) {
-    Operation operation = call.request().operation();
-    // Snapshots and archiving continue, as they do through the views of ordered tables.
-    boolean isOfBackup =
-        operation instanceof ReadChangedKeys || operation instanceof Operation.ScanReplica;
-    return given.scansAreOff()
-            && operation instanceof Operation.PagedRead
-            && !isOfBackup
-            // Without these scans, a Redis database executes no command at all.
-            && !(operation instanceof Operation.Scan range && RedisItems.isInternal(range))
+    return given.scansAreOff() && isApplicationScan(call.request())
         ? Result.Refused.lasting(
             Result.Reason.OVERLOADED,
             "the table rejects scans and queries while its nodes are overloaded or its flag"
                 + " is on, as configured with --when-overloaded")
         : null;
+  }
+
+  /// Snapshots, archiving, migrations and index builds continue while scans are off.
+  private static boolean isApplicationScan(Request request) {
+    if (!(request.operation() instanceof Operation.Scan scan)) {
+      return request.operation() instanceof Operation.Query;
+    }
+    TableUse use = TableUse.decode(request.envelope().use());
+    // Without its internal scans, a Redis database executes no command at all.
+    return !RedisItems.isInternal(scan) && (use == null || use.api() != ClientApi.NODE);
   }
 
   /// The same call, or one for less.

@@ -4,12 +4,14 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.TappedConnections;
+import dev.gamut.wire.ClientApi;
 import dev.gamut.world.Connection;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -23,6 +25,7 @@ public final class ProgramClient implements TappedConnections.Tap {
   private final SimulatedWorld world;
   private final SimulatedMachine machine;
   private final ClientConfig config;
+  private final ClientApi api;
   private final Consumer<Bytes> sent;
   private @Nullable SimulatedProcess process;
   private @Nullable ClientCore core;
@@ -30,7 +33,13 @@ public final class ProgramClient implements TappedConnections.Tap {
   /// @param sent hears each frame of requests that is sent to a node
   public ProgramClient(
       SimulatedWorld world, String name, ClientConfig config, Consumer<Bytes> sent) {
+    this(world, name, config, ClientApi.JAVA, sent);
+  }
+
+  ProgramClient(
+      SimulatedWorld world, String name, ClientConfig config, ClientApi api, Consumer<Bytes> sent) {
     this.world = world;
+    this.api = api;
     this.config = config;
     this.sent = sent;
     machine = world.addClient(name, 1);
@@ -42,12 +51,16 @@ public final class ProgramClient implements TappedConnections.Tap {
     Connection.Dialer nodes = started.dialer();
     core =
         new ClientCore(
-            started.loops().getFirst(),
-            started.clock(),
-            started.entropy(),
-            (address, handler) -> nodes.dial(address, new TappedConnections(handler, this)),
-            started.steps(),
-            config);
+            new ClientCore.Dependencies(
+                started.loops().getFirst(),
+                started.clock(),
+                started.entropy(),
+                (address, handler) -> nodes.dial(address, new TappedConnections(handler, this)),
+                started.steps(),
+                _ -> {}),
+            config,
+            api,
+            Defects.ESCAPE);
   }
 
   public SimulatedMachine machine() {

@@ -5,6 +5,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.contract.Contract;
 import dev.gamut.contract.Plan;
@@ -363,16 +364,20 @@ final class SimulatedTarget implements Target {
       Loop loop = process.loops().getFirst();
       ClientCore client =
           new ClientCore(
-              loop,
-              process.clock(),
-              process.entropy(),
-              new RoundTripDialer(process.dialer()),
-              process.steps(),
+              new ClientCore.Dependencies(
+                  loop,
+                  process.clock(),
+                  process.entropy(),
+                  new RoundTripDialer(process.dialer()),
+                  process.steps(),
+                  _ -> {}),
               config(
                   IntStream.range(0, places.size())
                       .filter(index -> places.get(index).nodes().contains(process.machine()))
                       .findFirst()
-                      .orElseThrow()));
+                      .orElseThrow()),
+              ClientApi.NODE,
+              Defects.ESCAPE);
       new TableWorkers(
               new Surroundings(
                   client::submit,

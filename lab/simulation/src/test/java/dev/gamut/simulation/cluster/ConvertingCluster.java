@@ -33,6 +33,7 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.world.Loop;
 import java.util.List;
@@ -76,7 +77,9 @@ class ConvertingCluster {
     cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
     cluster.start();
     client = new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});
-    copier = new ProgramClient(world, "copier", ClientConfig.of(cluster.addresses()), _ -> {});
+    copier =
+        new ProgramClient(
+            world, "copier", ClientConfig.of(cluster.addresses()), ClientApi.NODE, _ -> {});
     setRoundTrip(200_000);
     world.runFor(5 * SECOND);
     create(LocksTable.spec().withReplicas(3));
