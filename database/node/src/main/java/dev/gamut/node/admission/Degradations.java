@@ -3,6 +3,7 @@ package dev.gamut.node.admission;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.Flag;
+import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import java.util.HashMap;
@@ -21,6 +22,11 @@ public final class Degradations {
 
   /// Signs of overload that are further apart are not of the same one.
   private static final long GAP_NANOS = BEGIN_NANOS / 2;
+
+  private static final Degradation SCANS_OFF = Degradation.NONE.withoutScans();
+
+  /// Maps the table of a global index to the indexed table, if that declares `scans=off`.
+  private Map<TableId, TableId> indexed = Map.of();
 
   private Map<TableId, Degradation> declared = Map.of();
   private Set<TableId> byFlag = Set.of();
@@ -44,6 +50,13 @@ public final class Degradations {
     }
     declared = changed;
     byFlag = flagged;
+    indexed = new HashMap<>();
+    for (Table table : catalog.tables().values()) {
+      GlobalIndex index = GlobalIndex.of(table.spec());
+      if (index != null && declared.getOrDefault(index.of(), Degradation.NONE).scansAreOff()) {
+        indexed.put(table.id(), index.of());
+      }
+    }
   }
 
   /// Hears how busy the node is, at every sample.
@@ -70,9 +83,11 @@ public final class Degradations {
 
   /// The services that a table gives up now.
   public Degradation of(TableId table) {
-    return declared.isEmpty() || !(isOverloaded || byFlag.contains(table))
-        ? Degradation.NONE
-        : declared.getOrDefault(table, Degradation.NONE);
+    if (declared.isEmpty()
+        || !(isOverloaded || byFlag.contains(indexed.getOrDefault(table, table)))) {
+      return Degradation.NONE;
+    }
+    return indexed.containsKey(table) ? SCANS_OFF : declared.getOrDefault(table, Degradation.NONE);
   }
 
   /// The tables that give something up now.

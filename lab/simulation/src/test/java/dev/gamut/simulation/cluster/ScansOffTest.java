@@ -2,17 +2,21 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Flag;
+import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableAlteration;
@@ -20,9 +24,11 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// `scans=off` applies to the queries of applications, and not to background jobs.
@@ -51,6 +57,20 @@ final class ScansOffTest {
     }
     cluster.convert(cluster.table("t").spec().withPartitions(2));
     assertNotNull(cluster.read("t", "k"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void queriesAreRejected(IndexSpec.Scope scope) {
+    create(TableSpec.consensus("t"));
+    createIndex(scope);
+    Call query =
+        new Call.Query("t", IndexRange.equalTo("i", List.of(1)), PageRequest.first(9), TERMS);
+    degrade(OFF);
+    Reply.Failed rejected = assertInstanceOf(Reply.Failed.class, cluster.call(query));
+    assertEquals(Failure.Reason.OVERLOADED, rejected.failure().reason());
+    degrade("scans=off");
+    assertInstanceOf(Reply.Queried.class, cluster.call(query));
   }
 
   private void create(TableSpec table) {
