@@ -19,6 +19,10 @@ final class LatencyTracker {
   /// Patience is so many times what the slowest of the asked usually takes.
   private static final int PATIENCE = 4;
 
+  /// Limits the effect of a past outage on the estimates. A retry only adds requests, so a more
+  /// distant replica still counts when it responds.
+  private static final double RETRY_NANOS_MAX = 2e9;
+
   private final Map<NodeId, Double> nanos = new TreeMap<>();
   private final long patienceNanosMin;
   private double budget = BUDGET_MAX;
@@ -56,7 +60,7 @@ final class LatencyTracker {
 
   /// It has not answered yet, and may never.
   void unresponsive(NodeId node, long forNanos) {
-    nanos.computeIfPresent(node, (_, old) -> Math.max(old * 2, (double) forNanos));
+    nanos.computeIfPresent(node, (_, old) -> Math.max(old, 2.0 * forNanos));
   }
 
   long speculativeRetryNanos() {
@@ -64,7 +68,7 @@ final class LatencyTracker {
     for (double each : nanos.values()) {
       quickest = Math.min(quickest, each);
     }
-    return Math.max(patienceNanosMin, (long) Math.min(quickest * PATIENCE, 1e12));
+    return Math.max(patienceNanosMin, (long) Math.min(quickest * PATIENCE, RETRY_NANOS_MAX));
   }
 
   /// One that has not been asked, when the budget has it.
