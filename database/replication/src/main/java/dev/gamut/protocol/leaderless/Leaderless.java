@@ -189,6 +189,7 @@ public final class Leaderless {
           consistencyCheck.keysRead(purpose, page);
       case LeaderlessEvent.TimerFired(LeaderlessTimer timer) -> timerFired(timer);
       case LeaderlessEvent.Converge() -> antiEntropy.exchangeNow();
+      case LeaderlessEvent.ConvergenceLogged(var writes) -> antiEntropy.convergenceLogged(writes);
       case LeaderlessEvent.PeerEnded(NodeId peer) -> {
         writing.ended(peer);
         reading.ended(peer);
@@ -250,7 +251,7 @@ public final class Leaderless {
         put.isRetry(),
         !put.name().isNone() && antiEntropy.leases().isGranted(),
         put.past(),
-        antiEntropy.converged(),
+        put.isRetry() ? antiEntropy.converged() : antiEntropy.common(),
         markers);
   }
 

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.gamut.base.HybridTime;
@@ -19,6 +20,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Quorums;
+import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -91,6 +93,50 @@ final class RetriedAddTest {
 
       assertNull(sites.read("t", "k"));
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPutWithoutAnAgeReplacesWhatItsSessionReadBeforeAFault(boolean restarts) {
+    putOldValue(1);
+    Call old = ConvertingCluster.put("t", "k", "old", ALWAYS);
+    ProgramClient reader = sites.warmClientsOf(List.of(new NodeId(1)), old).getFirst();
+    LinkProfile distant = new LinkProfile(2 * SECOND / 5, 0, 1L << 30, 1L << 26);
+    sites
+        .world
+        .network()
+        .between(sites.machine(new NodeId(2)), sites.machine(new NodeId(3)), distant);
+    for (int tenths = 2; tenths < 60; tenths += 1 + tenths / 4) {
+      ThreeSites.write(reader, old);
+      sites.world.runFor(tenths * SECOND / 10);
+      var cut = sites.cutFromPeers(new NodeId(3));
+      SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+      ReadTerms read = new ReadTerms(Level.session(), false, SECOND).in(session);
+      ThreeSites.expect(Reply.Read.class, reader, new Call.Get("t", Key.of("k"), read));
+      if (restarts) {
+        sites.restart(new NodeId(2));
+      }
+      sites.world.runFor(12 * SECOND);
+      Call other = ConvertingCluster.put("t", "x", "", ALWAYS);
+      ProgramClient writer = sites.warmClientsOf(List.of(new NodeId(2)), other).getFirst();
+      Call put = expiringPut(WriteTerms.within(10 * SECOND).in(session));
+      ThreeSites.write(writer, withoutAge(put, tenths));
+      sites.heal(cut);
+      sites.world.runFor(15 * SECOND);
+      assertNull(sites.read("t", "k"));
+    }
+  }
+
+  @Test
+  void marksOmitAnAddSoonAfterItConverges() {
+    putOldValue(1);
+    sites.world.runFor(3 * SECOND);
+    SessionMarks session = new SessionMarks(SessionToken.EMPTY);
+    ReadTerms read = new ReadTerms(Level.session(), false, SECOND).in(session);
+
+    ThreeSites.expect(Reply.Read.class, sites.client, new Call.Get("t", Key.of("k"), read));
+
+    assertEquals(SessionMark.NONE, session.markOf(session.latest()));
   }
 
   private static Call withoutAge(Call put, int number) {

@@ -14,6 +14,7 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.ReplicaIdentity.ReplicaMarker;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One process of a leaderless replica. Chooses the origin of its dots, and maintains the
@@ -30,8 +31,6 @@ import org.jspecify.annotations.Nullable;
 final class Incarnation {
   static final int ORIGINS_MAX = 8;
 
-  private static final long CONVERGED_INTERVAL_NANOS = 5_000_000_000L;
-
   private final ReplicaHost host;
   private final ReplicaMarker initial;
   private final boolean isFirst;
@@ -42,7 +41,6 @@ final class Incarnation {
   private long dotOrigin;
   private boolean isReleased;
   private Frontier converged;
-  private long nextConvergedNanos = Long.MIN_VALUE;
 
   /// Whether the log has every dot of [#dotOrigin], provided that the disk is current.
   private boolean isComplete;
@@ -93,16 +91,15 @@ final class Incarnation {
     return isReleased;
   }
 
-  /// Periodically logs the writes that every replica has. A retried add replaces them, and a node
-  /// that restarts in isolation could not determine them.
-  void recordConverged(Frontier writes) {
+  /// Logs the writes that every replica has. A retried add replaces them, and a node that restarts
+  /// in isolation could not determine them.
+  void recordConverged(Frontier writes, Consumer<Frontier> onDurable) {
     if (machine.rules().conflict() == ConflictPolicy.ADD_WINS
-        && host.monotonicNanos() >= nextConvergedNanos
         && !converged.coversAll(writes)
         && host.hasDiskSpace()) {
-      nextConvergedNanos = host.monotonicNanos() + CONVERGED_INTERVAL_NANOS;
       converged = converged.join(writes);
       log(false);
+      host.onceDurable(() -> onDurable.accept(writes));
     }
   }
 

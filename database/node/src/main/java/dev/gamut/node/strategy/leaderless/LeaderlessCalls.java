@@ -60,6 +60,7 @@ final class LeaderlessCalls {
   final QuorumSync sync;
   private final Consumer<NodeCall> firstTime;
   private final Supplier<Frontier> common;
+  private final Supplier<Frontier> implicit;
   private final Map<Long, Asked> asked = new LinkedHashMap<>();
   private List<NodeCall> early = new ArrayList<>();
   private boolean open;
@@ -90,6 +91,11 @@ final class LeaderlessCalls {
     this.firstTime = firstTime;
     // A delete on a handoff node knows only what the mark says, so it must omit nothing.
     this.common = () -> table.quorums().sloppy() ? Frontier.EMPTY : core.antiEntropy().common();
+    this.implicit =
+        () ->
+            table.quorums().sloppy()
+                ? Frontier.EMPTY
+                : core.antiEntropy().convergedWrites().implicit();
     this.descriptor = descriptor;
     this.machine = machine;
     this.table = machine.table();
@@ -100,7 +106,7 @@ final class LeaderlessCalls {
     this.sync = new QuorumSync(host, descriptor, machine, rounds, asked.keySet());
     this.terms = sync.follow(table, descriptor);
     this.scans = scans(descriptor);
-    this.receipts = new LeaderlessReceipts(host, descriptor, machine, expiry, this.common);
+    this.receipts = new LeaderlessReceipts(host, descriptor, machine, expiry, implicit);
   }
 
   private LeaderlessScans scans(PartitionDescriptor of) {
@@ -111,6 +117,7 @@ final class LeaderlessCalls {
         new LeaderlessScans.State(
             machine::applied,
             common,
+            implicit,
             () -> machine.rules().known(machine.seen()),
             () -> closed,
             machine.rules()));
@@ -122,7 +129,7 @@ final class LeaderlessCalls {
     rounds.reconfigure(LeaderlessRoles.members(table, next));
     terms = sync.follow(table, next);
     scans = scans(next);
-    receipts = new LeaderlessReceipts(host, next, machine, expiry, common);
+    receipts = new LeaderlessReceipts(host, next, machine, expiry, implicit);
   }
 
   /// Calls that come from now on are for other quorums.

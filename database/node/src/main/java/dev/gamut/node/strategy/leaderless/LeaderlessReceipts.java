@@ -26,13 +26,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The accounts of what callers of a leaderless replica were given; null for those who want none.
 ///
-/// @param common what every replica has seen, as far as is known: a session need not remember that
+/// @param implicit converged writes that session marks omit
 record LeaderlessReceipts(
     ReplicaHost host,
     PartitionDescriptor descriptor,
     LeaderlessStateMachine machine,
     Expiry expiry,
-    Supplier<Frontier> common) {
+    Supplier<Frontier> implicit) {
   /// @param answered those that counted
   @Nullable Receipt of(
       NodeCall call, Level.Kind level, List<NodeId> asked, List<NodeId> answered, Version version) {
@@ -91,7 +91,7 @@ record LeaderlessReceipts(
   private SessionMark markOf(NodeCall call, Item stored) {
     SessionMark seen = SessionMark.NONE;
     if (isOfSession(call)) {
-      Frontier everywhere = common.get();
+      Frontier everywhere = implicit.get();
       for (Item.Sibling sibling : stored.siblings()) {
         Dot dot = sibling.version().dot();
         seen = dot.sequence() <= everywhere.base(dot.origin()) ? seen : seen.and(dot);

@@ -136,7 +136,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     left = left.stream().filter(each -> machine.isAppliedAsLogged(each.sibling())).toList();
     core.setPermits(new WritePermits(this::writesMarkers, this::mayWrite));
     core.antiEntropy().restore(machine.sync());
-    core.antiEntropy().restoreConverged(incarnation.converged());
+    core.antiEntropy().convergedWrites().logged(incarnation.converged());
     core.start(machine.seen(), left, host.now(), effects);
     left = List.of();
     changes.begin();
@@ -426,7 +426,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
     // What expires in a copy, or in what is left of its table, nobody would hear of.
     collector.runMaintenance(!gate.isBeingFilled() && !gate.isReplaced());
-    incarnation.recordConverged(core.antiEntropy().common());
+    incarnation.recordConverged(
+        core.antiEntropy().converged(), all -> step(new LeaderlessEvent.ConvergenceLogged(all)));
     copying.runMaintenance();
     paxos.runMaintenance();
     moveTask.runMaintenance();

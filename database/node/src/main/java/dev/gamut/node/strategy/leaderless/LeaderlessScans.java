@@ -39,11 +39,13 @@ final class LeaderlessScans {
   ///
   /// @param seen what it has seen
   /// @param common what every replica has seen, as far as is known
-  /// @param known what of that its items show as superseded
+  /// @param implicit the writes that session marks omit
+  /// @param known which of its writes its items show as superseded
   /// @param isClosed whether it has ended, and its data may be gone
   record State(
       Supplier<Frontier> seen,
       Supplier<Frontier> common,
+      Supplier<Frontier> implicit,
       Supplier<Frontier> known,
       BooleanSupplier isClosed,
       MergeRules rules) {}
@@ -122,7 +124,7 @@ final class LeaderlessScans {
               levelOf(call),
               () -> List.of(host.self()),
               0,
-              () -> lastOf(state.seen().get(), state.common().get()),
+              () -> lastOf(state.seen().get(), state.implicit().get()),
               state.isClosed(),
               state.known().get()));
     }

@@ -52,7 +52,6 @@ public final class AntiEntropy {
   private Frontier seen = Frontier.EMPTY;
   private Frontier unlisted = Frontier.EMPTY;
   private Frontier common = Frontier.EMPTY;
-  private Frontier formerlyCommon = Frontier.EMPTY;
   private TombstoneHorizon horizon;
   private boolean moved;
 
@@ -62,6 +61,7 @@ public final class AntiEntropy {
   private UnaryOperator<HybridTime> floorLimit = UnaryOperator.identity();
   private long floorStatedNanos = Long.MIN_VALUE;
   private final MarkerLeases leases;
+  private final ConvergedWrites convergedWrites;
 
   private final CatchUp catching;
 
@@ -88,6 +88,7 @@ public final class AntiEntropy {
     this.clock = state.clock();
     this.floor = state.start().time();
     this.leases = new MarkerLeases(state, peers);
+    this.convergedWrites = new ConvergedWrites(state, peers.values());
     meetPeers();
     this.horizon = newBarrier();
     this.catching = new CatchUp(state, peers);
@@ -168,14 +169,25 @@ public final class AntiEntropy {
     return common;
   }
 
-  /// Returns [#common], together with the writes that every replica had before a restart.
+  /// Returns [#common], together with the writes that a peer or an earlier process has logged as
+  /// such.
   public Frontier converged() {
-    return formerlyCommon.isEmpty() ? common : common.join(formerlyCommon);
+    return common.join(convergedWrites.known());
   }
 
-  /// Sets the writes that earlier processes recorded as [#common].
-  public void restoreConverged(Frontier writes) {
-    formerlyCommon = writes;
+  public ConvergedWrites convergedWrites() {
+    return convergedWrites;
+  }
+
+  /// Reports durably logged [#converged] writes in the next exchange.
+  public void convergenceLogged(Frontier writes) {
+    convergedWrites.logged(writes);
+    for (PeerState peer : peers.values()) {
+      if (!convergedWrites.reportTo(peer).isEmpty()) {
+        peer.resendFrontier();
+        state.ensure(LeaderlessTimer.EXCHANGE, config.nextExchange(state.nowNanos()));
+      }
+    }
   }
 
   /// Returns the dots whose tombstones can be collected. Every replica has all writes that were
@@ -244,6 +256,7 @@ public final class AntiEntropy {
     boolean isFirst = moved && !peer.isResponsive();
     boolean isBack = isSilent(from, peer);
     peer.contacted(told.frontier(), state.now());
+    convergedWrites.received(peer, told.converged());
     if (told.grantsLease()) {
       leases.received(from);
     }
@@ -362,6 +375,7 @@ public final class AntiEntropy {
       common = all;
       state.add(new LeaderlessEffect.SeenByAll(all));
     }
+    convergedWrites.update(common);
     // A retiring handoff node states no clock floor, and takes writes again if its move is
     // canceled.
     if (leaver == null
@@ -444,7 +458,9 @@ public final class AntiEntropy {
     // With the highest unlisted dots, so that tombstones wait until all replicas have the others.
     Frontier reported = seen.join(unlisted);
     if (peer.sendFrontier(reported, stated, idle, state.now())) {
-      state.send(to, new LeaderlessMessage.FrontierUpdate(reported, stated, leases.grant()));
+      Frontier logged = convergedWrites.reportTo(peer);
+      state.send(
+          to, new LeaderlessMessage.FrontierUpdate(reported, stated, leases.grant(), logged));
     }
   }
 

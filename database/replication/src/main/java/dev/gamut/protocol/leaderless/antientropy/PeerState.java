@@ -13,6 +13,9 @@ final class PeerState {
 
   final boolean replica;
 
+  /// Its latest report for [ConvergedWrites].
+  Frontier converged = Frontier.EMPTY;
+
   /// What it has told; grows only.
   private Frontier seen = Frontier.EMPTY;
 

@@ -38,8 +38,7 @@ public final class LeaderlessCodec {
       case LeaderlessMessage.ItemResponse(long id, Item item) -> item.write(out.u8(7).varint(id));
       case LeaderlessMessage.Repair(long id, TransferredItem transferred) ->
           transferred.write(out.u8(8).varint(id));
-      case LeaderlessMessage.FrontierUpdate(Frontier frontier, var floor, boolean grants) ->
-          frontier.write(out.u8(grants ? 9 : 30).i64(floor.value()));
+      case LeaderlessMessage.FrontierUpdate update -> writeFrontier(out, update);
       case LeaderlessMessage.Fetch(long id, Frontier wanted, int bytesMax) ->
           wanted.write(out.u8(10).varint(id).i32(bytesMax));
       case LeaderlessMessage.Fetched(long id, List<TransferredItem> items) ->
@@ -91,7 +90,7 @@ public final class LeaderlessCodec {
           case 6 -> new LeaderlessMessage.ItemRequest(in.varint(), in.bytes());
           case 7 -> new LeaderlessMessage.ItemResponse(in.varint(), Item.read(in));
           case 8 -> new LeaderlessMessage.Repair(in.varint(), TransferredItem.read(in));
-          case 9, 30 -> readFrontierIs(in, kind == 9);
+          case 9, 30 -> readFrontier(in, kind == 30);
           case 10 -> readFetch(in);
           case 11 -> new LeaderlessMessage.Fetched(in.varint(), in.list(4, TransferredItem::read));
           case 12, 23 ->
@@ -139,10 +138,21 @@ public final class LeaderlessCodec {
     return new LeaderlessMessage.MerkleTreeResponse(id, built, groups);
   }
 
-  private static LeaderlessMessage readFrontierIs(ByteReader in, boolean grantsLease)
+  private static void writeFrontier(ByteWriter out, LeaderlessMessage.FrontierUpdate update) {
+    boolean isExtended = !update.grantsLease() || !update.converged().isEmpty();
+    update.frontier().write(out.u8(isExtended ? 30 : 9).i64(update.floor().value()));
+    if (isExtended) {
+      update.converged().write(out.bool(update.grantsLease()));
+    }
+  }
+
+  private static LeaderlessMessage readFrontier(ByteReader in, boolean isExtended)
       throws MalformedException {
     HybridTime floor = new HybridTime(in.i64());
-    return new LeaderlessMessage.FrontierUpdate(Frontier.read(in), floor, grantsLease);
+    Frontier seen = Frontier.read(in);
+    return isExtended
+        ? new LeaderlessMessage.FrontierUpdate(seen, floor, in.bool(), Frontier.read(in))
+        : new LeaderlessMessage.FrontierUpdate(seen, floor);
   }
 
   private static LeaderlessMessage readFetch(ByteReader in) throws MalformedException {

@@ -153,6 +153,9 @@ public sealed interface LeaderlessEvent {
 
   record TimerFired(LeaderlessTimer timer) implements LeaderlessEvent {}
 
+  /// This replica has durably recorded that every replica has these writes.
+  record ConvergenceLogged(Frontier writes) implements LeaderlessEvent {}
+
   /// A hint that the process of another replica's node has ended: nobody needs to wait for it.
   record PeerEnded(NodeId peer) implements LeaderlessEvent {}
 }

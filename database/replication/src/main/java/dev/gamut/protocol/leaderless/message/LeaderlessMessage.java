@@ -99,10 +99,12 @@ public sealed interface LeaderlessMessage {
   /// @param floor of a replica, the latest stamp that it has taken; of a handoff node, what is
   ///   earlier than everything it will stamp
   /// @param grantsLease see `MarkerLeases`; false requires cluster version 1
-  record FrontierUpdate(Frontier frontier, HybridTime floor, boolean grantsLease)
+  /// @param converged see `ConvergedWrites`; empty before cluster version 1
+  record FrontierUpdate(
+      Frontier frontier, HybridTime floor, boolean grantsLease, Frontier converged)
       implements LeaderlessMessage {
     public FrontierUpdate(Frontier frontier, HybridTime floor) {
-      this(frontier, floor, true);
+      this(frontier, floor, true, Frontier.EMPTY);
     }
   }
 

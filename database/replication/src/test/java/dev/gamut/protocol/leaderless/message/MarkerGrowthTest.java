@@ -169,11 +169,13 @@ final class MarkerGrowthTest {
 
   @Test
   void aFrontierWithoutALeaseHasItsGoldenBytes() throws MalformedException {
-    var update = new LeaderlessMessage.FrontierUpdate(Frontier.EMPTY, new HybridTime(1), false);
+    var update =
+        new LeaderlessMessage.FrontierUpdate(
+            Frontier.EMPTY, new HybridTime(1), false, Frontier.ofRange(2, 1, 7));
     ByteWriter out = new ByteWriter();
     LeaderlessCodec.write(out, update);
     Bytes encoded = out.take();
-    assertEquals("1e010000000000000000", encoded.toHex());
+    assertEquals("1e010000000000000000" + "00" + "0102010006", encoded.toHex());
     assertEquals(update, LeaderlessCodec.read(new ByteReader(encoded)));
   }
 
