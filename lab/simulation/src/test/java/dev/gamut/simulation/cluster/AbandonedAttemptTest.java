@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -10,14 +11,19 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
+import dev.gamut.simulation.world.MessageFormat;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import java.util.List;
@@ -89,6 +95,39 @@ final class AbandonedAttemptTest {
     Call put = new Call.Put("t", Key.of("k"), Value.text("v"), ALWAYS, SECOND / 10);
 
     write(clients.getFirst(), new Call.Named(put, ID, AttemptAge.repeated(SECOND / 5)));
+  }
+
+  /// The handoff node waits for its read, while the replicas could collect the retry's marker.
+  @ParameterizedTest
+  @CsvSource({"0", "3", "6"})
+  void anAddThatWaitsOnAHandoffNodeDoesNotReturnAfterItWasReplaced(int tenths) {
+    create(new Quorums(3, 1, true, ConflictPolicy.ADD_WINS));
+    sites.world.runFor(tenths * SECOND / 10);
+    ProgramClient abandoning = sites.warmClientsOf(nodes.subList(3, 4), put("x", "")).getFirst();
+    WireFormat format = new WireFormat(_ -> true);
+    sites
+        .world
+        .network()
+        .dropFrames(
+            frame ->
+                format.split(MessageFormat.Traffic.PEER, frame).stream()
+                    .anyMatch(message -> message.type().equals("ItemResponse")));
+    Call call = new Call.Put("t", Key.of("k"), Value.text("repeated"), ALWAYS, 10 * SECOND);
+
+    abandoning.submit(new Call.Named(call, ID, AttemptAge.first(0)), _ -> {});
+    sites.world.runFor(SECOND / 4);
+    NetworkPartition _ =
+        sites.world.network().partition(List.of(abandoning.machine()), machines(nodes));
+    write(clients.get(1), new Call.Named(call, ID, AttemptAge.repeated(SECOND / 5)));
+    write(clients.get(1), put("k", "later"));
+
+    Call get = new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), false, SECOND));
+    for (int i = 0; i < 200; i++) {
+      sites.world.runFor(SECOND / 20);
+      ProgramClient client = clients.get(i % 3);
+      Item item = requireNonNull(ThreeSites.expect(Reply.Read.class, client, get).item());
+      assertEquals("later", item.single().value().asText());
+    }
   }
 
   private void create(Quorums quorums) {

@@ -5,8 +5,10 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Move;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
@@ -68,6 +70,23 @@ final class CallPreparation {
         name ->
             !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
                 || machine.sequences().mayBeUsed(name));
+  }
+
+  /// Makes the replicas retain their new markers until a put on this handoff node has ended.
+  NodeCall retainingMarkers(NodeCall call) {
+    return !machine.rules().replica()
+            && machine.rules().keepsSiblings()
+            && call.request().operation() instanceof Operation.Put
+        ? new HoldingCall(call, core.antiEntropy().floorHolds().add(call.deadlineNanos()))
+        : call;
+  }
+
+  private record HoldingCall(NodeCall call, Runnable release) implements DelegatingCall {
+    @Override
+    public void answer(Result result, @Nullable Receipt receipt) {
+      release.run();
+      call.answer(result, receipt);
+    }
   }
 
   /// Returns whether a call must wait, and if so, starts its preparation.

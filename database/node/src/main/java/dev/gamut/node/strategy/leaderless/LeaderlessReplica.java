@@ -223,7 +223,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   @Override
   public void handle(NodeCall call) {
-    batcher.handle(call, () -> dispatch(call));
+    NodeCall held = preparation.retainingMarkers(call);
+    batcher.handle(held, () -> dispatch(held));
   }
 
   private void dispatch(NodeCall call) {

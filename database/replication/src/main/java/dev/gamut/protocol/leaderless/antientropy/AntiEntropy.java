@@ -60,6 +60,7 @@ public final class AntiEntropy {
 
   private UnaryOperator<HybridTime> floorLimit = UnaryOperator.identity();
   private long floorStatedNanos = Long.MIN_VALUE;
+  private final FloorHolds floorHolds = new FloorHolds();
   private final MarkerLeases leases;
   private final ConvergedWrites convergedWrites;
 
@@ -202,6 +203,10 @@ public final class AntiEntropy {
     return floorStatedNanos >= nanos;
   }
 
+  public FloorHolds floorHolds() {
+    return floorHolds;
+  }
+
   public MarkerLeases leases() {
     return leases;
   }
@@ -300,8 +305,11 @@ public final class AntiEntropy {
       clock.knows();
     } else if (clock.excessMillis(time, state.now()) <= 0) {
       clock.adopt(time);
-      state.add(
-          new LeaderlessEffect.Log(new LogRecord.ClockFloor(time), new Continuation.Floor(time)));
+      HybridTime next = clock.isBehind() ? time : floorHolds.limit(time, state.nowNanos());
+      if (next.compareTo(floor) > 0) {
+        state.add(
+            new LeaderlessEffect.Log(new LogRecord.ClockFloor(next), new Continuation.Floor(next)));
+      }
     }
   }
 
