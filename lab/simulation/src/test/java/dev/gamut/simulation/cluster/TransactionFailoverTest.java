@@ -36,7 +36,7 @@ final class TransactionFailoverTest {
     cluster.world.runFor(10 * SECOND);
     ThreeSites.write(cluster.client, transaction("before"));
     cluster.world.runFor(SECOND);
-    Call during = named(cluster, "during");
+    Call during = named(cluster, transaction("during"));
     var _ = cluster.isolate(new NodeId(node));
     ThreeSites.write(cluster.client, during);
   }
@@ -49,7 +49,8 @@ final class TransactionFailoverTest {
     cluster.setRoundTrip(SECOND / 100);
     cluster.world.runFor(10 * SECOND);
     ThreeSites.write(cluster.client, transaction("before"));
-    List<Call> calls = IntStream.range(0, 20).mapToObj(i -> named(cluster, i + "-")).toList();
+    List<Call> calls =
+        IntStream.range(0, 20).mapToObj(i -> named(cluster, transaction(i + "-"))).toList();
     List<Reply> replies = new ArrayList<>();
     for (Call call : calls) {
       cluster.client.submit(call, replies::add);
@@ -67,7 +68,7 @@ final class TransactionFailoverTest {
     TableSpec spec = TableSpec.consensus("t").withPartitions(3).withReplicas(3);
     cluster.create(spec);
     ThreeSites.write(cluster.client, transaction("before"));
-    Call during = named(cluster, "during");
+    Call during = named(cluster, transaction("during"));
     List<Call> locks = new ArrayList<>();
     cluster.workerReplies =
         (call, reply) -> {
@@ -86,22 +87,39 @@ final class TransactionFailoverTest {
     ThreeSites.write(cluster.client, during);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransactionOutlastsAStallOfMoreThanHalfItsTimeout(boolean isNamed) {
+    ThreeSites cluster = new ThreeSites();
+    cluster.create(TableSpec.consensus("t").withPartitions(3).withReplicas(1));
+    for (NodeId node : cluster.nodes()) {
+      cluster.world.runFor(10 * SECOND);
+      Call call = isNamed ? named(cluster, transaction("k", 3 * SECOND)) : transaction("k");
+      ThreeSites.write(cluster.client, transaction("before"));
+      cluster.machine(node).pause((isNamed ? 17 : 35) * SECOND / 10);
+      ThreeSites.write(cluster.client, call);
+    }
+  }
+
   /// With the caller's own ID, the client cannot start the transaction again after an abort.
-  private static Call named(ThreeSites cluster, String prefix) {
+  private static Call named(ThreeSites cluster, Call transaction) {
     var granted = (Reply.Granted) cluster.call(new Call.GrantClient(3_600_000, TIMEOUT_NANOS));
-    return new Call.Named(
-        transaction(prefix), new OperationId(granted.client(), 1, 1, granted.expires()));
+    return new Call.Named(transaction, new OperationId(granted.client(), 1, 1, granted.expires()));
   }
 
   private static Call transaction(String prefix) {
+    return transaction(prefix, TIMEOUT_NANOS);
+  }
+
+  private static Call transaction(String prefix, long timeoutNanos) {
     return new Call.Transact(
         IntStream.range(0, 12)
             .mapToObj(i -> Key.of(prefix + i))
             .map(
                 key ->
-                    new Call.Put("t", key, Value.text("v"), new Condition.Always(), TIMEOUT_NANOS))
+                    new Call.Put("t", key, Value.text("v"), new Condition.Always(), timeoutNanos))
             .map(Call.Part::of)
             .toList(),
-        WriteTerms.within(TIMEOUT_NANOS));
+        WriteTerms.within(timeoutNanos));
   }
 }

@@ -228,6 +228,9 @@ final class TransactionCalls {
     private static final long SHORT_NANOS = 20_000_000;
     private static final long NANOS_MAX = 250_000_000;
 
+    /// Suffices for an attempt, because the coordinator shortens its waits to fit the deadline.
+    private static final long ATTEMPT_NANOS = 1_000_000_000;
+
     private final Asked asked;
     private final Reply reply;
 
@@ -236,14 +239,14 @@ final class TransactionCalls {
       this.reply = reply;
     }
 
-    /// Where less time is left than the last try took, there is no further one: it would end in
-    /// doubt.
+    /// Schedules another attempt, unless it would probably time out with an unknown outcome.
     void begin(long lastBeganNanos) {
       long now = dispatcher.now();
       long taken = now - (asked.deadlineNanos() - asked.call().timeoutNanos());
       long ceiling = Math.clamp(taken / 4, SHORT_NANOS, NANOS_MAX);
       long until = now + dispatcher.channels().backoff().delayNanos(Integer.MAX_VALUE) % ceiling;
-      if (until + Math.max(SHORT_NANOS, now - lastBeganNanos) >= asked.deadlineNanos()) {
+      long enough = dispatcher.channels().withRoundTrips(ATTEMPT_NANOS, 6);
+      if (until + Math.clamp(now - lastBeganNanos, SHORT_NANOS, enough) >= asked.deadlineNanos()) {
         asked.answer(reply);
       } else {
         dispatcher.queue().set(this, until);

@@ -45,6 +45,9 @@ final class PendingTransaction {
   /// The time for all attempts, which covers a leader election in a participant.
   private static final long FAILOVER_NANOS = 3_000_000_000L;
 
+  /// The part of the caller's timeout that is reserved for logging and reporting the decision.
+  private static final long DECISION_NANOS = 1_000_000_000;
+
   private static final long RETRY_NANOS = 20_000_000;
 
   private static final Result TOO_MANY =
@@ -218,7 +221,9 @@ final class PendingTransaction {
     untilNanos =
         Math.min(
             home.host.monotonicNanos() + home.host.withRoundTrips(budgetNanos, isOutage ? 6 : 12),
-            halfOfTheTimeLeft());
+            Math.max(
+                halfOfTheTimeLeft(),
+                first.deadlineNanos() - home.host.withRoundTrips(DECISION_NANOS, 4)));
     awaited.addAll(parts.keySet());
     // One that is led here may answer much later: once all replicas have what a table wants so.
     timeUp = home.host.loop().schedule(untilNanos, this::timeIsUp);
@@ -319,7 +324,8 @@ final class PendingTransaction {
     List<Step> steps = parts.getOrDefault(partition, List.of());
     return Outcome.Aborted.unavailable(
         steps.isEmpty() ? -1 : steps.getFirst().number(),
-        trouble == null
+        // A redirect means that the request could not be forwarded to the leader.
+        trouble == null || trouble.leader() != null
             ? Text.format("its partition %s did not respond in time", partition)
             : trouble.message());
   }

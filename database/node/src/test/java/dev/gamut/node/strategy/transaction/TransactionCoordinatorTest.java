@@ -246,6 +246,7 @@ final class TransactionCoordinatorTest {
 
   @Test
   void onlyTheFirstTransactionOfAnOutageWaitsForAnElection() {
+    whenPrepared = Refusals.notLeader(new NodeId(2)); // A redirect is not reported as the cause.
     commit();
     loop.pass(3_001_000_000L);
     log.removeLast().answer(new Result.Written(SILENT), null);
@@ -317,7 +318,6 @@ final class TransactionCoordinatorTest {
     assertEquals(1, asked.size());
   }
 
-  /// Else it could be committed when it is asked for again, without those who have forgotten it.
   @Test
   void aCollisionDoesNotSlowDownTransactionsWithOtherKeys() {
     whenPrepared = LockQueue.COLLISION;
