@@ -105,9 +105,24 @@ final class EndChecks {
               .filter(other -> other.encodedKey.equals(wanted.encodedKey))
               .anyMatch(delete -> delete.supersedesAny(wanted));
       assertTrue(
-          !wanted.acknowledged || isSeen || !replica.filled(wanted.encodedKey).siblings().isEmpty(),
+          !wanted.acknowledged
+              || isSeen
+              || !replica.filled(wanted.encodedKey).siblings().isEmpty()
+              || (!replica.writesMarkers && isCompactedByDuplicate(wanted, writes)),
           () -> wanted.dots + " is gone, and no delete had seen it");
     }
+  }
+
+  /// In the log format of 0.5.0, an add replaces eight or more equal values even if it is a retry.
+  /// A delete of its first attempt then removes them all. Cluster version 1 corrects this.
+  private static boolean isCompactedByDuplicate(Wanted add, Collection<Wanted> writes) {
+    List<Wanted> adds =
+        writes.stream()
+            .filter(each -> !each.isDelete() && each.encodedKey.equals(add.encodedKey))
+            .toList();
+    return adds.stream()
+        .filter(each -> each.dots.size() > 1 && each.supersedesAny(add))
+        .anyMatch(duplicate -> adds.stream().filter(duplicate::supersedesAny).count() >= 8);
   }
 
   private static boolean isSuperseded(Wanted wanted, Collection<Wanted> writes) {
