@@ -64,7 +64,7 @@ record TimeLimit(long roundTripNanos, long partitions) {
     long rows =
         call.reads(Request.Path.COUNT) && call.result().isOk()
             ? Long.parseLong(call.result().token())
-            : call.result().items().size();
+            : call.result().items().size() + call.result().discardedRows();
     return rows / PAGE_ROWS + partitions;
   }
 

@@ -10,8 +10,14 @@ import org.jspecify.annotations.Nullable;
 ///   without an item share the result's status, and are absent if that is `OK`
 /// @param session the session token after the call, or null if the response has none
 /// @param token the result that [Request] describes for this call, or empty
+/// @param discardedRows the number of rows that a read received before it failed
 public record Result(
-    Status status, String message, List<Item> items, @Nullable String session, String token) {
+    Status status,
+    String message,
+    List<Item> items,
+    @Nullable String session,
+    String token,
+    int discardedRows) {
   /// The result of a request that an interface cannot express.
   public static final Result UNSUPPORTED = of(Status.UNSUPPORTED, "");
 
@@ -45,6 +51,12 @@ public record Result(
     }
   }
 
+  /// Creates a result without discarded rows.
+  public Result(
+      Status status, String message, List<Item> items, @Nullable String session, String token) {
+    this(status, message, items, session, token, 0);
+  }
+
   /// Returns a result without items.
   public static Result of(Status status, String message) {
     return new Result(status, message, List.of(), null, "");
@@ -66,7 +78,12 @@ public record Result(
 
   /// Returns a copy with a session token.
   public Result inSession(@Nullable String next) {
-    return new Result(status, message, items, next, token);
+    return new Result(status, message, items, next, token, discardedRows);
+  }
+
+  /// Returns a copy of this failure that records how many rows preceded it.
+  public Result afterRows(int rows) {
+    return new Result(status, message, items, session, token, rows);
   }
 
   /// Returns a copy in which the status of the request and of every item is replaced.
@@ -83,7 +100,7 @@ public record Result(
                         item.receipt,
                         item.before))
             .toList();
-    return new Result(change.apply(status), message, changed, session, token);
+    return new Result(change.apply(status), message, changed, session, token, discardedRows);
   }
 
   /// Returns whether the request as a whole succeeded.

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
 import dev.gamut.contract.history.Exchange;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,14 @@ final class TimeLimitTest {
     assertLimit(7_000, () -> script.readAll(Request.Path.SCAN, ""));
     assertLimit(14_000, () -> script.readAll(Request.Path.COUNT, "20"));
     assertLimit(14_000, () -> script.readAll(Request.Path.SNAPSHOT, ""));
+  }
+
+  @Test
+  void aFailedReadHasTimeForThePagesThatItReceived() {
+    var feed = new Request.Read("t", Request.Path.FEED, List.of(), "", "", 0, null);
+    Result gone = Result.of(Status.GONE, "");
+    assertLimit(14_000, () -> script.add(feed, gone, null));
+    assertLimit(21_000, () -> script.add(feed, gone.afterRows(20).inSession(""), null));
   }
 
   @Test

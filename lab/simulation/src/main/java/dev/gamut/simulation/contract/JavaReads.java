@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.client.ChangeEvent;
 import dev.gamut.client.Changes;
 import dev.gamut.client.Gamut;
+import dev.gamut.client.GamutException;
 import dev.gamut.client.Row;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.SnapshotSplit;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +50,7 @@ record JavaReads(Gamut gamut, Duration deadline) {
           Replies.ofKeys(read.keys(), gamut.call(new Call.Get(table, keys.getFirst(), terms)));
       case BATCH -> Replies.ofKeys(read.keys(), gamut.call(new Call.GetMany(table, keys, terms)));
       case SCAN -> pages(page -> new Call.Scan(table, Keys.range(read.argument()), page, terms));
-      case COUNT -> {
-        Result rows = scan(table, terms);
-        yield rows.isOk() ? Result.ok(List.of(), "" + rows.items().size()) : rows;
-      }
+      case COUNT -> count(scan(table, terms));
       case QUERY ->
           pages(
               page ->
@@ -104,7 +103,7 @@ record JavaReads(Gamut gamut, Duration deadline) {
         reply = new Reply.Page(queried.rows(), queried.resume());
       }
       if (!(reply instanceof Reply.Page page)) {
-        return Replies.failure(reply);
+        return Replies.failure(reply).afterRows(items.size());
       }
       page.rows().forEach(row -> items.add(Replies.row(row.key(), row.item().siblings())));
       resume = page.resume();
@@ -113,17 +112,30 @@ record JavaReads(Gamut gamut, Duration deadline) {
   }
 
   private Result snapshot(String table) {
-    return Result.ok(items(snapshotRows(table)), "");
+    return collect(rows -> readSnapshot(table, rows));
   }
 
-  List<Row> snapshotRows(String table) {
-    List<Row> rows = new ArrayList<>();
+  void readSnapshot(String table, List<Row> rows) {
     try (Snapshot snapshot = gamut.snapshot(table)) {
       for (SnapshotSplit split : snapshot.splits(table)) {
         gamut.read(split).forEach(rows::add);
       }
     }
-    return rows;
+  }
+
+  /// Runs a read that adds its rows to a list as they arrive, so that a failure can count them.
+  static Result collect(Consumer<List<Row>> read) {
+    List<Row> rows = new ArrayList<>();
+    try {
+      read.accept(rows);
+      return Result.ok(items(rows), "");
+    } catch (GamutException e) {
+      return Replies.failure(e).afterRows(rows.size());
+    }
+  }
+
+  static Result count(Result rows) {
+    return rows.isOk() ? Result.ok(List.of(), "" + rows.items().size()) : rows;
   }
 
   static List<Result.Item> items(List<Row> rows) {
@@ -148,7 +160,9 @@ record JavaReads(Gamut gamut, Duration deadline) {
           wait = deadline.dividedBy(2);
         }
       }
+    } catch (GamutException e) {
+      return Replies.failure(e).afterRows(items.size());
     }
-    return Result.of(Status.UNAVAILABLE, "the feed did not catch up");
+    return Result.of(Status.UNAVAILABLE, "the feed did not catch up").afterRows(items.size());
   }
 }

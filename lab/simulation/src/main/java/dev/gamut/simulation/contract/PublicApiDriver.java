@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends every second request through the classes that applications use, such as [Table] and
@@ -99,13 +100,10 @@ public final class PublicApiDriver implements Driver {
       case SCAN ->
           read.argument().contains("-")
               ? Result.UNSUPPORTED
-              : pages(table.scan(prefix(read.argument())).with(options));
-      case COUNT -> Result.ok(List.of(), "" + table.scan().with(options).stream().count());
-      case QUERY ->
-          Result.ok(
-              JavaReads.items(
-                  table.query(read.argument()).equalTo(1).with(options).stream().toList()),
-              "");
+              : JavaReads.collect(
+                  rows -> readPages(table.scan(prefix(read.argument())).with(options), rows));
+      case COUNT -> JavaReads.count(collect(table.scan().with(options).stream()));
+      case QUERY -> collect(table.query(read.argument()).equalTo(1).with(options).stream());
       default -> Result.UNSUPPORTED;
     };
   }
@@ -118,14 +116,17 @@ public final class PublicApiDriver implements Driver {
     return parts.length == 1 ? KeyRange.prefix(text) : KeyRange.within(parts[0], parts[1]);
   }
 
-  private static Result pages(Scan<Row> scan) {
+  private static Result collect(Stream<Row> stream) {
+    return JavaReads.collect(rows -> stream.forEachOrdered(rows::add));
+  }
+
+  private static void readPages(Scan<Row> scan, List<Row> rows) {
     Scan.Page<Row> page = scan.page(JavaReads.PAGE_ROWS);
-    List<Row> rows = new ArrayList<>(page.items());
+    rows.addAll(page.items());
     while (page.next().isPresent()) {
       page = scan.page(JavaReads.PAGE_ROWS, page.next().orElseThrow());
       rows.addAll(page.items());
     }
-    return Result.ok(JavaReads.items(rows), "");
   }
 
   private Result write(Request.Write write, Function<String, Table> tables) {

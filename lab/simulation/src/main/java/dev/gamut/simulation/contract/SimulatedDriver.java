@@ -112,13 +112,13 @@ final class SimulatedDriver implements Driver {
   }
 
   private Result send(Request request) {
+    List<Row> rows = new ArrayList<>();
     try {
       if (request instanceof Request.Read read
           && read.path() == Request.Path.SNAPSHOT
           && !read.argument().isEmpty()) {
-        List<Row> rows =
-            new JavaReads(client().commands().gamut(), options.deadline())
-                .snapshotRows(read.table());
+        new JavaReads(client().commands().gamut(), options.deadline())
+            .readSnapshot(read.table(), rows);
         String id = node + "-" + backups.size();
         backups.put(id, new MemoryBackup(read.table(), rows));
         return Result.ok(JavaReads.items(rows), id);
@@ -139,7 +139,7 @@ final class SimulatedDriver implements Driver {
                 process.machine().world().wallMillis());
       }
     } catch (GamutException e) {
-      return Replies.failure(e);
+      return Replies.failure(e).afterRows(rows.size());
     }
     if (request instanceof Request.Command command) {
       announceForce(command);

@@ -79,6 +79,30 @@ final class SimulatedDriverTest {
     assertEquals(Status.UNAVAILABLE, export.getFirst().status());
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"SCAN", "COUNT", "EXPORT", "FEED"})
+  void aFailedReadReportsTheRowsThatItReceived(Path path) {
+    world.runFor(10 * SECOND);
+    var options = Map.of("partitions", "6", "replicas", "1", "changes", "1h");
+    assertTrue(command("n1", Verb.CREATE, options).isOk());
+    for (int i = 0; i < 100; i++) {
+      var put = new Request.Mutation("k" + i, Request.Action.PUT, "{}", Request.Guard.NONE, "", 0);
+      call("n1", new Request.Write("t", Request.Form.SINGLE, List.of(put), 0, null, null));
+    }
+    assertTrue(read(path, "").isOk());
+    long start = world.nowNanos();
+    assertEquals(0, read(path, "").discardedRows());
+    long nanos = world.nowNanos() - start;
+    // The driver alternates between two APIs, and the interrupted read must use the measured one.
+    assertTrue(read(path, "").isOk());
+    var results = start("n1", new Request.Read("t", path, List.of(), "", "", 0, null));
+    world.runFor(nanos * 2 / 3);
+    var _ = isolate("c-n1");
+
+    assertTrue(world.runUntil(() -> !results.isEmpty(), world.nowNanos() + 120 * SECOND));
+    assertTrue(results.getFirst().discardedRows() > 0, results::toString);
+  }
+
   private NetworkPartition isolate(String node) {
     var isolated = world.machines().stream().filter(each -> each.name().endsWith(node)).toList();
     var others = world.machines().stream().filter(each -> !isolated.contains(each)).toList();
