@@ -7,7 +7,8 @@ import dev.gamut.base.MalformedException;
 /// @param ageNanos if earlier attempts may have taken effect, the time since the first of them was
 ///   sent; 0 for a first attempt
 /// @param transitNanos of the first attempt at a write that counts again if it is carried out
-///   twice, for how long it may have been on its way: at least 1. 0 for any other
+///   twice, for how long it may have been on its way: at least 1. Nodes also set it for a delayed
+///   attempt to acquire a lock. 0 for any other
 /// @param isOfSite whether all went to replicas of one site, so that no other site can have carried
 ///   the write out
 /// @param isDelayed whether this attempt was in transit for so long that the client may have sent
@@ -29,6 +30,11 @@ public record Attempts(long ageNanos, long transitNanos, boolean isOfSite, boole
           "invalid request age: " + ageNanos + " ns, " + transitNanos + " in transit");
     }
     return new Attempts(ageNanos, transitNanos, isOfSite);
+  }
+
+  /// Returns these attempts with a transit time, so that later delays are added to it.
+  Attempts timed() {
+    return new Attempts(ageNanos, Math.max(1, transitNanos), isOfSite, isDelayed);
   }
 
   /// The same some time later.

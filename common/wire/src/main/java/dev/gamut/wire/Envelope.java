@@ -211,6 +211,11 @@ public record Envelope(
         passOn);
   }
 
+  /// Returns this envelope with [Attempts#timed] attempts.
+  Envelope timed() {
+    return with(requestId, remainingNanos, attempts.timed(), passOn);
+  }
+
   /// The same request in the name of a user that is known by its connection.
   public Envelope inNameOf(String user) {
     return new Envelope(

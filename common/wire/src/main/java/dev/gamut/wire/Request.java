@@ -3,6 +3,7 @@ package dev.gamut.wire;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.lock.LockRequest;
 
 /// One operation on its way to a node.
 public record Request(Envelope envelope, Operation operation) {
@@ -20,7 +21,11 @@ public record Request(Envelope envelope, Operation operation) {
   public Request late(long nanos, long earlierNanos) {
     boolean isOvertaken =
         operation.isUnconditionalWrite() && earlierNanos + nanos >= SENT_AGAIN_NANOS;
-    return new Request(envelope.late(nanos, isOvertaken), operation);
+    Envelope sent =
+        operation instanceof Operation.OfLocks(LockRequest.Acquire unused)
+            ? envelope.timed()
+            : envelope;
+    return new Request(sent.late(nanos, isOvertaken), operation);
   }
 
   /// Returns another operation in the same envelope.

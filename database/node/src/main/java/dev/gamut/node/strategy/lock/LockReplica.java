@@ -6,6 +6,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
 import dev.gamut.model.lock.LockRequest;
@@ -52,8 +53,13 @@ public final class LockReplica extends WrappedReplica {
   private final LockTable locks;
   private final LeaseCountdown leases = new LeaseCountdown();
   private final ParkedCalls parked = new ParkedCalls();
-  private final WithdrawnClaims withdrawn = new WithdrawnClaims();
   private final LockViews views;
+
+  /// The claims that this leader released before their request arrived.
+  private final WithdrawnClaims withdrawn = new WithdrawnClaims();
+
+  /// The claims that ended under any leader. A request that is sent later may reuse their ids.
+  private final WithdrawnClaims ended = new WithdrawnClaims();
 
   /// The term in which this node leads; 0 while it does not.
   private long term;
@@ -90,12 +96,7 @@ public final class LockReplica extends WrappedReplica {
       case LockRequest.NoteLease _ ->
           call.refuse(
               Result.Reason.FORBIDDEN, "only the leader of the lock table can expire a lease");
-      case LockRequest.Acquire(var claim, _) when isWithdrawn(claim.id()) ->
-          call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
-      case LockRequest.Acquire(var claim, _) ->
-          log.handle(
-              OwnCall.of(
-                  call, (result, _) -> call.answer(views.explain(result, claim, now()), null)));
+      case LockRequest.Acquire(var claim, _) -> acquire(call, claim);
       case LockRequest.Release(ClaimId claim) -> release(call, claim);
       case LockRequest.Renew renew when Defect.RENEW_UNCONFIRMED.isPlanted() -> renew(call, renew);
       case LockRequest.Renew renew -> confirmed(call, () -> renew(call, renew));
@@ -104,13 +105,29 @@ public final class LockReplica extends WrappedReplica {
     }
   }
 
+  private void acquire(NodeCall call, Claim claim) {
+    long transitNanos = call.request().envelope().attempts().transitNanos();
+    if (isWithdrawn(claim.id())) {
+      call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
+    } else if (ended.wasAddedAfter(claim.id(), call.arrivedNanos() - transitNanos)) {
+      // A client that still wants the lock retries.
+      call.refuseForNow(Result.Reason.RECOVERING, "the claim ended after this request was sent");
+    } else if (transitNanos > 0 && term != 0 && !isReady) {
+      // The release may be among the entries that this new leader has yet to apply.
+      confirmed(call, () -> acquire(call, claim));
+    } else {
+      log.handle(
+          OwnCall.of(call, (result, _) -> call.answer(views.explain(result, claim, now()), null)));
+    }
+  }
+
   private boolean isWithdrawn(ClaimId claim) {
     return term != 0 && locks.find(claim) == null && withdrawn.contains(claim, now());
   }
 
   private void release(NodeCall call, ClaimId claim) {
-    if (term != 0 && locks.find(claim) == null) {
-      withdrawn.add(claim, now());
+    if (term != 0) {
+      (locks.find(claim) == null ? withdrawn : ended).add(claim, now());
     }
     log.handle(call);
   }
@@ -211,6 +228,7 @@ public final class LockReplica extends WrappedReplica {
       ClaimState there = locks.find(id);
       if (there != claim) {
         leases.remove(claim);
+        ended.add(id, now);
       } else if (term != 0) {
         leases.applied(claim, now);
       }

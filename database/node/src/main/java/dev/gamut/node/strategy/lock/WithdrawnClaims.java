@@ -5,10 +5,10 @@ import dev.gamut.model.lock.ClaimId;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/// The claims that were released before their request arrived. Granting such a request would block
-/// the lock for a lease, because its client has left.
+/// Claims that were recently given up. Granting a delayed request for one of them would block the
+/// lock for a lease, because its client has left.
 ///
-/// They are kept only in the leader's memory. Forgetting one does not affect mutual exclusion.
+/// They are kept only in memory. Forgetting one does not affect mutual exclusion.
 final class WithdrawnClaims {
   /// The longest timeout of a gateway request.
   private static final long RETENTION_NANOS = 300_000_000_000L;
@@ -18,9 +18,15 @@ final class WithdrawnClaims {
 
   void add(ClaimId claim, long nowNanos) {
     withdrawnNanos.putLast(claim, nowNanos);
-    if (withdrawnNanos.size() > Limits.LOCK_CLAIM_COUNT_MAX) {
+    while (withdrawnNanos.size() > Limits.LOCK_CLAIM_COUNT_MAX
+        || nowNanos - withdrawnNanos.firstEntry().getValue() >= RETENTION_NANOS) {
       withdrawnNanos.pollFirstEntry();
     }
+  }
+
+  boolean wasAddedAfter(ClaimId claim, long nanos) {
+    Long since = withdrawnNanos.get(claim);
+    return since != null && since - nanos > 0;
   }
 
   boolean contains(ClaimId claim, long nowNanos) {

@@ -228,6 +228,41 @@ final class LockReplicaTest {
   }
 
   @Test
+  void aDelayedAttemptDoesNotRecreateAClaimThatIsBeingReleased() {
+    ask(new LockRequest.Release(HOLDER));
+    assertOnlyLaterAttemptsCreateTheClaim();
+  }
+
+  @Test
+  void aDelayedAttemptDoesNotRecreateAClaimThatAnotherLeaderReleased() {
+    term = 0;
+    replica.runMaintenance();
+    Operation release = new Operation.OfLocks(new LockRequest.Release(HOLDER));
+    log.handle(OwnCall.of(host, DESCRIPTOR, release, _ -> {}));
+    log.applyAll();
+    term = 3;
+    assertOnlyLaterAttemptsCreateTheClaim();
+  }
+
+  private void assertOnlyLaterAttemptsCreateTheClaim() {
+    loop.pass(100 * MILLI);
+    List<Result> stale = acquireAfterTransit(200 * MILLI);
+    assertEquals(LockAnswer.State.GONE, answer(ask(new LockRequest.Renew(HOLDER, 0))).state());
+    assertEquals(Result.Reason.RECOVERING, refusal(stale));
+    loop.pass(300 * MILLI);
+    assertEquals(LockAnswer.State.WAITING, answer(acquireAfterTransit(200 * MILLI)).state());
+  }
+
+  private List<Result> acquireAfterTransit(long nanos) {
+    List<Result> answers = new ArrayList<>();
+    OwnCall sent = OwnCall.of(host, DESCRIPTOR, new Operation.OfLocks(acquire(1)), answers::add);
+    replica.handle(
+        new OwnCall(sent.request().late(nanos), sent.deadlineNanos() - nanos, sent.done()));
+    log.applyAll();
+    return answers;
+  }
+
+  @Test
   void aRepeatedRequestDoesNotOutliveItsClaim() {
     List<Result> again = ask(acquire(1));
     ask(new LockRequest.Release(HOLDER));
