@@ -1,31 +1,20 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.client.ClientOptions;
 import dev.gamut.client.DistributedLock;
-import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
-import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
-import dev.gamut.simulation.world.SimulatedProcess;
-import dev.gamut.wire.ClientApi;
-import dev.gamut.world.ClientWorld;
-import dev.gamut.world.Loop;
-import dev.gamut.world.Steps;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 final class FailedLockWaitTest {
@@ -55,20 +44,9 @@ final class FailedLockWaitTest {
 
   /// Returns the list that receives the waiter's exception.
   private List<GamutException> startWaiter() {
-    SimulatedProcess process = requireNonNull(cluster.client.machine().process());
-    Loop loop = process.loops().getFirst();
-    Steps steps = process.steps();
-    Gamut gamut =
-        Gamut.simulated(
-            ClientOptions.of(ClientConfig.of(cluster.cluster.addresses()), ClientApi.JAVA),
-            new ClientWorld(
-                loop, process.clock(), process.entropy(), process.dialer(), _ -> {}, () -> {}),
-            steps);
-    DistributedLock lock = gamut.lock("lock").withLease(LEASE);
-    Supplier<GamutException> wait =
-        () -> assertThrows(GamutException.class, () -> lock.acquire(Duration.ofSeconds(3)));
-    List<GamutException> failures = new ArrayList<>();
-    loop.post(() -> steps.start(wait, failures::add));
-    return failures;
+    SimulatedApplication app = new SimulatedApplication(cluster);
+    DistributedLock lock = app.gamut.lock("lock").withLease(LEASE);
+    return app.start(
+        () -> assertThrows(GamutException.class, () -> lock.acquire(Duration.ofSeconds(3))));
   }
 }

@@ -1,7 +1,6 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,49 +9,29 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.ChangeConsumer;
 import dev.gamut.client.ChangeEvent;
 import dev.gamut.client.Changes;
-import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.Table;
-import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.simulation.world.SimulatedProcess;
-import dev.gamut.wire.ClientApi;
-import dev.gamut.world.ClientWorld;
-import dev.gamut.world.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /// Readers and consumers continue exactly at their saved positions.
 final class FeedResumptionTest {
   private final ThreeSites cluster = new ThreeSites();
-  private final SimulatedProcess process = requireNonNull(cluster.client.machine().process());
-  private final Loop loop = process.loops().getFirst();
-  private final Gamut gamut =
-      Gamut.simulated(
-          ClientOptions.of(ClientConfig.of(cluster.cluster.addresses()), ClientApi.JAVA),
-          new ClientWorld(
-              loop, process.clock(), process.entropy(), process.dialer(), _ -> {}, () -> {}),
-          process.steps());
+  private final SimulatedApplication app = new SimulatedApplication(cluster);
+  private final Gamut gamut = app.gamut;
   private final Table table = gamut.table("t");
 
   FeedResumptionTest() {
     cluster.create(
         TableSpec.consensus("t").withReplicas(3).byRange("m").withChanges(Duration.ofHours(1)));
-  }
-
-  /// Returns a list that receives the task's result.
-  private <T> List<T> start(Supplier<T> task) {
-    List<T> results = new ArrayList<>();
-    loop.post(() -> process.steps().start(task, results::add));
-    return results;
   }
 
   private <T> T await(List<T> results) {
@@ -81,9 +60,9 @@ final class FeedResumptionTest {
   @Test
   void aReaderResumesWithinATransaction() {
     List<String> keys = List.of("a", "b", "c", "x", "y", "z");
-    assertEquals(keys, await(start(() -> readEachChangeWithANewReader(keys, false))));
+    assertEquals(keys, await(app.start(() -> readEachChangeWithANewReader(keys, false))));
     List<String> first = keys.subList(0, 3);
-    assertEquals(first, await(start(() -> readEachChangeWithANewReader(first, true))));
+    assertEquals(first, await(app.start(() -> readEachChangeWithANewReader(first, true))));
   }
 
   @Test
@@ -92,7 +71,7 @@ final class FeedResumptionTest {
     cluster.create(TableSpec.consensus(positions).withReplicas(1).withPartitions(1));
     Value later = Value.text(ChangePosition.of(new TableId(99)).toString());
     assertTrue(
-        await(start(() -> gamut.table(positions).put(Key.of("c", "t/0"), later))).isApplied());
+        await(app.start(() -> gamut.table(positions).put(Key.of("c", "t/0"), later))).isApplied());
     NodeId holder = cluster.table(positions).partitions().getFirst().replicas().getFirst();
     var cuts =
         cluster.nodes().stream()
@@ -101,7 +80,7 @@ final class FeedResumptionTest {
             .toList();
 
     var failures =
-        start(
+        app.start(
             () ->
                 assertThrows(GamutException.class, () -> gamut.consumer("c").run(table, _ -> {})));
     cluster.world.runFor(20 * SECOND);

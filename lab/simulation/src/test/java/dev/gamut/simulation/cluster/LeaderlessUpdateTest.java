@@ -1,25 +1,15 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Documents;
-import dev.gamut.client.Gamut;
-import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
-import dev.gamut.simulation.world.SimulatedProcess;
-import dev.gamut.wire.ClientApi;
-import dev.gamut.world.ClientWorld;
-import dev.gamut.world.Loop;
-import dev.gamut.world.Steps;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,23 +49,13 @@ final class LeaderlessUpdateTest {
 
   private List<Integer> incrementTwice(boolean isMerging, int seconds) {
     cluster.world.runFor(10 * SECOND);
-    SimulatedProcess process = requireNonNull(cluster.client.machine().process());
-    Loop loop = process.loops().getFirst();
-    Steps steps = process.steps();
-    Gamut gamut =
-        Gamut.simulated(
-            ClientOptions.of(ClientConfig.of(cluster.cluster.addresses()), ClientApi.JAVA)
-                .withDeadline(Duration.ofSeconds(seconds)),
-            new ClientWorld(
-                loop, process.clock(), process.entropy(), process.dialer(), _ -> {}, () -> {}),
-            steps);
+    SimulatedApplication app =
+        new SimulatedApplication(
+            cluster, options -> options.withDeadline(Duration.ofSeconds(seconds)));
     cluster.world.runFor(10 * SECOND);
-    Documents<Integer> plain = gamut.table("t").as(Integer.class);
+    Documents<Integer> plain = app.gamut.table("t").as(Integer.class);
     Documents<Integer> counts = isMerging ? plain.merging(Math::max) : plain;
-    List<Integer> results = new ArrayList<>();
-    for (int i = 0; i < 2; i++) {
-      loop.post(() -> steps.start(() -> counts.update("k", 0, count -> count + 1), results::add));
-    }
+    List<Integer> results = app.start(2, () -> counts.update("k", 0, count -> count + 1));
     assertTrue(cluster.holdsWithin(() -> results.size() == 2, seconds), results::toString);
     return results.stream().sorted().toList();
   }

@@ -1,21 +1,14 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Snapshot;
-import dev.gamut.client.core.ClientConfig;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.SimulatedMachine;
-import dev.gamut.simulation.world.SimulatedProcess;
-import dev.gamut.wire.ClientApi;
-import dev.gamut.world.ClientWorld;
-import dev.gamut.world.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,14 +19,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// A snapshot survives a leader that fails before its followers have opened their views.
 final class SnapshotFailoverTest {
   private final ConvertingCluster cluster = new ConvertingCluster(3);
-  private final SimulatedProcess process = requireNonNull(cluster.client.machine().process());
-  private final Loop loop = process.loops().getFirst();
-  private final Gamut gamut =
-      Gamut.simulated(
-          ClientOptions.of(ClientConfig.of(cluster.cluster.addresses()), ClientApi.JAVA),
-          new ClientWorld(
-              loop, process.clock(), process.entropy(), process.dialer(), _ -> {}, () -> {}),
-          process.steps());
+  private final SimulatedApplication app = new SimulatedApplication(cluster);
+  private final Gamut gamut = app.gamut;
 
   @ParameterizedTest
   @CsvSource({"restart, false", "stop, false", "stop, true", "pause, true"})
@@ -82,8 +69,7 @@ final class SnapshotFailoverTest {
   }
 
   private <T> T await(Supplier<T> task) {
-    List<T> results = new ArrayList<>();
-    loop.post(() -> process.steps().start(task, results::add));
+    List<T> results = app.start(task);
     assertTrue(
         cluster.world.runUntil(() -> !results.isEmpty(), cluster.world.nowNanos() + 5 * SECOND));
     return results.getFirst();
