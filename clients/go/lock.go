@@ -34,6 +34,12 @@ const waitMax = 4 * time.Minute
 
 const leaseMin = 500 * time.Millisecond
 
+// A failover restarts every lease, so a release must outlast the outage that failed it.
+const (
+	releaseRetryMax = 5 * time.Minute
+	releasePause    = 500 * time.Millisecond
+)
+
 // Lock is a held distributed lock, which is renewed in the background until it is released or lost.
 type Lock struct {
 	cluster    *cluster
@@ -113,7 +119,7 @@ func (l *Lock) IsHeld() bool { return l.held.Err() == nil && time.Now().Before(*
 func (l *Lock) Context() context.Context { return l.held }
 
 // Release releases the lock, even if the context has ended, and returns ErrLockLost if it was lost
-// before. If the cluster is unreachable, the lock expires with its lease.
+// before. If the cluster is unreachable, the client retries in the background.
 func (l *Lock) Release(ctx context.Context) error {
 	if !l.IsHeld() {
 		l.end(ErrLockLost)
@@ -228,5 +234,19 @@ func (l *Lock) abandon(ctx context.Context) {
 	}
 	r := &request{method: http.MethodDelete, target: l.path + "/" + *claim + l.query, isUrgent: true, isRelease: true}
 	r.timeout = min(l.lease, l.cluster.timeout())
-	_, _ = l.cluster.send(context.WithoutCancel(ctx), r) // The lease ends by itself.
+	if _, err := l.cluster.send(context.WithoutCancel(ctx), r); errors.Is(err, ErrUnavailable) {
+		go l.cluster.retryRelease(r.target, time.Now().Add(releaseRetryMax))
+	}
+}
+
+// retryRelease retries a failed release until the deadline passes or the client is closed.
+func (c *cluster) retryRelease(target string, deadline time.Time) {
+	c.releaseRetries.Lock()
+	defer c.releaseRetries.Unlock()
+	for time.Now().Before(deadline) {
+		_, err := c.send(c.open, &request{method: http.MethodDelete, target: target, isUrgent: true})
+		if !errors.Is(err, ErrUnavailable) || !sleep(c.open, releasePause) {
+			return
+		}
+	}
 }

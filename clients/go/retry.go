@@ -55,6 +55,8 @@ type cluster struct {
 	// locks has a key for each *Lock that is held or awaited.
 	locks           sync.Map
 	granting, calls chan struct{}
+	// releaseRetries makes the retries of failed lock releases run one at a time.
+	releaseRetries sync.Mutex
 	// open ends when the client is closed.
 	open  context.Context
 	close context.CancelFunc

@@ -255,6 +255,34 @@ class SharedTest(unittest.TestCase):
         self.assertEqual(bodies, [bodies[0] | {"waitMillis": 240_000}] * 4)
 
     @each_client()
+    def test_claims_are_withdrawn_after_the_outage_that_failed_their_waits(self):
+        d, withdrawn = self.driver(timeout_ms=1000), set()
+        self.cluster.script = lambda _: error(503, "unavailable", "no leader")
+        for name in ("first", "second"):
+            d.rejected("unavailable", "lock", name=name, leaseMs=600_000, waitMs=1000)
+        posts = [call for call in self.cluster.calls if call.method == "POST"]
+        claims = {("DELETE", f"{call.path}/{json.loads(call.body)['claim']}") for call in posts}
+        self.assertEqual(len(claims), 2)
+        self.cluster.script = lambda call: withdrawn.add((call.method, call.path))
+        wait_for("the withdrawals", lambda: claims <= withdrawn, 30)
+
+    @each_client()
+    def test_a_failed_release_is_retried_until_the_client_is_closed(self):
+        def requests_during(seconds):
+            self.cluster.calls.clear()
+            time.sleep(seconds)
+            return self.cluster.calls
+
+        d = self.driver()
+        token = d.ok("lock", name="held", leaseMs=600_000, waitMs=0)
+        # The delay exceeds the timeout, so each release fails after one attempt.
+        self.cluster.script = lambda _: (*error(429, "overloaded", "busy"), ("Retry-After", "600"))
+        d.ok("unlock", token=token)
+        wait_for("two retries", lambda: len(self.calls("/held/")) >= 3, 30)
+        d.ok("close")
+        wait_for("the last retry", lambda: not requests_during(2), 30)
+
+    @each_client()
     def test_a_waiting_claim_is_renewed_while_its_node_is_frozen(self):
         d, gate = self.driver(self.cluster.node(), self.cluster.node()), self.cluster.gate()
         arrivals = []

@@ -20,6 +20,9 @@ const GUARANTEED = 7 / 8;
 // Nodes limit the wait of one request. Each attempt extends it.
 const WAIT_MAX_MS = 240_000;
 const LEASE_MIN_MS = 500;
+// A failover restarts every lease, so a release must outlast the outage that failed it.
+const RELEASE_RETRY_MS = 300_000;
+const RELEASE_PAUSE_MS = 500;
 
 /** A held distributed lock, which is renewed in the background until it is released or lost. */
 export class Lock {
@@ -63,7 +66,7 @@ export class Lock {
     return this.lost.signal;
   }
 
-  /** Releases the lock. If the cluster is unreachable, the lock expires with its lease. */
+  /** Releases the lock. If the cluster is unreachable, the client retries in the background. */
   async release(): Promise<void> {
     this.released.abort();
     await (this.releasing ??= this.abandon());
@@ -202,10 +205,23 @@ export class Lock {
 
   private async abandon(): Promise<void> {
     this.validUntil = 0;
-    const timeoutMs = Math.min(this.leaseMs, this.cluster.timeoutMs);
     const path = `${this.path}/${this.claim}${this.query}`;
-    await this.cluster
-      .send({ method: "DELETE", path, headers: {}, timeoutMs, isRelease: true })
-      .catch(() => undefined);
+    if (await this.tryRelease(path, true)) return;
+    const deadline = performance.now() + RELEASE_RETRY_MS;
+    // The process can exit during each pause.
+    const pause = () => sleep(RELEASE_PAUSE_MS, undefined, { ref: false });
+    const retry = async () => {
+      while (performance.now() < deadline && !(await this.tryRelease(path, false))) await pause();
+    };
+    void pause().then(() => this.cluster.releaseRetries.run(retry));
+  }
+
+  /** Returns false if the release failed and a retry may succeed. */
+  private tryRelease(path: string, outlastsClose: boolean): Promise<boolean> {
+    const timeoutMs = Math.min(this.leaseMs, this.cluster.timeoutMs);
+    return this.cluster
+      .send({ method: "DELETE", path, headers: {}, timeoutMs, isRelease: outlastsClose })
+      .then(() => true)
+      .catch((error: unknown) => !(error instanceof UnavailableError));
   }
 }

@@ -106,6 +106,8 @@ export class Cluster {
   readonly attemptTimeoutMs: number;
   /** The locks that are held or awaited. */
   readonly locks = new Set<{ revoke(): Promise<void> }>();
+  /** Failed lock releases are retried one at a time. */
+  readonly releaseRetries = new Semaphore(1);
   private readonly calls = new Semaphore(CALLS_MAX);
   private readonly nodes: Nodes;
   private id?: ClientId;

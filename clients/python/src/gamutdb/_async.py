@@ -291,11 +291,14 @@ class AsyncLock(Lease):
             raise  # The event loop no longer runs this coroutine.
         except BaseException as error:
             if not isinstance(error, GamutError):
-                _start(self._run(self._release_again()))
+                self._run_in_background(self._release_again())
             await self._withdraw()
             raise
         self._keeper = asyncio.create_task(self._keep())
         return self
+
+    def _run_in_background(self, operation: Operation[None]) -> None:
+        _start(self._run(operation))
 
     async def _wait_for_lock(self) -> None:
         renewals = asyncio.create_task(self._keep_place())

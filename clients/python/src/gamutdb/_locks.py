@@ -21,6 +21,31 @@ _GUARANTEED = 7 / 8
 # Nodes limit the wait of one request. Each attempt extends it.
 _WAIT_MAX = 240
 _LEASE_MIN = 0.5
+# A failover restarts every lease, so a release must outlast the outage that failed it.
+_RELEASE_RETRY_SECONDS = 300
+_RELEASE_PAUSE_SECONDS = 0.5
+
+
+def _try_release(cluster: Cluster, request: Request) -> Operation[bool]:
+    """Returns False if the release failed and a retry may succeed."""
+    try:
+        yield from cluster.send(request)
+    except GamutError as error:
+        return not isinstance(error, UnavailableError)
+    return True
+
+
+def _retry_releases(cluster: Cluster) -> Operation[None]:
+    """Retries the failed releases one at a time, until a later call replaces this one."""
+    cluster.releaser = releaser = object()
+    for target, deadline in cluster.failed_releases.copy().items():
+        while monotonic() < deadline:
+            if cluster.releaser is not releaser:
+                return
+            if (yield from _try_release(cluster, Request("DELETE", target))):
+                break
+            yield _RELEASE_PAUSE_SECONDS
+        cluster.failed_releases.pop(target, None)
 
 
 class Lease:
@@ -156,8 +181,12 @@ class Lease:
         request = Request("DELETE", self._target("/" + self._claim), is_release=True)
         remaining = max(0.001, deadline - monotonic())
         request.timeout = min(self._lease, self._cluster.timeout, remaining)
-        with suppress(GamutError):  # The lease ends by itself.
-            yield from self._cluster.send(request)
+        if not (yield from _try_release(self._cluster, request)) and not self._cluster.is_closed:
+            self._cluster.failed_releases[request.target] = monotonic() + _RELEASE_RETRY_SECONDS
+            self._run_in_background(_retry_releases(self._cluster))
+
+    def _run_in_background(self, operation: Operation[None]) -> None:
+        raise NotImplementedError
 
     def _revoke(self, deadline: float) -> Operation[None]:
         """Signals the loss of the lock and then releases it, because the client is closed."""

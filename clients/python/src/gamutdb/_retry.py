@@ -158,6 +158,10 @@ class Cluster:
         self._round_trip = 0.0
         self.leases: set[Lease] = set()
         """The locks that are held or awaited."""
+        self.failed_releases: dict[str, float] = {}
+        """The target of each lock release that is being retried, and its deadline."""
+        self.releaser = object()
+        """Identifies the operation that retries them."""
         self.is_closed = False
 
     @property

@@ -5,7 +5,7 @@ import os
 import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
-from contextlib import AbstractContextManager, closing, nullcontext
+from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from itertools import count
 from math import inf
 from typing import Any, Self, TypeVar, Unpack
@@ -280,10 +280,12 @@ class Lock(Lease):
         except BaseException as error:
             _complete(self._withdraw)
             if not isinstance(error, GamutError):
-                threading.Thread(
-                    target=self._run, args=[self._release_again()], daemon=True
-                ).start()
+                self._run_in_background(self._release_again())
             raise
+
+    def _run_in_background(self, operation: Operation[None]) -> None:
+        with suppress(RuntimeError):  # The interpreter is shutting down.
+            threading.Thread(target=self._run, args=[operation], daemon=True).start()
 
     def _keep_place(self) -> None:
         while not self._wait_ended.wait(self._until_waiting_renewal()):
