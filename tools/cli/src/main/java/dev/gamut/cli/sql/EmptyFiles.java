@@ -65,6 +65,9 @@ final class EmptyFiles implements AutoCloseable {
 
   /// Returns whether a token is at the position of a table, also in a comma-separated list.
   private static boolean isTable(List<Token> tokens, int index) {
+    if (index > 1 && tokens.get(index - 1).is("(")) {
+      return isTable(tokens, index - 1);
+    }
     if (!tokens.get(index - 1).is(",")) {
       return BEFORE_TABLE.stream().anyMatch(tokens.get(index - 1)::is);
     }

@@ -115,9 +115,8 @@ final class RoundingCheck {
 
   /// Checks the first form of a statement for which DuckDB returns a plan.
   private @Nullable String checkCasts(List<String> forms, LoadedTables loaded) throws SQLException {
-    if (forms.getFirst().matches("(?s).*'/dev/(stdin|fd/).*")) {
-      // Planning would consume the input.
-      return UNCHECKED;
+    if (PipedInput.isReadBy(forms.getFirst())) {
+      return PipedInput.isExact(parser.parseQuery(forms.getFirst())) ? null : UNCHECKED;
     }
     for (String form : forms) {
       JsonNode casts;

@@ -195,6 +195,23 @@ final class ExactResultsTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"sum(n * 0.5)", "least(sum(n * 0.5), 0.525)"})
+  void aPipeIsReadOnlyOnce(String total, @TempDir Path directory) throws Exception {
+    String pipe = directory.resolve("pipe").toString();
+    assertEquals(0, new ProcessBuilder("mkfifo", pipe).start().waitFor());
+    // Later readers find the pipe empty instead of blocking.
+    String script = "printf 'n\\n0\\n1\\n' > \"$0\"; while sleep 1; do : > \"$0\"; done";
+    Process writer = new ProcessBuilder("sh", "-c", script, pipe).start();
+    try {
+      String from = " from read_csv(" + SqlText.literal(pipe) + ") where n > 0.5";
+      assertEquals("0.5", column("create temp table u as select " + total + from + "; from u"));
+      assertEquals(total.startsWith("sum"), queries.isExact());
+    } finally {
+      writer.destroy();
+    }
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"19", "19.99"})
   void ordinaryStatementsAreExact(String price, @TempDir Path directory) throws Exception {
     fill(

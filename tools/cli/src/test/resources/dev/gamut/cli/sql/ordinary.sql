@@ -70,3 +70,4 @@ pivot (select g, price from t) a join (select g h from t) b on g = h on h using 
 select round_even(price * 0.125, 2), fdiv(price, 0.5), price < 1e999 from t;
 select sum(n) * 1.0 / count(*), sum(n * 0.5) / greatest(sum(n), 1.0), nullif(sum(n), 0.5) from t;
 select price * 0.5 from t, duckdb_tables(), pragma_table_info('t'), repeat(1, 1);
+select sum(price) from ('DIR/rates.csv' r join t using (g));
