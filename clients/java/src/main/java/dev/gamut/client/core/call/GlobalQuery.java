@@ -108,16 +108,17 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     this.terms = query.terms();
     this.range = range;
     this.overflow = new OverflowRows(of, query.range(), this);
+    this.startNanos = dispatcher.now();
     this.backlog =
         new IndexBacklog(
             this::askTable,
             table.table(),
+            () -> dispatcher.now() - startNanos,
             () -> within(Level.OF_TABLE).timeoutNanos(),
             overflow::add);
     this.smallTable = new SmallTableScan(this::askTable, table.table());
     this.recordsHorizon =
         IndexObservation.isRecorded(terms, table.table(), dispatcher.catalog().view());
-    this.startNanos = dispatcher.now();
     this.sizeLeft = query.page().sizeMax();
   }
 
@@ -261,8 +262,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
             if (state.position() == null) {
               waitForBuild();
             } else {
-              backlog.cover(
-                  state, dispatcher.now() - startNanos, isCovered -> proceed(header, isCovered));
+              backlog.cover(state, isCovered -> proceed(header, isCovered));
             }
           } catch (MalformedException e) {
             answerUnreadable(e);

@@ -30,35 +30,42 @@ import org.jspecify.annotations.Nullable;
 
 /// The changes of a table that a query requires its global index to include.
 ///
-/// Another node replaces a failed index worker only when its lease has expired. If the index makes
-/// no progress, the query therefore reads the missing changes from the table's feed.
+/// Another node replaces a failed index worker only when its lease has expired. If the index stalls
+/// or is slow to catch up, the query therefore reads the missing changes from the table's feed.
 final class IndexBacklog {
   private static final long STALL_NANOS = 500_000_000;
   private static final int WAIT_MILLIS = 500;
   private static final int PAGE_BYTES = 256 << 10;
 
-  /// The query leaves a longer backlog of a partition to the worker.
-  private static final int PAGE_COUNT_MAX = 64;
+  /// How long the query waits for an advancing index, and then reads before it checks it again.
+  private static final long ROUND_NANOS = 2_000_000_000;
 
   private final BiConsumer<Call.OfTable, Consumer<Reply>> client;
   private final Table table;
+  private final LongSupplier elapsedNanos;
   private final LongSupplier timeoutNanos;
   private final Consumer<Reply.Row> changed;
 
   /// The required log index of each partition.
   private final Map<PartitionId, Long> needed = new TreeMap<>();
 
+  /// The position up to which the query has read each partition's feed.
+  private final Map<PartitionId, Bytes> readUpTo = new TreeMap<>();
+
   private @Nullable ChangePosition indexed;
   private long readAtNanos;
 
+  /// @param elapsedNanos returns the time since the query started
   /// @param changed receives each new state of a document that is read from the feed
   IndexBacklog(
       BiConsumer<Call.OfTable, Consumer<Reply>> client,
       Table table,
+      LongSupplier elapsedNanos,
       LongSupplier timeoutNanos,
       Consumer<Reply.Row> changed) {
     this.client = client;
     this.table = table;
+    this.elapsedNanos = elapsedNanos;
     this.timeoutNanos = timeoutNanos;
     this.changed = changed;
   }
@@ -101,13 +108,12 @@ final class IndexBacklog {
   }
 
   /// Reports whether the query has all required changes, from a built index or from the feed.
-  ///
-  /// @param waitedNanos the time since the query started
-  void cover(IndexState state, long waitedNanos, Consumer<Boolean> done) throws MalformedException {
+  void cover(IndexState state, Consumer<Boolean> done) throws MalformedException {
+    long waitedNanos = elapsedNanos.getAsLong();
     ChangePosition position = requireNonNull(state.position());
     if (!position.equals(indexed)) {
       // A distant query has no time to read the state twice.
-      readAtNanos = (indexed == null ? 0 : waitedNanos) + STALL_NANOS;
+      readAtNanos = Math.min(ROUND_NANOS, (indexed == null ? 0 : waitedNanos) + STALL_NANOS);
       indexed = position;
     }
     boolean isIncluded = state.includes(needed);
@@ -115,22 +121,26 @@ final class IndexBacklog {
       done.accept(isIncluded);
       return;
     }
-    readAtNanos = Long.MAX_VALUE;
     List<PartitionId> partitions = List.copyOf(needed.keySet());
     ResponseCollector<Boolean> results =
         new ResponseCollector<>(partitions.size(), all -> done.accept(!all.contains(false)));
     for (int i = 0; i < partitions.size(); i++) {
-      Bytes after = position.partitions().getOrDefault(partitions.get(i), Bytes.EMPTY);
-      read(partitions.get(i), after, PAGE_COUNT_MAX, results.part(i));
+      Bytes stored = position.partitions().getOrDefault(partitions.get(i), Bytes.EMPTY);
+      Bytes own = readUpTo.getOrDefault(partitions.get(i), stored);
+      Bytes after = indexOf(own) >= indexOf(stored) ? own : stored;
+      read(partitions.get(i), after, waitedNanos + ROUND_NANOS, results.part(i));
     }
   }
 
-  private void read(PartitionId partition, Bytes after, int pagesLeft, Consumer<Boolean> done)
+  private static long indexOf(Bytes position) throws MalformedException {
+    return position.isEmpty() ? 0 : PartitionPosition.read(position).index();
+  }
+
+  private void read(PartitionId partition, Bytes after, long untilNanos, Consumer<Boolean> done)
       throws MalformedException {
-    long index = after.isEmpty() ? 0 : PartitionPosition.read(after).index();
-    boolean isComplete = index >= requireNonNull(needed.get(partition));
+    boolean isComplete = indexOf(after) >= requireNonNull(needed.get(partition));
     // A read without a position would skip the changes that are no longer retained.
-    if (isComplete || after.isEmpty() || pagesLeft == 0) {
+    if (isComplete || after.isEmpty() || elapsedNanos.getAsLong() >= untilNanos) {
       done.accept(isComplete);
       return;
     }
@@ -140,7 +150,8 @@ final class IndexBacklog {
           try {
             if (reply instanceof Reply.PartitionChanges page && !page.isGone()) {
               take(page);
-              read(partition, page.next(), pagesLeft - 1, done);
+              readUpTo.put(partition, page.next());
+              read(partition, page.next(), untilNanos, done);
             } else {
               done.accept(false);
             }
