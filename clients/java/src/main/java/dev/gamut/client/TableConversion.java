@@ -9,6 +9,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Intent;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -73,6 +74,7 @@ final class TableConversion {
   private TableSpec split(TableSpec copy) {
     KeySample sample = new KeySample();
     table
+        .withIntent(Intent.INTERNAL, null)
         .scan(KeyRange.all(), row -> row.key())
         .with(ReadOptions.DEFAULT.at(Level.eventual()))
         .forEach(sample::add);

@@ -26,6 +26,8 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Change;
+import dev.gamut.model.Degradation;
+import dev.gamut.model.Flag;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.Level;
 import dev.gamut.model.TableSpec;
@@ -284,6 +286,16 @@ final class CallsAcrossConversionsTest {
     PageRequest page = new PageRequest(5, 1 << 20, resume);
     ReadTerms terms = ReadTerms.within(LONG.toNanos());
     return application.call(new Call.Query("t", IndexRange.all("by-city"), page, terms));
+  }
+
+  @Test
+  void splitPointsAreChosenWhileScansAreOff() {
+    operator.flags().set(Flag.on("lite"));
+    Degradation off = Degradation.parse("scans=off, flag=lite");
+    Table table = open(TableSpec.consensus("t").byRange().with(off));
+    keys(10).forEach(key -> assertTrue(table.putJson(key, "{}").isApplied()));
+    assertTrue(operator.table("t").convert(spec -> spec.withPartitions(3), LONG));
+    assertEquals(3, table.spec().partitionCount());
   }
 
   @Test

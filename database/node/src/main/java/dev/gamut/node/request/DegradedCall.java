@@ -8,6 +8,7 @@ import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Request;
@@ -37,7 +38,13 @@ public final class DegradedCall {
     }
     TableUse use = TableUse.decode(request.envelope().use());
     // Without its internal scans, a Redis database executes no command at all.
-    return !RedisItems.isInternal(scan) && (use == null || use.api() != ClientApi.NODE);
+    return !RedisItems.isInternal(scan) && (use == null || !isMaintenance(use));
+  }
+
+  /// Clients survey a table before they migrate it. Redis uses the same intent to list keys.
+  private static boolean isMaintenance(TableUse use) {
+    return use.api() == ClientApi.NODE
+        || (use.intent() == Intent.INTERNAL && use.api() != ClientApi.REDIS);
   }
 
   /// The same call, or one for less.

@@ -58,6 +58,15 @@ final class SideEffectsTest {
   }
 
   @Test
+  void aMigrationIsPlannedWhileScansAreOff() {
+    expect("table create t --partitions 1 --when-overloaded scans=off,flag=lite");
+    expect("put t a 1");
+    expect("put t b 2");
+    expect("flag set lite on");
+    expect("table alter t --partition-by range --partitions 2 --dry-run", "range");
+  }
+
+  @Test
   void replacingATableReportsTheGapInItsRestorePoints() {
     expect("table create t --partitions 1");
     expect("table alter t --partitions 2 --dry-run");
