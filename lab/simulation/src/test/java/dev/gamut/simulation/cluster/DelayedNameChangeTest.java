@@ -23,6 +23,7 @@ import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -63,6 +64,35 @@ final class DelayedNameChangeTest {
     assertEquals(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), put(id, 1, age));
     assertNull(cluster.read("t", "k1"));
     assertInstanceOf(Outcome.Applied.class, put(id, 2, age));
+  }
+
+  @Test
+  void theJavaClientDoesNotRetryTheWriteOfAnIsolatedNodeInTheNextTable() {
+    ThreeSites sites = new ThreeSites();
+    NodeId isolated = new NodeId(3);
+    sites.create(TABLE.withPartitions(1));
+    ProgramClient writer = sites.clientNear(isolated);
+    ThreeSites.write(writer, ConvertingCluster.put("t", "before", "v", new Condition.Always()));
+    var _ = sites.cutFromPeers(isolated);
+    NetworkPartition apart = sites.isolate(isolated, writer);
+    sites.world.runFor(10 * SECOND);
+    assertInstanceOf(
+        Reply.Confirmed.class,
+        sites.call(new AdminCall(new CatalogChange.DropTable("t"), true, 60 * SECOND)));
+    sites.create(TABLE.withPartitions(1));
+    sites.setRoundTrip(SECOND / 10);
+
+    List<Reply> replies = new ArrayList<>();
+    writer.submit(ConvertingCluster.put("t", "k", "v", new Condition.Always()), replies::add);
+    sites.world.runFor(SECOND / 25);
+    sites.world.network().mend(apart);
+    var _ = sites.isolate(isolated);
+    sites.world.runFor(2 * TIMEOUT_NANOS);
+
+    assertTrue(
+        replies.getFirst() instanceof Reply.Written(Outcome.Unknown _, _), replies::toString);
+    assertNull(sites.read("t", "k"));
+    ThreeSites.write(writer, ConvertingCluster.put("t", "later", "v", new Condition.Always()));
   }
 
   private List<SimulatedMachine> side(int node) {

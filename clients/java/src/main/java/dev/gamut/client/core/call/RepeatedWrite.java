@@ -32,6 +32,11 @@ final class RepeatedWrite {
   static final Reply UNKNOWN =
       new Reply.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), null);
 
+  private static final Reply REPLACED =
+      Reply.Failed.of(
+          Failure.Reason.TRANSACTION_ABORTED,
+          "not applied: a table of the transaction was replaced");
+
   private final OperationDispatcher dispatcher;
   private final FormerTables former;
 
@@ -73,6 +78,13 @@ final class RepeatedWrite {
     if (named.age().equals(AttemptAge.UNKNOWN) && named.write() instanceof Call.Transact) {
       return reply -> done.accept(isOfFormerTable(named, reply) ? UNKNOWN : reply);
     }
+    if (named.age().isFirst() && named.write() instanceof Call.Transact) {
+      // Its other tables store the id if it was prepared, rejected, and started again.
+      long startMillis = earliestMillis(named.age());
+      return reply ->
+          done.accept(
+              isIdReused(reply) && former.haveChangedSince(named, startMillis) ? REPLACED : reply);
+    }
     if (!isRetry(named.age())) {
       return done;
     }
@@ -89,9 +101,17 @@ final class RepeatedWrite {
   /// request if another of the tables has been replaced.
   private boolean isOfFormerTable(Call.Named named, Reply reply) {
     long grantedMillis = OperationId.grantedMillis(named.operation().expires());
-    return reply instanceof Reply.Failed(Failure why)
-        && why.reason() == Failure.Reason.OPERATION_ID_REUSED
+    return reply instanceof Reply.Failed
+        && isIdReused(reply)
         && former.haveChangedSince(named, grantedMillis);
+  }
+
+  private static boolean isIdReused(Reply reply) {
+    return switch (reply) {
+      case Reply.Failed(Failure why) -> why.reason() == Failure.Reason.OPERATION_ID_REUSED;
+      case Reply.Written written -> written.outcome().equals(Outcome.Aborted.REUSED);
+      default -> false;
+    };
   }
 
   private boolean isAlteredSince(String name, long millis) {

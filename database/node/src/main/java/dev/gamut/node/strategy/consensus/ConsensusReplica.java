@@ -320,7 +320,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private void execute(RaftEffect effect) {
     switch (effect) {
       case RaftEffect.Persist persist -> logWriter.persist(persist, this::step);
-      case RaftEffect.Send(NodeId to, RaftMessage message) -> send(to, message);
+      case RaftEffect.Send(NodeId to, RaftMessage message) -> sendIfOpen(to, message);
       case RaftEffect.SendOncePersisted(NodeId to, RaftMessage message) ->
           host.onceDurable(() -> sendIfOpen(to, message));
       case RaftEffect.Apply(List<Entry> entries) ->
@@ -345,13 +345,9 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     }
   }
 
-  private void send(NodeId to, RaftMessage message) {
-    host.send(to, out -> RaftCodec.write(out, message));
-  }
-
   private void sendIfOpen(NodeId to, RaftMessage message) {
     if (!closed) {
-      send(to, message);
+      host.send(to, out -> RaftCodec.write(out, message));
     }
   }
 
@@ -375,7 +371,10 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     rebalancing.leaderChanged(changed.leader(), host.monotonicNanos());
     if (changed.role() != Role.LEADER) {
       writes.leadershipLost();
-      locks.leadershipLost(Refusals.notLeader(changed.leader()));
+      if (transactions != null) {
+        transactions.leadershipLost(Refusals.notLeader(changed.leader()));
+      }
+      host.touch(); // A wrapping replica ends its waiting requests in endTurn.
     }
     reporter.roleChanged(changed, raft.members().latest().members());
   }

@@ -321,6 +321,12 @@ public final class LockReplica extends WrappedReplica {
   }
 
   @Override
+  public void endTurn() {
+    followLeadership();
+    log.endTurn();
+  }
+
+  @Override
   public void runMaintenance() {
     log.runMaintenance();
     followLeadership();

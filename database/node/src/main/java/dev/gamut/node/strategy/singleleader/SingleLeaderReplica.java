@@ -253,6 +253,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   @Override
   public void endTurn() {
     log.endTurn();
+    if (view.leadingTerm() == 0) {
+      endLeading();
+    }
     PendingWrite last = undurable.peekLast();
     if (last != null && last != awaited) {
       awaited = last;

@@ -387,7 +387,7 @@ public final class LockQueue {
   }
 
   /// The same of all that only a leader does.
-  public void leadershipLost(Result.Refused why) {
+  void leadershipLost(Result.Refused why) {
     List<Runnable> refused = new ArrayList<>();
     writes.forEach(write -> refused.add(() -> write.call().answer(why, null)));
     turns.values().stream()

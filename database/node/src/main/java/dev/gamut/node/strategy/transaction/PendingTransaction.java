@@ -56,9 +56,9 @@ final class PendingTransaction {
   private static final Outcome.Aborted TOO_MANY_UNFINISHED =
       new Outcome.Aborted(-1, "its client has too many unfinished writes");
 
-  private static final Result.Refused CLOSED =
-      Result.Refused.of(
-          Result.Reason.STALE_EPOCH, "the replica was closed before it decided the transaction");
+  private static final Result.Refused UNDECIDED =
+      Result.Refused.forNow(
+          Result.Reason.NOT_LEADER, "the transaction's coordinator could not log a decision");
 
   private static final Result.Refused IN_CUTOVER =
       Result.Refused.forNow(
@@ -87,6 +87,7 @@ final class PendingTransaction {
 
   private boolean isAwaitingTurns;
   private boolean hasMetCutover;
+  private boolean isAbandoned;
   private Loop.@Nullable Timer timeUp;
   private @Nullable TransactionEntry decision;
 
@@ -111,6 +112,9 @@ final class PendingTransaction {
   }
 
   void located(OtherPartitions.Located located) {
+    if (isAbandoned) {
+      return;
+    }
     if (located.fault() != null) {
       end(located.fault(), null);
       return;
@@ -154,10 +158,6 @@ final class PendingTransaction {
     }
     PartitionId next = left.getFirst();
     long now = home.host.monotonicNanos();
-    if (home.isClosed()) {
-      close();
-      return;
-    }
     if (now >= untilNanos) {
       stopWaiting(missing(next));
       return;
@@ -248,7 +248,7 @@ final class PendingTransaction {
 
   private void prepare(PartitionId partition, TransactionRequest.Prepare request) {
     long left = untilNanos - home.host.monotonicNanos();
-    if (left <= 0 || home.isClosed()) {
+    if (left <= 0 || isAbandoned) {
       answered(partition, missing(partition));
       return;
     }
@@ -347,9 +347,7 @@ final class PendingTransaction {
       if (timeUp != null) {
         timeUp.cancel();
       }
-      if (home.isClosed()) {
-        close();
-      } else if (fault == null) {
+      if (fault == null) {
         decide();
       } else {
         abort(fault);
@@ -403,13 +401,14 @@ final class PendingTransaction {
         operation(),
         abortFor(why),
         result -> {
-          boolean isOpen = result instanceof Result.Refused && !isReused(result);
-          boolean isUnlogged = isOpen || result.equals(TransactionCoordinator.LEADER_CHANGED);
-          if (isUnlogged && decision == null && troubles.containsValue(Refusals.REPLACED)) {
-            // The home was replaced too, and is closing. This attempt cannot commit.
-            end(Refusals.REPLACED, null);
+          if (result instanceof Result.Refused
+              ? !isReused(result)
+              : result.equals(TransactionCoordinator.LEADER_CHANGED)) {
+            // This attempt cannot commit, but a retry can, so the participants stay prepared.
+            end(home.isClosed() ? TransactionCoordinator.CLOSED : UNDECIDED, null);
+          } else {
+            settled(result, null);
           }
-          settled(isOpen ? TransactionCoordinator.LEADER_CHANGED : result, null);
         });
   }
 
@@ -468,10 +467,19 @@ final class PendingTransaction {
     return result instanceof Result.Written(Outcome outcome) && outcome.written() != null;
   }
 
-  /// Ends the transaction because its replica is closed, as after the cutover of a conversion. An
-  /// attempt that has proposed no decision cannot commit, so its caller may retry it elsewhere.
-  void close() {
-    end(decision == null ? CLOSED : TransactionCoordinator.LEADER_CHANGED, null);
+  /// Rejects this attempt because its replica no longer leads, unless it has passed a decision to
+  /// the log, which then responds. A rejected attempt never continues, even in a later term.
+  void abandon(Result.Refused why) {
+    if (decision != null) {
+      return;
+    }
+    isAbandoned = true;
+    isAwaitingTurns = false;
+    awaited.clear();
+    if (timeUp != null) {
+      timeUp.cancel();
+    }
+    end(why, null);
   }
 
   void end(Result result, @Nullable Receipt receipt) {

@@ -64,6 +64,10 @@ public final class TransactionCoordinator {
       new Result.Written(
           Outcome.Aborted.unavailable(-1, "an earlier attempt with this operation id has ended"));
 
+  static final Result.Refused CLOSED =
+      Result.Refused.of(
+          Result.Reason.STALE_EPOCH, "the replica was closed before it decided the transaction");
+
   static final Result LEADER_CHANGED =
       new Result.Written(new Outcome.Unknown(Outcome.Cause.LEADER_CHANGED));
 
@@ -251,6 +255,10 @@ public final class TransactionCoordinator {
   }
 
   private void commit(NodeCall call, TransactionRequest.Submitted request) {
+    if (isClosed) {
+      call.answer(CLOSED, null);
+      return;
+    }
     List<Step> steps = request.steps();
     if (steps.stream().allMatch(this::isHere)) {
       decide(call, steps);
@@ -404,6 +412,13 @@ public final class TransactionCoordinator {
     }
   }
 
+  /// Rejects the requests that wait for a lock, a snapshot or a participant.
+  public void leadershipLost(Result.Refused why) {
+    queue.leadershipLost(why);
+    followLeadership();
+    List.copyOf(deciding.values()).forEach(each -> each.abandon(why));
+  }
+
   /// Called now and then.
   public void runMaintenance() {
     followLeadership();
@@ -428,8 +443,6 @@ public final class TransactionCoordinator {
     if (timer != null) {
       timer.cancel();
     }
-    for (PendingTransaction each : List.copyOf(deciding.values())) {
-      each.close();
-    }
+    List.copyOf(deciding.values()).forEach(each -> each.abandon(CLOSED));
   }
 }

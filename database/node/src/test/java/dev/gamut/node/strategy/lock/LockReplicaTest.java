@@ -263,6 +263,15 @@ final class LockReplicaTest {
   }
 
   @Test
+  void aWaiterIsRejectedInTheTurnInWhichItsLeaderStepsDown() {
+    List<Result> waiting = ask(new LockRequest.Renew(new ClaimId(0, 2), 100));
+    log.applyAll();
+    term = 0;
+    replica.endTurn();
+    assertEquals(Result.Reason.NOT_LEADER, refusal(waiting));
+  }
+
+  @Test
   void aRepeatedRequestDoesNotOutliveItsClaim() {
     List<Result> again = ask(acquire(1));
     ask(new LockRequest.Release(HOLDER));

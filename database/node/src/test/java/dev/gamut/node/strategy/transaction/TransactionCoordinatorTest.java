@@ -294,6 +294,7 @@ final class TransactionCoordinatorTest {
     whenPrepared = APPLIED;
     Caller caller = commit();
     coordinator.close();
+    log.getLast().answer(TransactionCoordinator.LEADER_CHANGED, null);
     assertEquals(List.of(TransactionCoordinator.LEADER_CHANGED), caller.answers());
   }
 
