@@ -262,11 +262,27 @@ final class DuplicateWrites {
       }
     }
     if (left.isEmpty()) {
-      doubts.remove(doubt);
+      boolean areRemoved = isSuperseded(item, doubt.dot) && isSuperseded(item, twin.dot());
+      if (areRemoved && state.writesMarkers()) {
+        replicateRemoval(doubt, item);
+      } else {
+        doubts.remove(doubt);
+      }
     } else if (state.writesMarkers()) {
       mark(doubt, item, List.of(doubt.version, twin));
     } else if (superseded) {
       delete(doubt, item, left);
+    }
+  }
+
+  /// Writes an empty marker, whose dot makes the other replicas fetch the item. They may have
+  /// collected the marker that removed the duplicate here, and frontiers do not show that removal.
+  private void replicateRemoval(Doubt doubt, Item item) {
+    Version version = state.nextOwnVersion(item.time());
+    if (version != null) {
+      doubts.remove(doubt);
+      Item.Sibling marker = new Marker.Replaced(Frontier.EMPTY).carriedBy(version);
+      log(doubt.encodedKey, marker, new Continuation.Housekeeping());
     }
   }
 

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
+import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Item;
@@ -15,8 +17,10 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
 import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayDeque;
@@ -93,6 +97,30 @@ final class DuplicateAddTest {
       Item item = replica.filled(KEY);
       assertEquals(List.of(Marker.Attempt.of(item.shown().single())), Markers.of(item));
     }
+  }
+
+  @Test
+  void aDuplicateIsDeletedEverywhereIfOnlyOneReplicaStillHasItsMarker() {
+    isFirstIsolated = false;
+    replicas.forEach(replica -> replica.writesMarkers = true);
+    replicas.forEach(replica -> replica.start(now()));
+    HomeReplica second = replicas.get(1);
+    write(second, Value.text("x"), new WriteName(7, 1), Context.NOTHING);
+    Item.Sibling add = second.filled(KEY).single();
+    write(second, Value.TOMBSTONE, new WriteName(7, 2), Context.of(second.filled(KEY)));
+    runFor(10_000);
+
+    Version version = new Version(add.version().time(), new Dot(9, 1));
+    Item.Sibling duplicate = new Item.Sibling(version, add.value(), add.name());
+    for (HomeReplica replica : replicas) {
+      List<Marker> markers = replica == second ? List.of(Marker.Attempt.of(add)) : List.of();
+      var late =
+          new LeaderlessMessage.WriteRequest(0, new Write(KEY, duplicate, Frontier.EMPTY, markers));
+      replica.step(new LeaderlessEvent.Received(NODES.getFirst(), late), now());
+    }
+    runFor(30_000);
+
+    replicas.forEach(replica -> assertEquals(Map.of(), replica.items, "on " + replica.id));
   }
 
   private void assertDeletedAfterHealing() {
