@@ -2,6 +2,7 @@ package dev.gamut.protocol.leaderless;
 
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -14,6 +15,7 @@ import dev.gamut.base.Now;
 import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
@@ -86,6 +88,14 @@ final class ReadRepairTest {
     readFromOther(WINNER);
     assertEquals(List.of(WINNER), replica.filled(KEY).siblings());
     assertTrue(replica.ledger.contains(LOSER.dot()), "the conflict log has the loser");
+  }
+
+  @Test
+  void aDigestDistinguishesAValueFromTheMarkerOfItsWrite() {
+    Item.Sibling marker = Marker.Attempt.of(WINNER).carriedBy(WINNER.version());
+    assertNotEquals(
+        LeaderlessMessage.DigestResponse.of(new Item(List.of(WINNER), Frontier.EMPTY)),
+        LeaderlessMessage.DigestResponse.of(new Item(List.of(marker), Frontier.of(WINNER.dot()))));
   }
 
   /// Later writes of this replica would supersede it, and yet have earlier timestamps.

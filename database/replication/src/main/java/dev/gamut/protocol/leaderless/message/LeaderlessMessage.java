@@ -6,6 +6,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.merkle.KeyPage;
 import dev.gamut.protocol.leaderless.merkle.KeyQuery;
@@ -46,10 +47,14 @@ public sealed interface LeaderlessMessage {
 
   /// The dots of the siblings held, tombstones among them, rising.
   record DigestResponse(long id, List<Dot> dots) implements LeaderlessMessage {
-    /// Tombstones too: a reader must know of a delete to be able to write after it.
+    /// Returns the dots of an item's values, tombstones and markers. A marker has the dot of its
+    /// write, so [Dot#NONE] precedes it.
     public static List<Dot> of(Item item) {
       List<Dot> dots = new ArrayList<>(item.siblings().size());
       for (Item.Sibling sibling : item.siblings()) {
+        if (Marker.isMarker(sibling)) {
+          dots.add(Dot.NONE);
+        }
         dots.add(sibling.dot());
       }
       return dots;
