@@ -8,6 +8,8 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.leaderless.state.CutoverLock;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -34,6 +36,7 @@ final class Incarnation {
   private final ReplicaHost host;
   private final ReplicaMarker initial;
   private final boolean isFirst;
+  private final boolean hasOldMarker;
   private final LeaderlessStateMachine machine;
   private final CutoverLock cutover;
   private long loggedEpoch;
@@ -58,6 +61,7 @@ final class Incarnation {
     this.partition = partition;
     this.machine = machine;
     this.isFirst = recovered == null;
+    this.hasOldMarker = recovered != null && recovered.length() < previous.encode().length();
     this.isReleased = previous.isReleased();
     this.converged = previous.converged();
     this.dotOrigin = previous.dotOrigin();
@@ -103,8 +107,31 @@ final class Incarnation {
     }
   }
 
-  Frontier converged() {
-    return converged;
+  /// Returns the writes that count as converged, once the log is applied. Release 0.5.0 does not
+  /// log them, and its retries replace every value, so all writes before an upgrade count.
+  Frontier recoverConverged(TableSpec table) {
+    boolean isUpgrading =
+        hasOldMarker
+            || !(host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+                || machine.hasStoredMarkers());
+    if (isUpgrading && converged.isEmpty() && machine.rules().replica()) {
+      recordConverged(machine.seen().bases(), _ -> {});
+    }
+    return converged.join(migratedWrites(table));
+  }
+
+  /// Returns the writes that a migration to an add-wins table has copied to every replica.
+  Frontier migratedWrites(TableSpec table) {
+    boolean addsWin = machine.rules().conflict() == ConflictPolicy.ADD_WINS;
+    Frontier seen = addsWin ? machine.seen().bases() : Frontier.EMPTY;
+    Frontier copied = Frontier.EMPTY;
+    for (int i = 0; i < seen.originCount(); i++) {
+      long origin = seen.origin(i);
+      if (TableCopy.mayHaveInherited(table, origin) && !partition.isOrigin(origin)) {
+        copied = copied.join(Frontier.ofRange(origin, 1, seen.base(origin)));
+      }
+    }
+    return copied;
   }
 
   /// Logs that this process assigns no more dots.

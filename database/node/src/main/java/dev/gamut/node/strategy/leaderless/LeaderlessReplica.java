@@ -136,7 +136,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     left = left.stream().filter(each -> machine.isAppliedAsLogged(each.sibling())).toList();
     core.setPermits(new WritePermits(this::writesMarkers, this::mayWrite));
     core.antiEntropy().restore(machine.sync());
-    core.antiEntropy().convergedWrites().logged(incarnation.converged());
+    core.antiEntropy().convergedWrites().logged(incarnation.recoverConverged(gate.table()));
     core.start(machine.seen(), left, host.now(), effects);
     left = List.of();
     changes.begin();
@@ -161,6 +161,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   public void alter(TableSpec changed) {
     calls.alter(changed);
     changes.alter(changed);
+    core.antiEntropy().convergedWrites().logged(incarnation.migratedWrites(changed));
     boolean wasSilent = gate.isBeingFilled();
     gate.alter(changed);
     if (wasSilent && !gate.isBeingFilled() && calls.isOpen()) {
