@@ -19,6 +19,8 @@ import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
@@ -35,6 +37,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A user is granted a range table while reading it with a catalog that hides its split points.
 final class ReadsDuringGrantTest {
@@ -80,6 +84,33 @@ final class ReadsDuringGrantTest {
       assertEquals(
           KEYS.stream().map(Key::of).toList(), page.rows().stream().map(Reply.Row::key).toList());
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("calls")
+  void aGrantAppliesToTheNextTableWithTheName(Call call) {
+    create(TableSpec.consensus("t").withReplicas(3));
+    assertEquals(
+        Failure.Reason.FORBIDDEN, expect(Reply.Failed.class, user, call).failure().reason());
+    user.machine().pause(60 * SECOND);
+    cluster.change(new CatalogChange.RenameTable("t", "former"));
+    cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(2));
+    var rights = new TreeMap<>(Map.of("t", Right.WRITE));
+    cluster.change(new CatalogChange.ChangeRights("app", rights, true));
+    user.machine().resume();
+    Reply reply = user.await(call);
+    assertFalse(reply instanceof Reply.Failed, reply::toString);
+  }
+
+  static List<Call> calls() {
+    ReadTerms terms = ReadTerms.within(TIMEOUT_NANOS);
+    Call.Put put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    return List.of(
+        put,
+        new Call.Get("t", Key.of("k"), terms),
+        new Call.Scan("t", new ScanRange.All(), PageRequest.first(10), terms),
+        new Call.Transact(List.of(Call.Part.of(put)), WriteTerms.within(TIMEOUT_NANOS)),
+        new BackupCall.OpenViews(List.of("t"), 1, TIMEOUT_NANOS));
   }
 
   private void create(TableSpec table) {

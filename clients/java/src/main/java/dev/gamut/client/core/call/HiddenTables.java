@@ -40,7 +40,7 @@ final class HiddenTables {
     dispatcher.submit(
         table.spec(Bytes.EMPTY, scan, terms, asked.deadlineNanos()),
         reply -> {
-          if (reply instanceof Reply.Failed) {
+          if (reply instanceof Reply.Failed && !OperationDispatcher.TABLE_GONE.equals(reply)) {
             asked.answer(reply);
           } else {
             dispatcher.steps().run(asked.done(), () -> restart.accept(asked));

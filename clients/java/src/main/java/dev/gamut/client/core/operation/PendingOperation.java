@@ -112,6 +112,9 @@ public final class PendingOperation extends CatalogWaiter {
   /// not hedged, or a distant client would never act on a rejection.
   boolean hasIgnoredRejection;
 
+  /// Whether the catalog was refreshed after a node denied the operation.
+  boolean hasVerifiedName;
+
   /// The longest time that a node took to report that it cannot look up this write's other
   /// attempts, so that a retry would fail; 0 if none has.
   long blockedLookupNanos;

@@ -59,8 +59,14 @@ final class RetryHandler {
     switch (verdict) {
       case SETTLED -> settled(attempt, answer);
       case FAILED -> {
-        if (isForNow(pending, result) && isCurrent(attempt)) {
+        boolean mayBeRenamed = mayUsePreviousName(attempt, result);
+        if (isForNow(pending, result) || (mayBeRenamed && !isCurrent(attempt))) {
           tryAgain(attempt, result);
+        } else if (mayBeRenamed && !pending.hasVerifiedName) {
+          pending.hasVerifiedName = true;
+          note(attempt, result);
+          catalog.askFirst(attempt.peer);
+          dispatcher.awaitCatalog(pending, dispatcher.now());
         } else {
           dispatcher.finish(pending, ErrorMessages.refused(pending, attempt.peer, result));
         }
@@ -83,6 +89,16 @@ final class RetryHandler {
         && refused.retryAfterMillis() > 0
         && pending.node == null
         && pending.backoffs < FORBIDDEN_COUNT_MAX;
+  }
+
+  /// The route to a table with hidden split points has no name generation, so the node cannot tell
+  /// whether the name now belongs to another table, for which the user may have the privilege.
+  private static boolean mayUsePreviousName(OperationAttempt attempt, Result result) {
+    return result instanceof Result.Refused refused
+        && refused.reason() == Result.Reason.FORBIDDEN
+        && attempt.route != null
+        && attempt.route.descriptor() != null
+        && attempt.route.epoch() == 0;
   }
 
   private void settled(OperationAttempt attempt, Response answer) {
