@@ -199,10 +199,13 @@ public final class ScanPages {
   /// Reads of all partitions of a table, which say soon which of them no node can read, or leave
   /// those out.
   static final class PartialReads {
-    /// After so long without a page it is looked whether partitions are missing.
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /// The minimum wait for a page before the search for missing partitions.
+    private static final long WAIT_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
-    /// And so long each node has to say how it is.
+    /// That search starts this long before the timeout, because a node may only be slow.
+    private static final long SEARCH_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+    /// The time in which a node must report its status.
     private static final long STATUS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final TcpClient client;
@@ -242,10 +245,11 @@ public final class ScanPages {
     /// The search for missing partitions neither delays nor repeats a request that is merely slow.
     Reply await(CompletableFuture<Reply> request, PageRequest page, Question question)
         throws InterruptedException {
+      long waitNanos = Math.max(WAIT_NANOS_MIN, terms.timeoutNanos() - SEARCH_NANOS);
       if (hasResult(
           request,
           new CompletableFuture<Boolean>()
-              .completeOnTimeout(true, PATIENCE_NANOS, TimeUnit.NANOSECONDS))) {
+              .completeOnTimeout(true, waitNanos, TimeUnit.NANOSECONDS))) {
         return get(request);
       }
       CompletableFuture<Reply> status =

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -38,6 +40,23 @@ final class MissingNodesTest {
 
   private boolean fits(String line) {
     return line.length() <= 60;
+  }
+
+  @Test
+  void aScanWithALongTimeoutOutlastsAPause() throws Exception {
+    try (ScratchCluster _ = ScratchCluster.start(temporary.resolve("cluster"))) {
+      String create = "table create cache --strategy local --partitions 3 --timeout " + WAITS;
+      assertEquals(0, run(create.split(" ", -1)).exit());
+      assertEquals(0, run("put", "cache", "k", "v", "--timeout", WAITS).exit());
+      assertEquals(0, run("pause", "n3").exit());
+      var resumed =
+          CompletableFuture.supplyAsync(
+              () -> run("resume", "n3"), CompletableFuture.delayedExecutor(15, TimeUnit.SECONDS));
+      Run scan = run("scan", "cache", "--timeout", WAITS);
+      assertEquals(0, resumed.get().exit());
+      assertEquals(0, scan.exit(), scan.err());
+      assertEquals("k\tv\n", scan.out());
+    }
   }
 
   @Test
