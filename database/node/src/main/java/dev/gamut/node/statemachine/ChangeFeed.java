@@ -71,7 +71,7 @@ public final class ChangeFeed {
   private long keptMillis;
 
   /// When a replica began that may have less than others, by the time of its log; 0 once it has as
-  /// much.
+  /// much. During the backfill, when it first [#collected] a key.
   private long sinceMillis;
 
   private boolean isKeysOnly;
@@ -197,6 +197,22 @@ public final class ChangeFeed {
     return backfillMillis;
   }
 
+  /// Returns whether the backfill omits the first state of a key because of its age.
+  public boolean omits(Item state, LogEntry entry) {
+    return (backfillSince == null || UNTRANSFERRED.equals(backfillSince))
+        && !isYoung()
+        && state.time().millis() < entry.time().millis() - backfillMillis;
+  }
+
+  /// Records that a key has left the store. Its next state would look like a first one although the
+  /// backfill may have its delete, so nothing is omitted for its age from now on.
+  public void collected(LogEntry entry) {
+    if (isBackfilling() && !isYoung()) {
+      sinceMillis = entry.time().millis();
+      changed = true;
+    }
+  }
+
   /// Records that the replica has no items yet, so that the backfill can become complete.
   public void beginBackfill() {
     if (isBackfilling() && from == 0 && backfillSince == null) {
@@ -317,23 +333,15 @@ public final class ChangeFeed {
     return !pending.isEmpty() && pending.getLast().encodedKey().equals(encodedKey);
   }
 
-  /// Everything that an entry does is in its batch.
-  void applied(LogEntry entry, Store.Batch batch) {
-    applied(entry, null, batch);
-  }
-
-  /// The same of a replica with a log of its own.
+  /// Adds the changes of an entry to its batch, and removes expired ones.
   ///
-  /// @param seen by it before
+  /// @param seen what a convergent replica had seen before; null on an ordered table
   public void applied(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
     long millis = entry.time().millis();
     long retainedMillis = isBackfilling() ? Long.MAX_VALUE : keptMillis;
     if (backfillSince != null && !isBackfilling() && !isKept()) {
       backfillSince = null;
       changed = true;
-    }
-    if (isBackfilling() && (backfillSince == null || UNTRANSFERRED.equals(backfillSince))) {
-      pending.removeIf(change -> isLoadOlderThan(change, millis - backfillMillis));
     }
     if (!pending.isEmpty()) {
       Frontier ends = isBackfilling() ? Frontier.EMPTY : seen == null ? null : seen.ends();
@@ -350,11 +358,6 @@ public final class ChangeFeed {
         drop(batch);
       } while (hasBackfill());
     }
-  }
-
-  private static boolean isLoadOlderThan(ItemChange change, long millis) {
-    Item after = change.after();
-    return change.before() == null && after != null && after.time().millis() < millis;
   }
 
   private long sizeLimit() {

@@ -77,7 +77,7 @@ public final class TableStateMachine implements StateMachine {
         entry,
         batch,
         result -> {
-          changes.applied(entry, batch);
+          changes.applied(entry, null, batch);
           done.result(result);
         });
   }

@@ -11,6 +11,9 @@ import dev.gamut.wire.Operation;
 
 /// A stage at which the move or rebuild of a leaderless replica is held by dropping messages.
 enum HeldMaintenance {
+  /// The new replica of a migrated table copies items, but cannot request removal records. Its feed
+  /// transfer waits for them.
+  BACKFILLING,
   /// The new replica copies items, but cannot request acceptor states.
   COPYING,
   /// The new replica has everything, but its report does not reach the catalog leader, which must
@@ -19,6 +22,7 @@ enum HeldMaintenance {
 
   private static final long CATALOG_PROPOSALS = Long.MAX_VALUE;
   private static final int ACCEPTOR_STATE_REQUEST = 0;
+  private static final int REMOVALS_REQUEST = 7;
 
   void hold(ConvertingCluster cluster, PartitionDescriptor partition) {
     cluster.world.network().dropFrames(frame -> advances(frame, partition));
@@ -47,10 +51,10 @@ enum HeldMaintenance {
     long channel = message.varint();
     long _ = message.varint();
     return switch (this) {
-      case COPYING ->
+      case BACKFILLING, COPYING ->
           channel == partition.id().value()
               && message.u8() == LeaderlessReplica.MOVING
-              && message.u8() == ACCEPTOR_STATE_REQUEST;
+              && message.u8() == (this == COPYING ? ACCEPTOR_STATE_REQUEST : REMOVALS_REQUEST);
       case CUTOVER ->
           channel == CATALOG_PROPOSALS
               && Operation.read(message) instanceof CatalogChange.AdvanceMove step

@@ -2,10 +2,13 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
@@ -73,6 +76,51 @@ final class MovedFeedTest {
 
     var _ = mirror.catchUp(reader, saved);
     assertEquals(Map.of("k", List.of("new"), "late", List.of("v")), mirror.items);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOldWriteFollowsADeleteInTheBackfill(boolean isCollected) {
+    TableSpec table = TABLE.withChanges(Duration.ofMinutes(1));
+    sites.create(table.withPartitions(2));
+    sites.convert(table);
+    PartitionDescriptor partition = sites.table("t").partitions().getFirst();
+    NodeId writer = partition.replicas().getLast();
+    NodeId source = partition.replicas().get(1);
+    NodeId target = neighborOf(source);
+    put(source, "deleted");
+    HeldMaintenance.BACKFILLING.hold(sites, partition);
+    sites.change(new CatalogChange.MoveReplica(partition.id(), source, target, false));
+    sites.world.runFor(5 * SECOND);
+    NetworkPartition cut = sites.cutFromPeers(writer);
+    ThreeSites.write(
+        sites.clientOf(source),
+        new Call.Delete("t", Key.of("k"), new Condition.Always(), 10 * SECOND));
+    sites.world.runFor(2 * SECOND);
+    if (isCollected) {
+      sites.heal(cut);
+      sites.world.runFor(30 * SECOND);
+      cut = sites.cutFromPeers(writer);
+    }
+    put(writer, "late");
+    outlastRetention(source);
+    sites.heal(cut);
+    outlastRetention(source);
+    assertTrue(sites.table("t").partitions().getFirst().participants().contains(source));
+    HeldMaintenance.release(sites);
+    sites.world.runFor(10 * SECOND);
+    ProgramClient reader = sites.clientNear(target);
+    NetworkPartition _ = sites.isolate(target, reader);
+
+    var _ = mirror.catchUp(reader, ChangePosition.START);
+    assertEquals(List.of("late"), mirror.items.get("k"));
+  }
+
+  private void outlastRetention(NodeId writer) {
+    sites.world.runFor(80 * SECOND);
+    ThreeSites.write(
+        sites.clientOf(writer), ConvertingCluster.put("t", "other", "v", new Condition.Always()));
+    sites.world.runFor(3 * SECOND);
   }
 
   /// Consecutive nodes share a site.

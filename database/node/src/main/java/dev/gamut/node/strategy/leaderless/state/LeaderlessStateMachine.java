@@ -301,7 +301,7 @@ public final class LeaderlessStateMachine implements StateMachine {
             (encodedKey, item) -> {
               Item old = items.getOrDefault(encodedKey, Item.NOTHING);
               put(encodedKey, old, item, batch);
-              changes.changed(record, encodedKey, old, item);
+              changes.changed(entry, record, encodedKey, old, item);
             });
     changes.applied(entry, record, before.join(sync.unlisted()), batch);
 

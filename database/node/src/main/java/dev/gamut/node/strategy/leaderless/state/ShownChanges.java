@@ -44,10 +44,13 @@ public final class ShownChanges {
     listsNames = isSupported;
   }
 
-  void changed(LogRecord record, Bytes encodedKey, Item before, Item after) {
-    if (!(feed.isTracked() || isBackfill(before, after))
+  void changed(LogEntry entry, LogRecord record, Bytes encodedKey, Item before, Item after) {
+    if (!(feed.isTracked() || isBackfill(entry, before, after))
         || before.siblings().equals(after.siblings())) {
       return;
+    }
+    if (after.siblings().isEmpty()) {
+      feed.collected(entry);
     }
     boolean isCleaning = record instanceof LogRecord.Collect || record instanceof LogRecord.Expire;
     Item shownBefore = shown(before);
@@ -61,11 +64,15 @@ public final class ShownChanges {
     }
   }
 
-  /// The values that a migration or restore loaded are not changes. An update is always recorded,
-  /// because the feed may have the previous state.
-  private boolean isBackfill(Item before, Item item) {
-    return feed.isBackfilling()
-        && (!before.siblings().isEmpty() || !item.siblings().stream().allMatch(this::wasLoaded));
+  /// Old values, and those that a migration or restore loaded, are not changes. An update is always
+  /// recorded, even of a tombstone, because the feed may have the previous state.
+  private boolean isBackfill(LogEntry entry, Item before, Item item) {
+    return feed.isBackfilling() && (!before.siblings().isEmpty() || !isOmitted(entry, item));
+  }
+
+  private boolean isOmitted(LogEntry entry, Item item) {
+    return item.siblings().stream().allMatch(this::wasLoaded)
+        || feed.omits(orDelete(shown(item), item), entry);
   }
 
   /// The origins of the partition's first replicas were also granted before the cutover.
