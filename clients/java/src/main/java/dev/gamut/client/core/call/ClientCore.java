@@ -433,6 +433,7 @@ public final class ClientCore {
       case Call.Explain unused -> false;
       case Call.GetConflicts unused -> false;
       case CopyCall.RefreshLoss unused -> false;
+      case Call.ChooseLeader of -> table != null && LeaderChoice.rejection(of, table) == null;
       case Call.Query query -> table != null && table.table().index(query.range().index()) != null;
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
       default -> (table != null || tableOf(call) == null) && !ItemCalls.isTooLarge(call, view);
@@ -471,7 +472,7 @@ public final class ClientCore {
     }
     switch (call) {
       case Call.OfItems unused -> items.begin(asked, table);
-      case Call.ChooseLeader of -> LeaderChoice.start(dispatcher, asked, of, table);
+      case Call.ChooseLeader of -> LeaderChoice.start(dispatcher, asked, of, table, this);
       case Call.Explain(var unused, ScanRange range, var unused2) ->
           asked.answer(ScanPlan.explain(table, range));
       case Call.CutTable unused -> asked.answer(ErrorMessages.cutAlready(table.table()));

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
@@ -11,7 +13,9 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.client.core.operation.PendingOperation;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
 import dev.gamut.wire.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,61 +26,69 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Has one node lead every partition of a table: tells all replicas which is wanted, and then asks
-/// that one until it leads. The present leader hands over once the other has all that it has.
+/// that one until it leads. The present leader hands over once the other has all that it has. The
+/// call starts again if the table's partitions or replicas change in the meantime.
 final class LeaderChoice extends TimedTask {
   private static final long PAUSE_NANOS = 20_000_000;
 
+  private final ClientCore core;
   private final OperationDispatcher dispatcher;
   private final ClientCore.Asked asked;
   private final NodeId leader;
-  private final List<PartitionDescriptor> partitions;
+  private final Table table;
 
   /// Which are not led by it yet, as far as the answers of this round say.
   private List<PartitionDescriptor> waiting = new ArrayList<>();
 
   private final Set<Map.Entry<PartitionId, NodeId>> notifying = new HashSet<>();
   private int unanswered;
+  private boolean isRefreshing;
   private String trouble = "the node is not responding";
 
   /// That the caller may not choose, which no further round changes.
   private Reply.@Nullable Failed forbidden;
 
   private LeaderChoice(
+      ClientCore core,
       OperationDispatcher dispatcher,
       ClientCore.Asked asked,
       NodeId leader,
-      List<PartitionDescriptor> partitions) {
+      Table table) {
+    this.core = core;
     this.dispatcher = dispatcher;
     this.asked = asked;
     this.leader = leader;
-    this.partitions = partitions;
+    this.table = table;
   }
 
   static void start(
       OperationDispatcher dispatcher,
       ClientCore.Asked asked,
       Call.ChooseLeader call,
-      TableView table) {
-    if (!table.table().spec().strategy().ordersWrites()) {
-      asked.answer(
-          Reply.Failed.of(
-              Failure.Reason.BAD_REQUEST,
-              "table '" + call.table() + "' is leaderless: every replica accepts writes"));
+      TableView table,
+      ClientCore core) {
+    String rejection = rejection(call, table);
+    if (rejection != null) {
+      asked.answer(Reply.Failed.of(Failure.Reason.BAD_REQUEST, rejection));
       return;
+    }
+    new LeaderChoice(core, dispatcher, asked, call.node(), table.table())
+        .askOn(table.table().partitions());
+  }
+
+  /// Returns why the node cannot lead the table, or null if it can.
+  static @Nullable String rejection(Call.ChooseLeader call, TableView table) {
+    if (!table.table().spec().strategy().ordersWrites()) {
+      return "table '" + call.table() + "' is leaderless: every replica accepts writes";
     }
     for (PartitionDescriptor partition : table.table().partitions()) {
       if (!partition.replicas().contains(call.node())) {
-        asked.answer(
-            Reply.Failed.of(
-                Failure.Reason.BAD_REQUEST,
-                Text.format(
-                    "%s has no replica of partition %s of '%s'; the replicas are on %s",
-                    call.node(), partition.id(), call.table(), partition.replicas())));
-        return;
+        return Text.format(
+            "%s has no replica of partition %s of '%s'; the replicas are on %s",
+            call.node(), partition.id(), call.table(), partition.replicas());
       }
     }
-    new LeaderChoice(dispatcher, asked, call.node(), table.table().partitions())
-        .askOn(table.table().partitions());
+    return null;
   }
 
   /// Repeats the choice to all replicas, because a request can be lost and a choice expires.
@@ -109,12 +121,7 @@ final class LeaderChoice extends TimedTask {
     dispatcher.askNode(
         channel,
         new Operation.ChooseLeader(partition.id(), leader),
-        Math.min(
-            asked.deadlineNanos(),
-            dispatcher.now()
-                + dispatcher
-                    .channels()
-                    .withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2)),
+        attemptDeadlineNanos(),
         reply -> dispatcher.steps().run(asked.done(), () -> done.accept(reply)));
   }
 
@@ -134,15 +141,43 @@ final class LeaderChoice extends TimedTask {
       CatalogView view = dispatcher.catalog().view();
       asked.answer(new Reply.Changed(view == null ? 0 : view.catalog().version()));
     } else if (dispatcher.now() + PAUSE_NANOS < asked.deadlineNanos()) {
+      refreshCatalog();
       dispatcher.queue().set(this, dispatcher.now() + PAUSE_NANOS);
     } else {
       abandon();
     }
   }
 
+  /// Runs in the background, because a failover does not require the catalog's majority.
+  private void refreshCatalog() {
+    if (!isRefreshing) {
+      isRefreshing = true;
+      PendingOperation unused =
+          CatalogRefresh.askLeader(
+              dispatcher, attemptDeadlineNanos(), isNewest -> isRefreshing = false);
+    }
+  }
+
+  private long attemptDeadlineNanos() {
+    long nanos = dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
+    return Math.min(asked.deadlineNanos(), dispatcher.now() + nanos);
+  }
+
   @Override
   public void fire(long nowNanos) {
-    askOn(waiting);
+    CatalogView view = requireNonNull(dispatcher.catalog().view());
+    TableView named = asked.in(view);
+    // A concurrent rename does not end the failover.
+    Table current = named == null ? view.catalog().table(table.id()) : named.table();
+    if (current != null && placement(current).equals(placement(table))) {
+      askOn(waiting);
+    } else {
+      core.startAnew(asked);
+    }
+  }
+
+  private static List<Map.Entry<PartitionId, List<NodeId>>> placement(Table table) {
+    return table.partitions().stream().map(each -> Map.entry(each.id(), each.replicas())).toList();
   }
 
   @Override
@@ -152,6 +187,6 @@ final class LeaderChoice extends TimedTask {
             Failure.Reason.UNAVAILABLE,
             Text.format(
                 "%s is not yet the leader of %d of %d partitions: %s",
-                leader, waiting.size(), partitions.size(), trouble)));
+                leader, waiting.size(), table.partitions().size(), trouble)));
   }
 }
