@@ -1,11 +1,14 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
 import dev.gamut.client.core.DelegatingSessionView;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Receipt;
-import dev.gamut.model.SessionMark;
+import dev.gamut.model.SessionGaps;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /// Collects the session marks of the replicas that return a [QuorumPage].
@@ -16,6 +19,11 @@ import java.util.List;
 final class QuorumMarks implements DelegatingSessionView {
   private final SessionView session;
   private final List<Receipt> receipts = new ArrayList<>();
+  private final List<Response> responses = new ArrayList<>();
+  private final List<Runnable> dependencies = new ArrayList<>();
+
+  /// A receipt that has its mark even if the session does not track the partition.
+  private record Response(Receipt receipt, Frontier writes) {}
 
   QuorumMarks(SessionView session) {
     this.session = session;
@@ -31,19 +39,55 @@ final class QuorumMarks implements DelegatingSessionView {
     receipts.add(receipt);
   }
 
-  /// Passes the receipts to the session, once the page is complete.
+  @Override
+  public void sawGaps(Receipt receipt, Frontier unseen) {
+    responses.add(new Response(receipt, SessionGaps.upTo(receipt.seen()).minus(unseen)));
+  }
+
+  @Override
+  public void dependOn(long origin) {
+    dependencies.add(() -> session.dependOn(origin));
+  }
+
+  @Override
+  public void updateCausalPast(CausalPast removed, CausalPast added) {
+    dependencies.add(() -> session.updateCausalPast(removed, added));
+  }
+
+  /// Passes the responses to the session.
   void record(int readers) {
     int copies = receipts.size() - readers + 1;
-    for (Receipt receipt : receipts) {
-      List<Dot> shared =
-          receipt.seen().dots().stream().filter(dot -> holders(dot) >= copies).toList();
-      session.saw(receipt.seeing(new SessionMark(shared)));
+    dependencies.forEach(Runnable::run);
+    Frontier writes = writesWith(copies);
+    for (Response response : responses) {
+      Receipt shared = shared(response.receipt(), copies);
+      session.sawGaps(shared, SessionGaps.upTo(shared.seen()).minus(writes));
     }
+    receipts.forEach(receipt -> session.saw(shared(receipt, copies)));
+  }
+
+  /// Returns the writes that at least `copies` responses include.
+  private Frontier writesWith(int copies) {
+    Frontier[] moreThan = new Frontier[Math.max(1, copies)];
+    Arrays.fill(moreThan, Frontier.EMPTY);
+    for (Response response : responses) {
+      Frontier carry = response.writes();
+      for (int i = 0; i < moreThan.length; i++) {
+        Frontier repeated = moreThan[i].meet(carry);
+        moreThan[i] = moreThan[i].join(carry);
+        carry = repeated;
+      }
+    }
+    return moreThan[moreThan.length - 1];
+  }
+
+  private Receipt shared(Receipt receipt, int copies) {
+    return receipt.seeing(receipt.seen().filter(dot -> holders(dot) >= copies));
   }
 
   private long holders(Dot dot) {
-    return receipts.stream()
-        .filter(each -> each.seen().sequenceOf(dot.origin()) >= dot.sequence())
+    return responses.stream()
+        .filter(each -> each.receipt().seen().sequenceOf(dot.origin()) >= dot.sequence())
         .count();
   }
 }

@@ -306,11 +306,16 @@ final class QuorumPage {
     return ScanPlan.earlier(asked.scan().to(), partition == null ? null : partition.to());
   }
 
-  private void compare() {
-    if (marks != null) {
-      marks.record(needed);
-    }
+  /// Returns an action that records the responses in the session, and retains no items. Run it only
+  /// when the scan returns a page: it can make later reads, including those of a fallback level,
+  /// depend on an isolated replica.
+  Runnable sessionUpdate() {
+    QuorumMarks collected = marks;
+    int quorum = needed;
+    return collected == null ? () -> {} : () -> collected.record(quorum);
+  }
 
+  private void compare() {
     TreeMap<Bytes, List<Item>> found = new TreeMap<>();
     for (Result.Page page : pages) {
       for (Result.EncodedItem item : page.items()) {

@@ -48,6 +48,7 @@ final class ScanRun {
   private final boolean keysOnly;
   private final ArrayDeque<Step> steps = new ArrayDeque<>();
   private final List<Reply.Row> rows = new ArrayList<>();
+  private final List<Runnable> sessionUpdates = new ArrayList<>();
   private int completedSteps;
   private int countLeft;
   private long sizeLeft;
@@ -243,6 +244,9 @@ final class ScanRun {
 
   private void answered(Step step, Reply reply) {
     Route by = step.asking == null ? null : step.asking.answeredBy;
+    if (step.quorum != null && reply instanceof Reply.Part) {
+      sessionUpdates.add(step.quorum.sessionUpdate());
+    }
     step.asking = null;
     step.quorum = null;
     step.untracked = null;
@@ -350,6 +354,7 @@ final class ScanRun {
   }
 
   private void finish(@Nullable Bytes next) {
+    sessionUpdates.forEach(Runnable::run);
     if (reordered != null) {
       end(reordered.page(next));
       return;
