@@ -412,7 +412,8 @@ public final class Leaderless {
     }
     clock.observe(stamp, state.now());
     boolean isSeen = seen().covers(write.dot());
-    if (isSeen || Defect.STORED_BEFORE_APPLIED.isPlanted()) {
+    boolean responds = deduplication.mayAcknowledge(from, write.sibling().name());
+    if (responds && (isSeen || Defect.STORED_BEFORE_APPLIED.isPlanted())) {
       state.send(from, new LeaderlessMessage.WriteResponse(id));
     }
     if (isSeen) {
@@ -421,9 +422,9 @@ public final class Leaderless {
     }
     deduplication.arrived(write.encodedKey(), write.sibling());
     deduplication.markersArrived(write.encodedKey(), write.item());
-    state.add(
-        new LeaderlessEffect.Log(
-            new LogRecord.ReplicatedWrite(write), new Continuation.Stored(from, id)));
+    Continuation then =
+        responds ? new Continuation.Stored(from, id) : new Continuation.Housekeeping();
+    state.add(new LeaderlessEffect.Log(new LogRecord.ReplicatedWrite(write), then));
   }
 
   /// Of what another replica hands over, what is believed.

@@ -61,7 +61,7 @@ final class RetryLookup {
   private final MergeRules rules;
   private final DuplicateWrites duplicates;
   private final SloppyRetries sloppy;
-  private final FirstLookups firstLookups = new FirstLookups();
+  final FirstLookups firstLookups = new FirstLookups();
 
   /// For writes that count again if they are carried out twice; null where that is mended.
   private final @Nullable RetryPromises promises;

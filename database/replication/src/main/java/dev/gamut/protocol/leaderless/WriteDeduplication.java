@@ -63,6 +63,12 @@ final class WriteDeduplication {
             new SloppyRetries(state, antiEntropy, recentWrites));
   }
 
+  /// Returns whether this replica may count toward a coordinator's quorum. If it has told another
+  /// node that it lacks the write, that node could execute it after the client's next write.
+  boolean mayAcknowledge(NodeId coordinator, WriteName name) {
+    return !retryLookup.firstLookups.isContested(name, List.of(coordinator), state.nowNanos());
+  }
+
   void start(Frontier seen, List<LeaderlessInitialState.Left> left) {
     boolean isNew =
         (state.start().fresh() && seen.isEmpty()) || Defect.TAKE_FORGOTTEN_FOR_NEW.isPlanted();

@@ -98,6 +98,26 @@ final class CrossingLookupsTest {
     assertEquals(2, acknowledged);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theFirstAttemptIsNotAcknowledgedWhileALookupThatMissedItIsValid(boolean isDelete) {
+    value = isDelete ? Value.TOMBSTONE : value;
+    nodes.add(new NodeId(3));
+    start(ConflictPolicy.LAST_WRITER_WINS);
+    lookUp(2, 10_000);
+    runFor(210);
+    // The others cannot tell whether the third node has failed or will execute its attempt.
+    messages.clear();
+    replicas.removeLast();
+    var put = new LeaderlessEvent.Put(2, KEY, value, NAME, null, 2, Long.MAX_VALUE);
+    replicas.getFirst().step(put, now());
+
+    runFor(1_800);
+    assertEquals(0, acknowledged);
+    runFor(700);
+    assertEquals(1, acknowledged);
+  }
+
   private void start(ConflictPolicy policy) {
     for (NodeId id : nodes) {
       replicas.add(
@@ -125,6 +145,7 @@ final class CrossingLookupsTest {
 
   private void execute(HomeReplica from, LeaderlessEffect effect) {
     if (effect instanceof LeaderlessEffect.Send(var to, var message)
+        && to.value() <= replicas.size()
         && Math.abs(to.value() - from.id.value()) == 1) {
       HomeReplica receiver = replicas.get(nodes.indexOf(to));
       LeaderlessEvent event = new LeaderlessEvent.Received(from.id, message);
@@ -147,6 +168,7 @@ final class CrossingLookupsTest {
           replica.sync(now());
         }
         replica.step(new LeaderlessEvent.TimerFired(LeaderlessTimer.RECALLS), now());
+        replica.step(new LeaderlessEvent.TimerFired(LeaderlessTimer.WRITES), now());
       }
     }
   }
