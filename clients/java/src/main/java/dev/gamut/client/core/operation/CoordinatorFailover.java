@@ -32,6 +32,13 @@ final class CoordinatorFailover {
     RequestChannel chosen = route.choose(pending, nowNanos);
     OperationAttempt latest = pending.latest;
     PartitionDescriptor partition = route.descriptor();
+    if (latest != null
+        && latest.peer == chosen
+        && route.isLeaderless()
+        && pending.lastRefusal == Result.Reason.RECOVERING) {
+      // The circuit breakers of the other replicas can stay open for 30 s unless they respond.
+      route.missing(chosen).forEach(node -> pending.dispatcher.tryAgain(node, nowNanos));
+    }
     if (chosen == null
         || latest == null
         || partition == null
@@ -76,16 +83,17 @@ final class CoordinatorFailover {
   /// not to execute it, and may then be inconclusive, as during a move or with a replica down.
   static boolean isHarmedByRetry(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
+    return pending.operation instanceof Operation.Write
+        && (!pending.isNamed || mayReadFirst(pending))
+        && pending.isCallersFirst()
+        && attempt.isSent()
+        && !attempt.followsOwnAttempt
+        && isOfCounter(pending);
+  }
+
+  private static boolean isOfCounter(PendingOperation pending) {
     CatalogView view = pending.dispatcher.catalog().view();
-    if (view == null
-        || !(pending.operation instanceof Operation.Write)
-        || (pending.isNamed && !mayReadFirst(pending))
-        || !pending.isCallersFirst()
-        || !attempt.isSent()
-        || attempt.followsOwnAttempt) {
-      return false;
-    }
-    Table table = view.catalog().table(pending.table());
+    Table table = view == null ? null : view.catalog().table(pending.table());
     return table != null && table.spec().quorums().conflict() == ConflictPolicy.COUNTER;
   }
 
@@ -149,7 +157,9 @@ final class CoordinatorFailover {
     PendingOperation pending = attempt.pending;
     pending.needsNewId |= FORGOTTEN.equals(result) && isFailedLookup(attempt, result);
     boolean isBlocked = Result.Refused.LOOKUP_BLOCKED.equals(result);
-    if (isBlocked && pending.operation.isUnconditionalWrite()) {
+    boolean isBlockedCounter = isBlocked && isOfCounter(pending);
+    pending.needsNewId |= isBlockedCounter;
+    if (isBlockedCounter || (isBlocked && pending.operation.isUnconditionalWrite())) {
       long nanos = Math.max(1, pending.dispatcher.now() - attempt.sentAtNanos());
       pending.blockedLookupNanos = Math.max(pending.blockedLookupNanos, nanos);
     }

@@ -191,8 +191,8 @@ final class LeaderlessCalls {
         terms.isDecided(call) ? quorums.decidedCopies(isReplaced) : terms.writeQuorum(call);
     int copies = sync.earlierQuorum(call, quorum);
     boolean isBlocked = !isKnown && !isLate && quorums.isBlocked(envelope, copies);
-    boolean mayBlock = !isKnown && !isLate && Contexts.hasUnreachableNode(descriptor, host);
-    LookupLimit limit = LookupLimit.of(attempt, isBlocked, mayBlock, host);
+    var rejection = isKnown || isLate ? LookupLimit.Rejection.NEVER : quorums.rejection(call);
+    LookupLimit limit = LookupLimit.of(attempt, isBlocked, rejection, host);
     long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
         note(new Asked(call, terms.writeLevel(call), null, 0, limit)),
@@ -385,8 +385,9 @@ final class LeaderlessCalls {
           LeaderlessScans.sendTo(
               carriesOut, "a retried counter write must be sent to " + carriesOut, call);
       case LeaderlessEffect.WriteForgotten _, LeaderlessEffect.WriteUnknown _
-          when done.lookup() instanceof LookupLimit(_, var rejection) && rejection != null ->
-          call.answer(rejection, null);
+          when done.lookup() != null
+              && done.lookup().rejects(answer instanceof LeaderlessEffect.WriteUnknown) ->
+          call.answer(Result.Refused.LOOKUP_BLOCKED, null);
       case LeaderlessEffect.WriteForgotten _ ->
           call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN)), null);
       case LeaderlessEffect.WriteUnknown(_, List<NodeId> stored) ->
@@ -480,8 +481,8 @@ final class LeaderlessCalls {
   }
 
   private static void close(Asked left) {
-    if (left.lookup() instanceof LookupLimit(_, var rejection) && rejection != null) {
-      left.call().answer(rejection, null);
+    if (left.lookup() != null && left.lookup().rejects(false)) {
+      left.call().answer(Result.Refused.LOOKUP_BLOCKED, null);
     } else if (left.call().request().operation() instanceof Operation.Write) {
       left.call().answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.DISCONNECTED)), null);
     } else {

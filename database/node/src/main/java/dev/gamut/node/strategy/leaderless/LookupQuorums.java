@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.wire.Envelope;
@@ -11,6 +12,16 @@ record LookupQuorums(
   int decidedCopies(boolean isReplaced) {
     int copies = Math.max(terms.majority(), terms.decisionCopies(true).wanted());
     return isReplaced ? 1 : rounds.reaches(copies) ? copies : terms.majority();
+  }
+
+  /// Returns when the lookup of a write that this replica does not know is rejected. It waits for
+  /// an unreachable node if another replica does not remember the time of the first attempt, as
+  /// after a restart or move. A damaged replica does not respond although its node is reachable.
+  LookupLimit.Rejection rejection(NodeCall call) {
+    if (Contexts.hasUnreachableNode(terms.descriptor(), host)) {
+      return LookupLimit.Rejection.ALWAYS;
+    }
+    return terms.isDecided(call) ? LookupLimit.Rejection.NEVER : LookupLimit.Rejection.ON_TIMEOUT;
   }
 
   /// Returns whether ruling out an attempt with so many copies can need an unreachable node.

@@ -173,9 +173,20 @@ final class RetryAgeTest {
   }
 
   @Test
-  void aRetryWaitsForTheOtherReplicasUntilItsDeadline() {
+  void aRetryIsReturnedToItsClientIfReachableReplicasDoNotRespond() {
     home.replica().handle(call(put(SECOND)));
-    pass(49);
+    pass(19);
+    assertEquals(List.of(), answers);
+    pass(2);
+    assertEquals(List.of(Result.Refused.LOOKUP_BLOCKED), answers);
+  }
+
+  @Test
+  void aRetryNearItsDeadlineWaitsForTheOtherReplicasUntilThen() {
+    NodeCall retry = call(put(SECOND));
+    pass(31);
+    home.replica().handle(retry);
+    pass(18);
     assertEquals(List.of(), answers);
     pass(2);
     Outcome unknown = new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED);
