@@ -25,9 +25,20 @@ final class TokenStamps {
     boolean isPlausible =
         clock.acceptsFromClient(context, state.now())
             || context.millis() <= clock.latest().millis();
-    return isPlausible && clock.acceptsFromClient(session, state.now())
-        ? clock.next(context.compareTo(session) > 0 ? context : session, state.now())
-        : null;
+    if (!isPlausible || !clock.acceptsFromClient(session, state.now())) {
+      return null;
+    }
+    HybridTime after = context.compareTo(session) > 0 ? context : session;
+    Version version = clock.next(after, state.now());
+    return version != null && isStampedAtArrival(put, state)
+        ? clock.backdated(version, put.waitedNanos() / 1_000_000, after)
+        : version;
+  }
+
+  /// Another attempt can be acknowledged while this one waits, so the wait must not extend the TTL.
+  /// Under last-writer-wins, an earlier timestamp could precede a collected tombstone.
+  private static boolean isStampedAtArrival(LeaderlessEvent.Put put, LeaderlessState state) {
+    return put.isRetry() && put.value().expires() && state.start().rules().keepsSiblings();
   }
 
   /// A future timestamp matters only under last-writer-wins, for values that this replica lacks.

@@ -67,7 +67,8 @@ final class Retries {
               Long.MAX_VALUE,
               Frontier.EMPTY,
               Item.NOTHING,
-              true),
+              true,
+              0),
           now);
     }
   }

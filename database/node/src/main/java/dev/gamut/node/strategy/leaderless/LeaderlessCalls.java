@@ -340,7 +340,8 @@ final class LeaderlessCalls {
         call.deadlineNanos(),
         SessionRequests.pastWithNames(call, machine.rules().conflict()),
         call instanceof DeleteViews.ViewedDelete viewed ? viewed.view() : Item.NOTHING,
-        WriteAttempts.mayBeRetry(call) || DeleteViews.isSlow(call, host.monotonicNanos()));
+        WriteAttempts.mayBeRetry(call) || DeleteViews.isSlow(call, host.monotonicNanos()),
+        host.monotonicNanos() - call.arrivedNanos());
   }
 
   private long note(NodeCall call, Level.Kind level, int copies) {

@@ -23,6 +23,7 @@ public sealed interface LeaderlessEvent {
   /// @param past the dots that the write replaces because its session has seen them
   /// @param view the item that the read before a delete found; otherwise nothing
   /// @param isRetry whether another attempt may have been executed
+  /// @param waitedNanos the time since this attempt arrived at the node
   record Put(
       long call,
       Bytes encodedKey,
@@ -33,7 +34,8 @@ public sealed interface LeaderlessEvent {
       long deadlineNanos,
       Frontier past,
       Item view,
-      boolean isRetry)
+      boolean isRetry,
+      long waitedNanos)
       implements LeaderlessEvent {
     /// Creates a first attempt without a session.
     public Put(
@@ -54,7 +56,8 @@ public sealed interface LeaderlessEvent {
           deadlineNanos,
           Frontier.EMPTY,
           Item.NOTHING,
-          false);
+          false,
+          0);
     }
   }
 

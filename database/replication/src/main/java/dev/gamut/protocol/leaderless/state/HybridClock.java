@@ -87,6 +87,14 @@ public final class HybridClock {
     return new Version(isOfKey ? WriteStamps.next(after, 0) : stamp, dots.next());
   }
 
+  /// Moves a new version back by up to `millis`. It still follows `after`, and every stored
+  /// timestamp that would remove its value.
+  public Version backdated(Version version, long millis, HybridTime after) {
+    HybridTime floor = after.compareTo(stored.get()) > 0 ? after : stored.get();
+    HybridTime stamp = WriteStamps.next(floor, Math.max(0, version.time().millis() - millis));
+    return stamp.millis() < version.time().millis() ? new Version(stamp, version.dot()) : version;
+  }
+
   /// A new stamp of a write that has its dot.
   public HybridTime again(HybridTime after, Now now) {
     HybridTime stamp = later(after).next(now.wallMillis());
