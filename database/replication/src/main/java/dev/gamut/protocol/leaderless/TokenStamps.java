@@ -29,16 +29,16 @@ final class TokenStamps {
       return null;
     }
     HybridTime after = context.compareTo(session) > 0 ? context : session;
+    // Another attempt can be acknowledged while this one waits. The wait must neither extend the
+    // TTL nor make this attempt win against the client's next write.
+    long waitedMillis = put.isRetry() ? put.waitedNanos() / 1_000_000 : 0;
+    if (!state.start().rules().keepsSiblings()) {
+      return clock.next(after, state.now(), waitedMillis);
+    }
     Version version = clock.next(after, state.now());
-    return version != null && isStampedAtArrival(put, state)
-        ? clock.backdated(version, put.waitedNanos() / 1_000_000, after)
+    return version != null && put.isRetry() && put.value().expires()
+        ? clock.backdated(version, waitedMillis, after)
         : version;
-  }
-
-  /// Another attempt can be acknowledged while this one waits, so the wait must not extend the TTL.
-  /// Under last-writer-wins, an earlier timestamp could precede a collected tombstone.
-  private static boolean isStampedAtArrival(LeaderlessEvent.Put put, LeaderlessState state) {
-    return put.isRetry() && put.value().expires() && state.start().rules().keepsSiblings();
   }
 
   /// A future timestamp matters only under last-writer-wins, for values that this replica lacks.

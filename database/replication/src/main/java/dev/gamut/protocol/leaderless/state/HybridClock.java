@@ -78,8 +78,15 @@ public final class HybridClock {
   /// @param after what its writer has seen
   @Nullable
   public Version next(HybridTime after, Now now) {
+    return next(after, now, 0);
+  }
+
+  /// Assigns a version by the wall-clock time of `agoMillis` ago. Unlike with [#backdated], it
+  /// follows every timestamp that this clock has observed, such as that of a collected tombstone.
+  public @Nullable Version next(HybridTime after, Now now, long agoMillis) {
+    long wallMillis = Math.max(0, now.wallMillis() - agoMillis);
     boolean isOfKey = isFuture(after, now) && isUpgraded.getAsBoolean();
-    HybridTime stamp = WriteStamps.next(isOfKey ? lastTime : later(after), now.wallMillis());
+    HybridTime stamp = WriteStamps.next(isOfKey ? lastTime : later(after), wallMillis);
     if (now.monotonicNanos() < distrustUntilNanos || excessMillis(stamp, now) > 0) {
       return null;
     }

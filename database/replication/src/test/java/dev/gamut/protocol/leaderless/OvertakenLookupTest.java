@@ -1,0 +1,171 @@
+package dev.gamut.protocol.leaderless;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Now;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Item;
+import dev.gamut.model.Value;
+import dev.gamut.model.WriteName;
+import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
+import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
+import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
+import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
+import dev.gamut.protocol.leaderless.state.ReplicaSet;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// A retry whose lookup missed the first attempt must not replace the client's next write.
+final class OvertakenLookupTest {
+  private static final long MILLI = 1_000_000;
+  private static final Bytes KEY = Bytes.utf8("k");
+  private static final WriteName NAME = new WriteName(7, 1);
+  private static final Value OLD = Value.text("old");
+  private static final Value NEW = Value.text("new");
+  private static final long NEXT_CALL = 9;
+
+  private final List<HomeReplica> replicas = new ArrayList<>();
+  private final List<Message> messages = new ArrayList<>();
+  private final Set<Long> acknowledged = new HashSet<>();
+  private Predicate<Message> isDelayed = _ -> false;
+  private long millis = 1;
+  private long retriedMillis;
+
+  private record Message(int from, int to, LeaderlessEvent event) {}
+
+  @Test
+  void theFirstAttemptIsAcknowledged() {
+    missFirstAttempt(3);
+    assertNextWriteWins(2);
+  }
+
+  @Test
+  void aThirdAttemptFindsTheWrite() {
+    missFirstAttempt(3);
+    lookUp(1, 3);
+    assertNextWriteWins(2);
+  }
+
+  @Test
+  void theReplicaThatRespondedRestarts() {
+    missFirstAttempt(3);
+    node(2).crash();
+    node(2).restart(now());
+    assertNextWriteWins(2);
+  }
+
+  @Test
+  void theLookupOutlastsItsFirstResponse() {
+    missFirstAttempt(5);
+    assertNextWriteWins(4);
+  }
+
+  /// The last node looks the write up, and node 2 responds before node 1 executes it.
+  private void missFirstAttempt(int count) {
+    List<NodeId> ids = IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList();
+    MergeRules rules = new MergeRules(ConflictPolicy.LAST_WRITER_WINS, 64, true);
+    for (NodeId id : ids) {
+      ReplicaSet set = new ReplicaSet(id, ids, List.of());
+      replicas.add(new HomeReplica(id, set, rules, LeaderlessConfig.defaults(), this::execute));
+      replicas.getLast().writesMarkers = true;
+      replicas.getLast().start(now());
+    }
+    runFor(100);
+    isDelayed = it -> !(it.from == count && it.to == 2) && !(it.from == 2 && it.to == 5);
+    retriedMillis = millis;
+    lookUp(count, 2);
+    runFor(30);
+    isDelayed = it -> Math.max(it.from, it.to) > quorum();
+    put(node(1), 1, OLD, NAME, 0);
+    runFor(50);
+  }
+
+  private void assertNextWriteWins(int respondsLate) {
+    while (acknowledged.isEmpty() && millis < 5_000) {
+      runFor(10);
+    }
+    assertTrue(millis < 5_000);
+    put(node(1), NEXT_CALL, NEW, new WriteName(7, 2), 0);
+    runFor(100);
+    assertTrue(acknowledged.contains(NEXT_CALL));
+    isDelayed = it -> Math.min(it.from, it.to) < respondsLate;
+    runFor(300);
+    isDelayed = _ -> false;
+    runFor(3_000);
+    for (HomeReplica replica : replicas) {
+      assertEquals(
+          List.of(NEW), replica.filled(KEY).siblings().stream().map(Item.Sibling::value).toList());
+    }
+  }
+
+  private void lookUp(int id, long call) {
+    var event =
+        new LeaderlessEvent.LookUpRetry(call, KEY, OLD, NAME, 1, false, quorum(), 10_000 * MILLI);
+    node(id).step(event, now());
+  }
+
+  private void put(HomeReplica at, long call, Value value, WriteName name, long waitedMillis) {
+    at.step(
+        new LeaderlessEvent.Put(
+            call,
+            KEY,
+            value,
+            name,
+            null,
+            quorum(),
+            Long.MAX_VALUE,
+            Frontier.EMPTY,
+            Item.NOTHING,
+            waitedMillis > 0,
+            waitedMillis * MILLI),
+        now());
+  }
+
+  private void execute(HomeReplica from, LeaderlessEffect effect) {
+    if (effect instanceof LeaderlessEffect.Send(var to, var message)) {
+      var event = new LeaderlessEvent.Received(from.id, message);
+      messages.add(new Message(from.id.value(), to.value(), event));
+    } else if (effect instanceof LeaderlessEffect.NotFound(long call)) {
+      put(from, call, OLD, NAME, millis - retriedMillis);
+    } else if (effect instanceof LeaderlessEffect.Written written) {
+      acknowledged.add(written.call());
+    }
+  }
+
+  private void runFor(long durationMillis) {
+    for (long end = millis + durationMillis; millis < end; millis += 10) {
+      List<Message> due = messages.stream().filter(isDelayed.negate()).toList();
+      messages.removeIf(isDelayed.negate());
+      due.forEach(it -> node(it.to).step(it.event, now()));
+      for (HomeReplica replica : replicas) {
+        while (replica.unsyncedCount() > 0) {
+          replica.sync(now());
+        }
+        replica.step(new LeaderlessEvent.TimerFired(LeaderlessTimer.RECALLS), now());
+        replica.step(new LeaderlessEvent.TimerFired(LeaderlessTimer.WRITES), now());
+      }
+    }
+  }
+
+  private HomeReplica node(int id) {
+    return replicas.get(id - 1);
+  }
+
+  private int quorum() {
+    return replicas.size() / 2 + 1;
+  }
+
+  private Now now() {
+    return new Now(millis * MILLI, 10_000 + millis);
+  }
+}
