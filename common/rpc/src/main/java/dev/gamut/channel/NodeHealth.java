@@ -57,6 +57,10 @@ final class NodeHealth {
     return failures == 0 && !isSilent(nowNanos);
   }
 
+  boolean isSlow(long nowNanos) {
+    return toldState != CircuitBreaker.State.CLOSED && isInReach(nowNanos) && !isQuiet(nowNanos);
+  }
+
   boolean isQuiet(long nowNanos) {
     return isSilentFor(config.quietNanos(), nowNanos);
   }

@@ -206,6 +206,12 @@ public final class RequestChannel {
     return isUsable(nowNanos) && health.tryCall(nowNanos);
   }
 
+  /// Returns whether the node is avoided only because its responses were slow. It is still a better
+  /// choice than a node that cannot serve the request.
+  public boolean isSlow(long nowNanos) {
+    return health.isSlow(nowNanos);
+  }
+
   /// Whether a question would show if it can be reached again: there is no connection, nor is one
   /// tried or its time yet to come. One that keeps silent is given up first.
   public boolean isToBeTried(long nowNanos) {

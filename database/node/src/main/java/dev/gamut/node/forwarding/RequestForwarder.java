@@ -63,6 +63,8 @@ public final class RequestForwarder {
   /// How often is looked at whether an answer is late, or its node silent.
   private static final long LOOK_NANOS = 250 * MILLI;
 
+  private static final long FALLBACK_NANOS = 5_000 * MILLI;
+
   private static final ChannelConfig CHANNELS =
       new ChannelConfig(
           8 << 20, 600 * MILLI, 10 * MILLI, 1_000 * MILLI, CircuitBreaker.Config.defaults());
@@ -75,6 +77,9 @@ public final class RequestForwarder {
 
   /// Who answered last, of each partition; only looked up.
   private final Map<PartitionId, NodeId> preferred = new HashMap<>();
+
+  /// Until when slow replicas are used too, because another one could not serve a request.
+  private final Map<PartitionId, Long> fallbackUntilNanos = new HashMap<>();
 
   private final Map<NodeId, KeepAlive> keepAlives = new HashMap<>();
 
@@ -225,7 +230,10 @@ public final class RequestForwarder {
     NodeId usable = null;
     for (NodeId replica : replicas) {
       RequestChannel channel = channel(replica);
-      if (channel != null && channel.isFit(nowNanos)) {
+      if (channel != null
+          && (channel.isFit(nowNanos)
+              || (channel.isSlow(nowNanos)
+                  && nowNanos < fallbackUntilNanos.getOrDefault(partition, nowNanos)))) {
         return replica;
       }
       if (usable == null && channel != null && channel.isUsable(nowNanos)) {
@@ -255,6 +263,7 @@ public final class RequestForwarder {
       partitions = catalog.partitionsWithReplicas();
       noteSites(catalog);
       preferred.keySet().retainAll(partitions.keySet());
+      fallbackUntilNanos.keySet().retainAll(partitions.keySet());
       channels.follow(catalog, List.of());
       channels.retain(catalog.members().stream().map(Member::address).collect(Collectors.toSet()));
     }
@@ -301,6 +310,9 @@ public final class RequestForwarder {
     PartitionId partition = partition(call);
     if (answer.result() instanceof Result.Refused refused && refused.reason().isRetryable()) {
       turnFrom(partition, call.hop().to);
+      if (refused.leader() == null && refused.reason() != Result.Reason.OVERLOADED) {
+        fallbackUntilNanos.put(partition, channels.now() + FALLBACK_NANOS);
+      }
     } else if (partitions.containsKey(partition)) {
       preferred.put(partition, call.hop().to);
     }

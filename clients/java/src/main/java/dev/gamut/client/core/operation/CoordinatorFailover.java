@@ -33,27 +33,32 @@ final class CoordinatorFailover {
     OperationAttempt latest = pending.latest;
     PartitionDescriptor partition = route.descriptor();
     if (latest != null
-        && latest.peer == chosen
-        && route.isLeaderless()
-        && pending.lastRefusal == Result.Reason.RECOVERING) {
-      // The circuit breakers of the other replicas can stay open for 30 s unless they respond.
-      route.missing(chosen).forEach(node -> pending.dispatcher.tryAgain(node, nowNanos));
+        && chosen != null
+        && pending.state == PendingOperation.State.RETRY
+        && hasFailed(chosen, route, latest)) {
+      // A replica that was unreachable is avoided until it responds.
+      route.unreachable(nowNanos).forEach(node -> pending.dispatcher.tryAgain(node, nowNanos));
     }
     if (chosen == null
         || latest == null
         || partition == null
         || !route.isForAnyReplica(pending)
         || pending.leader != null
-        || (route.isInSite(chosen) && !pending.isForNearest())
         || !hasFailed(chosen, route, latest)) {
       return chosen;
     }
     List<RequestChannel> replicas =
         partition.replicas().stream().map(view::nodeOrNull).filter(Objects::nonNull).toList();
+    if (route.isInSite(chosen)
+        && !pending.isForNearest()
+        && replicas.stream().noneMatch(node -> route.isInSite(node) && node.isSlow(nowNanos))) {
+      return chosen;
+    }
     int start = replicas.indexOf(latest.peer);
     for (int i = 1; i <= replicas.size(); i++) {
       RequestChannel next = replicas.get((start + i) % replicas.size());
-      if ((!route.isInSite(chosen) || route.isInSite(next)) && next.isFit(nowNanos)) {
+      if ((!route.isInSite(chosen) || route.isInSite(next))
+          && (next.isFit(nowNanos) || next.isSlow(nowNanos))) {
         return next;
       }
     }

@@ -207,6 +207,10 @@ public final class Route {
     return replicas.contains(passingOn) && leader != null ? List.of(leader) : replicas;
   }
 
+  List<RequestChannel> unreachable(long nowNanos) {
+    return replicas.stream().filter(peer -> !peer.isInReach(nowNanos)).toList();
+  }
+
   /// Turns to the next replica, unless another operation has already turned away from this one.
   void turnFrom(RequestChannel peer, long nowNanos) {
     turnedAtNanos = nowNanos;
