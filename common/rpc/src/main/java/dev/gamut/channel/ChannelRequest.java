@@ -47,6 +47,12 @@ public abstract class ChannelRequest {
   /// Its node has become silent: the answer may still come, and will hardly come soon.
   protected void unresponsive() {}
 
+  /// Returns whether its sender probes an unresponsive node, because a retry may be unable to
+  /// determine the outcome.
+  protected boolean needsProbe() {
+    return false;
+  }
+
   /// It was certainly not delivered.
   protected abstract void unsent(String why);
 

@@ -57,6 +57,7 @@ public final class RequestChannel {
 
     final long dialedNanos = channels.now();
     String relayError = "";
+    long probeUntilNanos = Long.MIN_VALUE;
 
     /// Why nothing more is sent on this connection; null while it is in use.
     @Nullable String drainCause;
@@ -369,12 +370,22 @@ public final class RequestChannel {
   }
 
   private void noticeSilence(long nowNanos) {
-    if (health.isLost(nowNanos)) {
+    boolean isLost = health.isLost(nowNanos);
+    boolean becomesSilent = (!isLost || needsProbe()) && health.becomesSilent(nowNanos);
+    if (becomesSilent && link != null && needsProbe()) {
+      // Silence is noticed late if no other request is routed to the node.
+      link.probeUntilNanos = nowNanos + channels.withRoundTrips(config.silentNanos(), 1);
+    }
+    if (isLost && (link == null || nowNanos >= link.probeUntilNanos)) {
       route.timedOut();
       disconnect("it stopped responding");
-    } else if (health.becomesSilent(nowNanos)) {
+    } else if (becomesSilent) {
       slots.all().forEach(ChannelRequest::unresponsive);
     }
+  }
+
+  private boolean needsProbe() {
+    return slots.all().stream().anyMatch(ChannelRequest::needsProbe);
   }
 
   private void disconnect(String why) {

@@ -130,6 +130,7 @@ final class RequestChannelTest {
   private final class Ask extends ChannelRequest {
     private final TableId table;
     private String end = "";
+    private boolean needsProbe;
 
     Ask(TableId table) {
       this.table = table;
@@ -159,6 +160,18 @@ final class RequestChannelTest {
     @Override
     protected void answered(Response answer) {
       end += answer.result() instanceof Result.Refused refused ? refused.message() : "answered";
+    }
+
+    @Override
+    protected boolean needsProbe() {
+      return needsProbe;
+    }
+
+    @Override
+    protected void unresponsive() {
+      if (needsProbe) {
+        new Ask(STOCK);
+      }
     }
 
     @Override
@@ -348,6 +361,30 @@ final class RequestChannelTest {
     loop.pass(3_000 * MILLI);
     channel.suspect(loop.monotonicNanos());
     assertEquals("lost", asked.end);
+  }
+
+  @Test
+  void aProbeGetsTimeHoweverLateTheSilenceIsNoticed() {
+    for (long millis : new long[] {1_100, 2_900, 9_000}) {
+      Ask write = probeAfter(millis);
+      assertEquals("", write.end, millis + " ms");
+      node.answer();
+      node.answer();
+    }
+    Ask write = probeAfter(9_000);
+    loop.pass(3_000 * MILLI);
+    channel.suspect(loop.monotonicNanos());
+    assertEquals("lost", write.end);
+  }
+
+  private Ask probeAfter(long millis) {
+    Ask write = ask(CARTS, 1).getFirst();
+    write.needsProbe = true;
+    loop.pass(millis * MILLI);
+    channel.suspect(loop.monotonicNanos());
+    loop.pass(500 * MILLI);
+    channel.suspect(loop.monotonicNanos());
+    return write;
   }
 
   @Test

@@ -327,6 +327,11 @@ final class OperationAttempt extends ChannelRequest {
   }
 
   @Override
+  protected boolean needsProbe() {
+    return passOn || pending.needsNewId || CoordinatorFailover.isIrreplaceable(this);
+  }
+
+  @Override
   protected void unsent(String why) {
     step(handler -> handler.unsent(this, why));
   }
