@@ -7,6 +7,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.node.request.WriteCheck;
 import dev.gamut.node.statemachine.RequestFingerprints;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -88,21 +90,32 @@ final class PartitionCaller implements OtherPartitions {
     List<Step> translated = new ArrayList<>();
     Set<TableIdentity> identities = new LinkedHashSet<>();
     boolean isConverted = false;
+    boolean isOutdated = false;
+    Set<PartitionId> inCutover = new TreeSet<>();
     for (Step step : steps) {
       Table table = node.catalog().table(step.table());
       Result.Refused fault = fault(step, table, isBatch);
       if (fault != null || table == null) {
-        return new Located(new TreeMap<>(), List.of(), fault);
+        return new Located(new TreeMap<>(), List.of(), Set.of(), false, fault);
       }
       parts.computeIfAbsent(table.locate(step.encodedKey()).id(), _ -> new ArrayList<>()).add(step);
       TableIdentity identity = TableIdentity.of(table);
       identities.add(identity);
       translated.add(step.translate(table.spec().partitionBy(), identity));
       isConverted |= TableIdentity.recorded(table.spec()) != null;
+      isOutdated |= TableCopy.isReplaced(table.spec());
+      if (TableCopy.switching(table.spec()) != 0) {
+        inCutover.add(table.locate(step.encodedKey()).id());
+      }
     }
     return isConverted && !Defect.FINGERPRINT_BY_TABLE_ID.isPlanted()
-        ? new Located(parts, RequestFingerprints.ofTransaction(translated, identities), null)
-        : new Located(parts, List.of(), null);
+        ? new Located(
+            parts,
+            RequestFingerprints.ofTransaction(translated, identities),
+            inCutover,
+            isOutdated,
+            null)
+        : new Located(parts, List.of(), inCutover, isOutdated, null);
   }
 
   private static Result.@Nullable Refused fault(Step step, @Nullable Table table, boolean isBatch) {

@@ -258,6 +258,27 @@ final class RetriesAcrossConversionsTest {
     assertNull(cluster.read("a", "zed"));
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void transactionsCommitThroughoutTheCutoverOfAParticipant(int partitions) {
+    cluster.create(hashed(TableSpec.consensus("a"), 1));
+    cluster.create(hashed(TableSpec.consensus("b"), partitions));
+    cluster.setWorkerRoundTrip(20_000_000);
+    var before = cluster.begin(ranged(TableSpec.consensus("b"), "m"));
+    List<Reply> replies = new ArrayList<>();
+    int count = 300;
+    for (int i = 1; i <= count; i++) {
+      Call transfer = transact(add("a", "k" + i, -1), add("b", "k" + i, 1));
+      OperationId id = new OperationId(client.client(), i, 1, client.expires());
+      cluster.client.submit(new Call.Named(transfer, id, AttemptAge.first(0)), replies::add);
+      cluster.world.runFor(11_000_000);
+    }
+    assertTrue(cluster.isReplacedWithin(before, 0));
+    assertTrue(cluster.holdsWithin(() -> replies.size() == count, 5));
+    replies.removeIf(each -> each instanceof Reply.Written(Outcome.Applied _, _));
+    assertEquals(List.of(), replies);
+  }
+
   @Test
   void aTableThatWasCreatedAgainIsAnotherTable() {
     createAccounts();

@@ -218,7 +218,8 @@ public final class CatalogView {
       return locateLookup(pending, where);
     }
     if (pending.operation instanceof Operation.OfTransaction(Submitted transaction)
-        && !areCurrent(transaction.steps(), pending)) {
+        && (!areCurrent(transaction.steps(), pending)
+            || mustRestart(transaction, pending, where))) {
       return null;
     }
     boolean isIndexGone =
@@ -249,6 +250,16 @@ public final class CatalogView {
 
   private static boolean needsLookup(PendingOperation pending) {
     return pending.isOfLeaderless() && !Defect.REPEAT_IN_COPY.isPlanted();
+  }
+
+  /// Returns whether all attempts were rejected, and a migration has replaced a participant.
+  private boolean mustRestart(
+      Submitted transaction, PendingOperation pending, PendingOperation.Where home) {
+    return pending.latest != null
+        && pending.outcome.isCertain()
+        && transaction.steps().stream()
+            .map(Step::table)
+            .anyMatch(id -> !id.equals(home.id()) && TableCopy.isReplaced(table(id).spec()));
   }
 
   /// Returns whether the tables of a transaction still have the names by which it found them.

@@ -6,6 +6,7 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +32,12 @@ public interface OtherPartitions {
   /// @param steps of each partition
   /// @param fault why there can be no such transaction; null if there can
   /// @param fingerprints see [TransactionRequest#fingerprints]
+  /// @param inCutover the partitions that a cutover may have locked, in ascending order
+  /// @param isOutdated whether a migration has replaced one of the tables
   record Located(
       SortedMap<PartitionId, List<Step>> steps,
       List<Integer> fingerprints,
+      Set<PartitionId> inCutover,
+      boolean isOutdated,
       Result.@Nullable Refused fault) {}
 }

@@ -1,13 +1,20 @@
 package dev.gamut.node.strategy.transaction;
 
+import static dev.gamut.node.strategy.transaction.TransactionResults.TOO_MANY_UNFINISHED;
+import static dev.gamut.node.strategy.transaction.TransactionResults.isCommitted;
+import static dev.gamut.node.strategy.transaction.TransactionResults.isFinal;
+import static dev.gamut.node.strategy.transaction.TransactionResults.isReused;
+import static dev.gamut.node.strategy.transaction.TransactionResults.rejected;
+import static dev.gamut.node.strategy.transaction.TransactionResults.unprepared;
+
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
-import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
+import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.RedisLocks;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OtherPartitions;
@@ -53,9 +60,6 @@ final class PendingTransaction {
   private static final Result TOO_MANY =
       new Result.Written(new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED));
 
-  private static final Outcome.Aborted TOO_MANY_UNFINISHED =
-      new Outcome.Aborted(-1, "its client has too many unfinished writes");
-
   private static final Result.Refused UNDECIDED =
       Result.Refused.forNow(
           Result.Reason.NOT_LEADER, "the transaction's coordinator could not log a decision");
@@ -85,6 +89,10 @@ final class PendingTransaction {
   /// applied that shows nothing of before.
   private SessionMark locked = SessionMark.NONE;
 
+  /// The participants that may have reserved or locked keys for this attempt.
+  private final Set<PartitionId> holders = new TreeSet<>();
+
+  private boolean isOutdated;
   private boolean isAwaitingTurns;
   private boolean hasMetCutover;
   private boolean isAbandoned;
@@ -119,6 +127,12 @@ final class PendingTransaction {
       end(located.fault(), null);
       return;
     }
+    isOutdated = located.isOutdated();
+    if (isOutdated && home.markOutdated(id)) {
+      // The client fetches the catalog from this node, and starts again with the same id.
+      end(Result.Refused.ALTERED, null);
+      return;
+    }
     parts = located.steps();
     fingerprints = located.fingerprints();
     if (home.state
@@ -130,11 +144,12 @@ final class PendingTransaction {
     }
     List<KeyUse> own = LockQueue.keys(parts.getOrDefault(home.partition(), List.of()));
     boolean isContended = home.contended.containsAny(parts.values(), home.host.monotonicNanos());
-    if (isContended || home.queue.isBusy(id, own)) {
+    isContended = isContended || home.queue.isBusy(id, own);
+    if (isContended || !located.inCutover().isEmpty()) {
       untilNanos = halfOfTheTimeLeft();
       isAwaitingTurns = true;
       hasMetCutover = home.state.locks().isAllLocked();
-      awaitTurns(List.copyOf(parts.keySet()));
+      awaitTurns(List.copyOf(isContended ? parts.keySet() : located.inCutover()));
     } else {
       prepareAll();
     }
@@ -167,6 +182,7 @@ final class PendingTransaction {
       home.queue.await(id, LockQueue.keys(steps), untilNanos, result -> tookTurn(left, result));
       home.schedule();
     } else {
+      holders.add(next);
       home.others.ask(
           next,
           operation(),
@@ -177,7 +193,7 @@ final class PendingTransaction {
   }
 
   private void tookTurn(List<PartitionId> left, Result result) {
-    if (!isAwaitingTurns) {
+    if (!isAwaitingTurns || restartsAfterMigration(left.getFirst(), result)) {
       return;
     }
     if (result.equals(LockQueue.COLLISION)) {
@@ -198,6 +214,26 @@ final class PendingTransaction {
       note(left.getFirst(), result);
       home.host.loop().schedule(home.host.monotonicNanos() + RETRY_NANOS, () -> awaitTurns(left));
     }
+  }
+
+  /// Rejects this attempt without storing an abort if a participant's table has just been replaced,
+  /// so that a retry can commit. Keys that it holds in any other table require the abort.
+  private boolean restartsAfterMigration(PartitionId partition, Result result) {
+    boolean isGone = result.equals(Refusals.REPLACED) || result.equals(OtherPartitions.DROPPED);
+    if (!isGone
+        || isOutdated
+        || tableOf(partition).equals(home.table())
+        || !holders.stream().map(this::tableOf).allMatch(tableOf(partition)::equals)
+        || home.state.retries().hasFingerprint(operation(), id.request())) {
+      return false;
+    }
+    abandon(Result.Refused.ALTERED);
+    home.queue.leave(id);
+    return true;
+  }
+
+  private TableId tableOf(PartitionId partition) {
+    return parts.getOrDefault(partition, List.of()).getFirst().table();
   }
 
   /// Stores no abort because of a cutover, so that a retry can commit if the cutover fails.
@@ -225,6 +261,8 @@ final class PendingTransaction {
                 halfOfTheTimeLeft(),
                 first.deadlineNanos() - home.host.withRoundTrips(DECISION_NANOS, 4)));
     awaited.addAll(parts.keySet());
+    holders.addAll(parts.keySet());
+    holders.remove(home.partition());
     // One that is led here may answer much later: once all replicas have what a table wants so.
     timeUp = home.host.loop().schedule(untilNanos, this::timeIsUp);
     parts.forEach(
@@ -258,6 +296,9 @@ final class PendingTransaction {
   }
 
   private void prepared(PartitionId partition, TransactionRequest.Prepare request, Result result) {
+    if (awaited.contains(partition) && restartsAfterMigration(partition, result)) {
+      return;
+    }
     switch (result) {
       case Result.Written(Outcome.Aborted why) -> answered(partition, why);
       case Result.Written(Outcome.Applied(Version version)) -> {
@@ -291,43 +332,15 @@ final class PendingTransaction {
         && RedisItems.advancesCommit(parts.getOrDefault(home.partition(), List.of()));
   }
 
-  /// Why a participant that does not accept the operation id aborts the transaction.
-  private static Outcome.Aborted unprepared(Outcome.Cause cause) {
-    return cause == Outcome.Cause.TOO_MANY_UNFINISHED
-        ? TOO_MANY_UNFINISHED
-        : Outcome.Aborted.unavailable(
-            -1,
-            cause == Outcome.Cause.EXPIRED
-                ? "its client id has expired"
-                : "a partition no longer accepts its operation id");
-  }
-
-  private static Outcome.Aborted rejected(Result.Refused why) {
-    return why.equals(OtherPartitions.DROPPED)
-        ? Outcome.Aborted.DROPPED
-        : new Outcome.Aborted(-1, why.message());
-  }
-
-  private static boolean isFinal(Result.Refused refused) {
-    return !refused.reason().isRetryable() && refused.reason() != Result.Reason.TOO_LATE;
-  }
-
   private void note(PartitionId partition, Result result) {
     if (result instanceof Result.Refused refused && refused.reason() != Result.Reason.TOO_LATE) {
       troubles.put(partition, refused);
     }
   }
 
-  /// Why it cannot be without a partition that was not ready in time. Its first key stands for it.
   private Outcome.Aborted missing(PartitionId partition) {
-    Result.Refused trouble = troubles.get(partition);
-    List<Step> steps = parts.getOrDefault(partition, List.of());
-    return Outcome.Aborted.unavailable(
-        steps.isEmpty() ? -1 : steps.getFirst().number(),
-        // A redirect means that the request could not be forwarded to the leader.
-        trouble == null || trouble.leader() != null
-            ? Text.format("its partition %s did not respond in time", partition)
-            : trouble.message());
+    return TransactionResults.missing(
+        partition, parts.getOrDefault(partition, List.of()), troubles.get(partition));
   }
 
   /// @param why the participant is not prepared; null if it is
@@ -416,12 +429,6 @@ final class PendingTransaction {
     return new TransactionRequest.Abort(id.request(), why, fingerprints);
   }
 
-  /// Whether the home has done another transaction by this one's operation id.
-  private static boolean isReused(Result result) {
-    return result instanceof Result.Refused(var reason, _, _, _)
-        && reason == Result.Reason.OPERATION_ID_REUSED;
-  }
-
   /// Whether the stored outcome belongs to this transaction, under its checksum in the other
   /// command format. A new leader can receive a retry before it has applied the earlier decision.
   private boolean isDecidedInOtherFormat() {
@@ -461,10 +468,6 @@ final class PendingTransaction {
       return Refusals.REPLACED;
     }
     return home.state.locks().isAllLocked() ? IN_CUTOVER : result;
-  }
-
-  private static boolean isCommitted(Result result) {
-    return result instanceof Result.Written(Outcome outcome) && outcome.written() != null;
   }
 
   /// Rejects this attempt because its replica no longer leads, unless it has passed a decision to

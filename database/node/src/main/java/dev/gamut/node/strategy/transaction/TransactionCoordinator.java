@@ -7,6 +7,7 @@ import dev.gamut.base.Version;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.CommitRecord;
 import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -23,8 +24,10 @@ import dev.gamut.wire.TransactionRequest.TransactionId;
 import dev.gamut.world.Loop;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -49,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 /// a transaction that it does not know ([LeftLocks]).
 public final class TransactionCoordinator {
   private static final long LOOK_NANOS = 100_000_000;
+  private static final int OUTDATED_COUNT_MAX = 10_000;
 
   /// A client can wait for the former leader for one attempt timeout, by default a second.
   private static final long RESEND_NANOS = 1_200_000_000;
@@ -92,6 +96,9 @@ public final class TransactionCoordinator {
 
   /// All have finished, and the home's log does not say so yet.
   private final TreeSet<TransactionId> finished = new TreeSet<>();
+
+  /// The latest transactions that were rejected because they address a replaced table.
+  private final SequencedSet<TransactionId> outdated = new LinkedHashSet<>();
 
   private boolean isForgetting;
 
@@ -300,6 +307,19 @@ public final class TransactionCoordinator {
 
   PartitionId partition() {
     return descriptor.id();
+  }
+
+  TableId table() {
+    return descriptor.table();
+  }
+
+  /// Returns true only for the first attempt that addresses a replaced table. Clients up to 0.5.0,
+  /// and those that have lost a response, resend the same steps until they receive an outcome.
+  boolean markOutdated(TransactionId id) {
+    if (outdated.size() > OUTDATED_COUNT_MAX) {
+      outdated.removeFirst();
+    }
+    return outdated.add(id);
   }
 
   boolean isClosed() {

@@ -45,6 +45,7 @@ import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -73,6 +74,7 @@ final class TransactionCoordinatorTest {
   private List<Integer> fingerprints = List.of();
   private final TableStateMachine machine =
       new TableStateMachine(store, HOME, new LocalIndexes(HOME, List.of(), 0));
+  private boolean isOutdated;
   private int earlierChecksum;
   private TransactionCoordinator coordinator = coordinator();
 
@@ -104,11 +106,10 @@ final class TransactionCoordinatorTest {
 
     @Override
     public void locate(TransactionRequest.Submitted transaction, Consumer<Located> done) {
-      List<Step> steps = transaction.steps();
       TreeMap<PartitionId, List<Step>> parts = new TreeMap<>();
-      parts.put(HOME.id(), List.of(steps.getFirst()));
-      parts.put(OTHER, List.of(steps.getLast()));
-      done.accept(new Located(parts, fingerprints, null));
+      parts.put(HOME.id(), List.of(transaction.steps().getFirst()));
+      parts.put(OTHER, List.of(transaction.steps().getLast()));
+      done.accept(new Located(parts, fingerprints, Set.of(), isOutdated, null));
     }
   }
 
@@ -138,9 +139,8 @@ final class TransactionCoordinatorTest {
 
   private static Step step(int number, TableId table, String key) {
     Bytes place = Key.of(key).place(PartitionBy.RANGE);
-    Condition always = new Condition.Always();
-    return new Step(
-        number, table, place, always, new Operation.Put(place, always, Value.text("new")));
+    var put = new Operation.Put(place, new Condition.Always(), Value.text("new"));
+    return new Step(number, table, place, put.condition(), put);
   }
 
   private Caller commit() {
@@ -152,14 +152,12 @@ final class TransactionCoordinatorTest {
   }
 
   private Caller commit(long deadlineNanos, Step remote) {
-    Operation commit =
-        new Operation.OfTransaction(
-            new TransactionRequest.Commit(List.of(step(0, HOME.table()), remote)));
-    earlierChecksum =
-        ((TransactionRequest.Commit) ((Operation.OfTransaction) commit).request()).checksum();
-    Request request = Requests.to(HOME.id()).named(Requests.name(9, 2, 2)).asks(commit);
+    var commit = new TransactionRequest.Commit(List.of(step(0, HOME.table()), remote));
+    earlierChecksum = commit.checksum();
+    Operation operation = new Operation.OfTransaction(commit);
+    Request request = Requests.to(HOME.id()).named(Requests.name(9, 2, 2)).asks(operation);
     Caller caller = new Caller(request, deadlineNanos, new ArrayList<>(), new ArrayList<>());
-    coordinator.handle(caller, ((Operation.OfTransaction) commit).request());
+    coordinator.handle(caller, commit);
     return caller;
   }
 
@@ -191,11 +189,8 @@ final class TransactionCoordinatorTest {
   private void apply(int index, boolean isEarlierFormat) {
     NodeCall call = log.get(index - 1);
     Request request = call.request();
-    Command command =
-        new Command(
-            HOME.epoch(),
-            request.envelope().operation(),
-            isEarlierFormat ? earlierDecision(call) : request.operation());
+    Operation operation = isEarlierFormat ? earlierDecision(call) : request.operation();
+    Command command = new Command(HOME.epoch(), request.envelope().operation(), operation);
     Bytes payload = (isEarlierFormat ? EarlierCommands.inFormat1(command) : command).encode();
     LogEntry entry = new LogEntry(index, 1, HybridTime.ofMillis(index), payload);
     machine.apply(entry, new Store.Batch(), result -> call.answer(result, null));
@@ -265,6 +260,10 @@ final class TransactionCoordinatorTest {
   @Test
   void aReplacedParticipantIsNotWaitedFor() {
     whenPrepared = Refusals.REPLACED;
+    assertEquals(List.of(Result.Refused.ALTERED), commit().answers());
+    isOutdated = true;
+    assertEquals(List.of(Result.Refused.ALTERED), commit().answers());
+    assertEquals(List.of(), log);
     commit();
     assertEquals(Outcome.Aborted.unavailable(1, Refusals.REPLACED.message()), aborted());
   }
