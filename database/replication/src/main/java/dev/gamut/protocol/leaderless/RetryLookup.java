@@ -61,7 +61,7 @@ final class RetryLookup {
   private final MergeRules rules;
   private final DuplicateWrites duplicates;
   private final SloppyRetries sloppy;
-  final FirstLookups firstLookups = new FirstLookups();
+  final LookupLeases leases;
 
   /// For writes that count again if they are carried out twice; null where that is mended.
   private final @Nullable RetryPromises promises;
@@ -126,6 +126,7 @@ final class RetryLookup {
     this.rules = state.start().rules();
     this.recentWrites = recentWrites;
     this.promises = promises;
+    this.leases = new LookupLeases(state, this::validNanos);
   }
 
   void begin(LeaderlessEvent.LookUpRetry of, Frontier seen) {
@@ -147,6 +148,9 @@ final class RetryLookup {
   }
 
   private void number(Pending one) {
+    if (!rules.keepsSiblings()) {
+      one.answers.values().removeIf(LookupLeases::expires);
+    }
     one.id = state.nextId();
     one.numberedNanos = state.nowNanos();
     one.validNanos = validNanos();
@@ -215,14 +219,7 @@ final class RetryLookup {
       long now = state.nowNanos();
       promises.give(question.name(), question.encodedKey(), now - question.ageNanos(), now);
     }
-    if (!rules.keepsSiblings() && answer.kind() == Kind.NEVER_CAME) {
-      firstLookups.record(question.name(), from, state.nowNanos(), validNanos());
-      if (state.isUpgraded()
-          && firstLookups.isContested(question.name(), List.of(from), state.nowNanos())) {
-        return new RetryLookupResponse(question.id(), Kind.CONTESTED, Version.NONE);
-      }
-    }
-    return answer;
+    return rules.keepsSiblings() ? answer : leases.respond(from, question.name(), answer);
   }
 
   /// What this replica knows of a name.
@@ -285,7 +282,8 @@ final class RetryLookup {
       return false;
     }
     List<NodeId> counted = replicaSet.counted(saying, replicaSet.canHandOff());
-    if (found ? awaitsHash(one) || isToBeShown(one, counted) : waits(one)) {
+    boolean isLeased = found && leases.mayBeHeld(one.of.name(), saying(one, Kind.STORED));
+    if (found ? isLeased || awaitsHash(one) || isToBeShown(one, counted) : waits(one)) {
       return false;
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
@@ -299,6 +297,7 @@ final class RetryLookup {
       state.add(new LeaderlessEffect.WriteUnknown(one.of.call(), List.of()));
     } else {
       recentWrites.isNew(one.of.name());
+      saying.forEach(node -> leases.release(one.of.name(), node));
       state.add(new LeaderlessEffect.NotFound(one.of.call()));
     }
     return true;
@@ -316,7 +315,7 @@ final class RetryLookup {
   private boolean waits(Pending one) {
     RivalLookups others = rivals.get(one.of.name());
     return (others != null && others.mustWait(one.answers.keySet(), state.nowNanos()))
-        || firstLookups.isContested(one.of.name(), one.answers.keySet(), state.nowNanos())
+        || leases.isContested(one.of.name(), one.answers.keySet())
         || (!haveAllAnswered(one)
             && sloppy.waits(one.of, one.begunNanos, roundTripNanos.getAsLong()));
   }

@@ -126,7 +126,8 @@ final class WriteCoordinator {
   }
 
   private boolean isDone(Pending one) {
-    if (!replicaSet.isQuorum(one.stored, one.of.quorum(), one.handoffNodes)) {
+    if (!replicaSet.isQuorum(one.stored, one.of.quorum(), one.handoffNodes)
+        || deduplication.lookups().leases.isHeld(one.write.sibling().name(), one.stored)) {
       return false;
     }
     List<NodeId> counted = replicaSet.counted(one.stored, one.handoffNodes);

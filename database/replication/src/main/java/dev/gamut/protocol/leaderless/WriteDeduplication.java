@@ -63,10 +63,11 @@ final class WriteDeduplication {
             new SloppyRetries(state, antiEntropy, recentWrites));
   }
 
-  /// Returns whether this replica may count toward a coordinator's quorum. If it has told another
-  /// node that it lacks the write, that node could execute it after the client's next write.
+  /// Records that a coordinator has executed a write, and returns whether this replica may count
+  /// toward its quorum. See [LookupLeases].
   boolean mayAcknowledge(NodeId coordinator, WriteName name) {
-    return !retryLookup.firstLookups.isContested(name, List.of(coordinator), state.nowNanos());
+    retryLookup.leases.release(name, coordinator);
+    return !retryLookup.leases.mayBeHeld(name, List.of(coordinator));
   }
 
   void start(Frontier seen, List<LeaderlessInitialState.Left> left) {

@@ -40,6 +40,7 @@ final class OvertakenLookupTest {
   private Predicate<Message> isDelayed = _ -> false;
   private long millis = 1;
   private long retriedMillis;
+  private int firstCoordinator = 1;
 
   private record Message(int from, int to, LeaderlessEvent event) {}
 
@@ -70,7 +71,30 @@ final class OvertakenLookupTest {
     assertNextWriteWins(4);
   }
 
-  /// The last node looks the write up, and node 2 responds before node 1 executes it.
+  @Test
+  void aThirdAttemptReachesTheReplicaThatResponded() {
+    missFirstAttempt(3);
+    lookUp(2, 3);
+    assertNextWriteWins(2);
+  }
+
+  @Test
+  void aThirdAttemptFollowsARestart() {
+    missFirstAttempt(3);
+    node(2).crash();
+    node(2).restart(now());
+    lookUp(1, 3);
+    assertNextWriteWins(2);
+  }
+
+  @Test
+  void theReplicaThatRespondedCoordinatesTheFirstAttempt() {
+    firstCoordinator = 2;
+    missFirstAttempt(3);
+    assertNextWriteWins(2);
+  }
+
+  /// The last node looks the write up, and node 2 responds before the first attempt runs.
   private void missFirstAttempt(int count) {
     List<NodeId> ids = IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList();
     MergeRules rules = new MergeRules(ConflictPolicy.LAST_WRITER_WINS, 64, true);
@@ -86,7 +110,7 @@ final class OvertakenLookupTest {
     lookUp(count, 2);
     runFor(30);
     isDelayed = it -> Math.max(it.from, it.to) > quorum();
-    put(node(1), 1, OLD, NAME, 0);
+    put(node(firstCoordinator), 1, OLD, NAME, 0);
     runFor(50);
   }
 
@@ -98,6 +122,10 @@ final class OvertakenLookupTest {
     put(node(1), NEXT_CALL, NEW, new WriteName(7, 2), 0);
     runFor(100);
     assertTrue(acknowledged.contains(NEXT_CALL));
+    // A write to another key advances the clock of the retry's coordinator.
+    var other =
+        new LeaderlessEvent.Put(8, Bytes.utf8("x"), NEW, new WriteName(8, 1), null, 1, 1L << 60);
+    replicas.getLast().step(other, now());
     isDelayed = it -> Math.min(it.from, it.to) < respondsLate;
     runFor(300);
     isDelayed = _ -> false;

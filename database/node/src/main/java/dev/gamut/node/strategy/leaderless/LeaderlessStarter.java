@@ -229,13 +229,13 @@ public final class LeaderlessStarter {
   }
 
   /// Before this the replica may have been asked what it does not know any more: by an earlier
-  /// process, or, if another replica was here before, until now.
+  /// process, or, if another replica of a counter table was here before, until now.
   private long askedSinceNanos() {
     if (group != null) {
       return host.startedNanos();
     }
     boolean isNew = descriptor.epoch() == PartitionDescriptor.FIRST_EPOCH;
-    return isNew ? Long.MIN_VALUE : host.monotonicNanos();
+    return isNew || !machine.rules().counts() ? Long.MIN_VALUE : host.monotonicNanos();
   }
 
   private void damaged(String why, Consumer<@Nullable Replica> done) {

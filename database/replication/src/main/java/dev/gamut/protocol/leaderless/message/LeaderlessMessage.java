@@ -79,7 +79,7 @@ public sealed interface LeaderlessMessage {
     public enum Kind {
       /// Durable and applied here.
       STORED,
-      /// Logged here, not applied yet.
+      /// Logged here but not yet applied, or another node may hold a lease to execute it.
       UNDER_WAY,
       /// It never came here.
       NEVER_CAME,
