@@ -55,7 +55,7 @@ final class RejectionRules {
     checkRestrictions(call);
     if (isOfUser(call)
         && ((call.witness() != null && !onlyRead)
-            || isLatest(call, Request.Verb.REVOKE, Request.Verb.GRANT))) {
+            || lacksPrivilege(call, call.table(), call.end()))) {
       findings.require(
           !isServed, Guarantee.SETTINGS, "a user without the privilege was served", key, call);
     }
@@ -221,16 +221,27 @@ final class RejectionRules {
 
   private boolean mayBeForbidden(Exchange call) {
     return isOfUser(call)
-        && (call.witness() != null || !isLatest(call, Request.Verb.GRANT, Request.Verb.REVOKE));
+        && (call.witness() != null
+            || !isLatest(call, call.table(), Request.Verb.GRANT, Request.Verb.REVOKE));
+  }
+
+  /// Returns whether the user lacks the privilege on a name that the table received before a time.
+  /// A node that is exempt from a rename applies the privileges of the former name (trade-off 8).
+  private boolean lacksPrivilege(Exchange call, String name, long time) {
+    return isLatest(call, name, Request.Verb.REVOKE, Request.Verb.GRANT)
+        && timeline.commands.stream()
+            .filter(each -> each.mayHaveRun(Request.Verb.RENAME) && each.option("to").equals(name))
+            .filter(rename -> rename.start() < time && !timeline.governs(rename, call))
+            .allMatch(rename -> lacksPrivilege(call, rename.table(), rename.start()));
   }
 
   /// Privileges belong to a name, and are initially revoked.
-  private boolean isLatest(Exchange call, Request.Verb verb, Request.Verb opposite) {
+  private boolean isLatest(Exchange call, String name, Request.Verb verb, Request.Verb opposite) {
     return timeline.holds(
         call,
         verb == Request.Verb.REVOKE,
-        command -> command.requests(verb) && command.table().equals(call.table()),
-        command -> command.mayHaveRun(opposite) && command.table().equals(call.table()));
+        command -> command.requests(verb) && command.table().equals(name),
+        command -> command.mayHaveRun(opposite) && command.table().equals(name));
   }
 
   private static Stream<Request.Mutation> mutations(Exchange call) {

@@ -53,6 +53,42 @@ final class CommandRulesTest {
   }
 
   @Test
+  void onlyANodeThatMissedARenameKeepsThePrivilegesOfTheFormerName() {
+    script.command(Verb.GRANT, Map.of());
+    forceWithoutN1(script, Verb.RENAME, Map.of("to", "u"));
+    getAsUser("n1", "u");
+    script.assertViolatedBy(Guarantee.SETTINGS, () -> getAsUser("n2", "u"));
+  }
+
+  @Test
+  void thePrivilegesOfFormerNamesEndWhenTheNodeReconnects() {
+    script.command(Verb.GRANT, Map.of());
+    forceWithoutN1(script, Verb.RENAME, Map.of("to", "u"));
+    Request rename = new Request.Command("u", Verb.RENAME, Map.of("to", "v"));
+    script.add(rename, Result.confirmed(List.of("n1")), null);
+    getAsUser("n1", "v");
+    script.time += 3_611_000;
+    script.assertViolatedBy(Guarantee.SETTINGS, () -> getAsUser("n1", "v"));
+  }
+
+  @Test
+  void aMissedRenameDoesNotRestoreARevokedPrivilege() {
+    script.command(Verb.GRANT, Map.of());
+    script.command(Verb.REVOKE, Map.of());
+    forceWithoutN1(script, Verb.RENAME, Map.of("to", "u"));
+    script.assertViolatedBy(Guarantee.SETTINGS, () -> getAsUser("n1", "u"));
+  }
+
+  private void getAsUser(String node, String table) {
+    script.driver = Request.USER + "@" + node;
+    script.use(node, "eventual");
+    script.add(
+        new Request.Read(table, Path.GET, List.of(script.key), "", "eventual", 0, null),
+        Result.ok(List.of(script.item()), ""),
+        null);
+  }
+
+  @Test
   void aForcedLowerQuorumHidesOnlyLaterWrites() {
     Script table = new Script("strategy=leaderless", "readQuorum=1", "writeQuorum=3");
     table.put("a");
