@@ -292,9 +292,9 @@ final class CallsAcrossConversionsTest {
   void splitPointsAreChosenWhileScansAreOff() {
     operator.flags().set(Flag.on("lite"));
     Degradation off = Degradation.parse("scans=off, flag=lite");
-    Table table = open(TableSpec.consensus("t").byRange().with(off));
+    Table table = open(TableSpec.consensus("lite").byRange().with(off));
     keys(10).forEach(key -> assertTrue(table.putJson(key, "{}").isApplied()));
-    assertTrue(operator.table("t").convert(spec -> spec.withPartitions(3), LONG));
+    assertTrue(operator.table("lite").convert(spec -> spec.withPartitions(3), LONG));
     assertEquals(3, table.spec().partitionCount());
   }
 
