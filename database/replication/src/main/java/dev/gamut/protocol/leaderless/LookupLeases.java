@@ -23,10 +23,12 @@ final class LookupLeases {
 
   private final LeaderlessState state;
   private final LongSupplier durationNanos;
-  private final FirstLookups firstLookups = new FirstLookups();
-  private final LinkedHashMap<WriteName, Map<NodeId, Lease>> leases = new LinkedHashMap<>();
+  private final LinkedHashMap<WriteName, Grants> writes = new LinkedHashMap<>();
 
-  private record Lease(long requestId, long untilNanos) {}
+  private record Lease(NodeId holder, long requestId, long untilNanos) {}
+
+  /// @param first contests the lookups of other nodes until it expires, even if it is released
+  private record Grants(Lease first, Map<NodeId, Lease> held) {}
 
   LookupLeases(LeaderlessState state, LongSupplier durationNanos) {
     this.state = state;
@@ -45,46 +47,58 @@ final class LookupLeases {
           ? new RetryLookupResponse(known.id(), Kind.UNDER_WAY, known.version(), known.valueHash())
           : known;
     }
-    firstLookups.record(name, to, state.nowNanos(), durationNanos.getAsLong());
-    if (state.isUpgraded() && isContested(name, List.of(to))) {
+    Lease lease = new Lease(to, known.id(), state.nowNanos() + durationNanos.getAsLong());
+    Grants grants = recordLookup(name, lease);
+    if (state.isUpgraded() && !grants.first().holder().equals(to)) {
       return new RetryLookupResponse(known.id(), Kind.CONTESTED, Version.NONE);
     }
-    grant(name, to, known.id());
+    // The holder measures its lease from the first request with an ID.
+    grants.held().merge(to, lease, (old, next) -> old.requestId() == known.id() ? old : next);
     return known;
   }
 
-  private void grant(WriteName name, NodeId to, long requestId) {
-    while (!leases.isEmpty()
-        && (leases.size() >= COUNT_MAX || !isHeld(leases.firstEntry().getKey(), List.of()))) {
-      leases.pollFirstEntry();
+  private Grants recordLookup(WriteName name, Lease requested) {
+    while (!writes.isEmpty()
+        && (writes.size() >= COUNT_MAX || hasExpired(writes.firstEntry().getValue()))) {
+      writes.pollFirstEntry();
     }
-    // The holder measures its lease from the first request with an ID.
-    Lease lease = new Lease(requestId, state.nowNanos() + durationNanos.getAsLong());
-    leases
-        .computeIfAbsent(name, _ -> new TreeMap<>())
-        .merge(to, lease, (old, next) -> old.requestId() == requestId ? old : next);
+    Grants grants = writes.get(name);
+    if (grants == null || !isValid(grants.first())) {
+      grants = new Grants(requested, grants == null ? new TreeMap<>() : grants.held());
+      writes.putLast(name, grants);
+    }
+    return grants;
+  }
+
+  private boolean hasExpired(Grants grants) {
+    return !isValid(grants.first()) && grants.held().values().stream().noneMatch(this::isValid);
+  }
+
+  private boolean isValid(Lease lease) {
+    return state.nowNanos() < lease.untilNanos();
   }
 
   /// Ends the lease of a node that has executed the write, or has yielded (see [RivalLookups]).
   void release(WriteName name, NodeId holder) {
-    Map<NodeId, Lease> holders = leases.get(name);
-    if (holders != null) {
-      holders.remove(holder);
+    Grants grants = writes.get(name);
+    if (grants != null) {
+      grants.held().remove(holder);
     }
   }
 
-  /// See [FirstLookups#isContested].
+  /// Returns whether the first lookup is still valid, and came from none of the given nodes. Unlike
+  /// [RivalLookups], this orders the lookups of nodes that cannot reach each other.
   boolean isContested(WriteName name, Collection<NodeId> known) {
-    return firstLookups.isContested(name, known, state.nowNanos());
+    Grants grants = writes.get(name);
+    return grants != null && isValid(grants.first()) && !known.contains(grants.first().holder());
   }
 
   /// Returns whether any but the given nodes holds a lease from this process.
   boolean isHeld(WriteName name, Collection<NodeId> except) {
-    Map<NodeId, Lease> holders = leases.get(name);
-    return holders != null
-        && holders.entrySet().stream()
-            .filter(it -> state.nowNanos() < it.getValue().untilNanos())
-            .anyMatch(it -> !except.contains(it.getKey()));
+    Grants grants = writes.get(name);
+    return grants != null
+        && grants.held().values().stream()
+            .anyMatch(lease -> isValid(lease) && !except.contains(lease.holder()));
   }
 
   /// Like [#isHeld], but includes the leases that the previous process may have granted.

@@ -31,14 +31,9 @@ final class TokenStamps {
     HybridTime after = context.compareTo(session) > 0 ? context : session;
     // Another attempt can be acknowledged while this one waits. The wait must neither extend the
     // TTL nor make this attempt win against the client's next write.
-    long waitedMillis = put.isRetry() ? put.waitedNanos() / 1_000_000 : 0;
-    if (!state.start().rules().keepsSiblings()) {
-      return clock.next(after, state.now(), waitedMillis);
-    }
-    Version version = clock.next(after, state.now());
-    return version != null && put.isRetry() && put.value().expires()
-        ? clock.backdated(version, waitedMillis, after)
-        : version;
+    boolean isBackdated =
+        put.isRetry() && (put.value().expires() || !state.start().rules().keepsSiblings());
+    return clock.next(after, state.now(), isBackdated ? put.waitedNanos() / 1_000_000 : 0);
   }
 
   /// A future timestamp matters only under last-writer-wins, for values that this replica lacks.

@@ -2,21 +2,11 @@ package dev.gamut.protocol.leaderless;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.base.Bytes;
-import dev.gamut.base.NodeId;
-import dev.gamut.base.Now;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Value;
-import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
-import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
-import dev.gamut.protocol.leaderless.message.MergeRules;
-import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
-import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,19 +14,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two attempts of one write are looked up concurrently on distant replicas. If both were executed,
 /// the abandoned one could follow the acknowledgment and replace a later write.
-final class CrossingLookupsTest {
-  private static final long MILLI = 1_000_000;
-  private static final Bytes KEY = Bytes.utf8("k");
-  private static final WriteName NAME = new WriteName(7, 1);
-
-  /// Only neighbors in this list are connected.
-  private final List<NodeId> nodes = new ArrayList<>(List.of(new NodeId(1), new NodeId(2)));
-
+final class CrossingLookupsTest extends LookupFixture {
   private final ArrayDeque<Delivery> messages = new ArrayDeque<>();
-  private final List<HomeReplica> replicas = new ArrayList<>();
   private Value value = Value.text("v");
   private long oneWayMillis = 200;
-  private long millis = 1;
   private int executed;
   private int acknowledged;
 
@@ -51,7 +32,7 @@ final class CrossingLookupsTest {
   })
   void onlyOneAttemptIsExecuted(ConflictPolicy policy, boolean isDelete, int first) {
     value = isDelete ? Value.TOMBSTONE : value;
-    start(policy);
+    startChain(policy, 2);
     lookUp(first, 10_000);
     runFor(30);
     lookUp(1 - first, 10_000);
@@ -62,7 +43,7 @@ final class CrossingLookupsTest {
 
   @Test
   void anAttemptProceedsOnceItsRivalHasTimedOut() {
-    start(ConflictPolicy.LAST_WRITER_WINS);
+    startChain(ConflictPolicy.LAST_WRITER_WINS, 2);
     lookUp(0, 300);
     lookUp(1, 10_000);
     runFor(1_000);
@@ -73,8 +54,7 @@ final class CrossingLookupsTest {
   @ValueSource(booleans = {false, true})
   void anAttemptWaitsForAnEarlierLookupThatOnlyAThirdNodeKnows(boolean isDelete) {
     value = isDelete ? Value.TOMBSTONE : value;
-    nodes.add(new NodeId(3));
-    start(ConflictPolicy.LAST_WRITER_WINS);
+    startChain(ConflictPolicy.LAST_WRITER_WINS, 3);
 
     lookUp(0, 10_000);
     runFor(30);
@@ -89,7 +69,7 @@ final class CrossingLookupsTest {
   void lookupsCompleteWithARoundTripOfSeveralSeconds(boolean isDelete) {
     value = isDelete ? Value.TOMBSTONE : value;
     oneWayMillis = 1_500;
-    start(ConflictPolicy.LAST_WRITER_WINS);
+    startChain(ConflictPolicy.LAST_WRITER_WINS, 2);
     lookUp(0, 60_000);
     runFor(30);
     lookUp(1, 60_000);
@@ -102,8 +82,7 @@ final class CrossingLookupsTest {
   @ValueSource(booleans = {false, true})
   void theFirstAttemptIsNotAcknowledgedWhileALookupThatMissedItIsValid(boolean isDelete) {
     value = isDelete ? Value.TOMBSTONE : value;
-    nodes.add(new NodeId(3));
-    start(ConflictPolicy.LAST_WRITER_WINS);
+    startChain(ConflictPolicy.LAST_WRITER_WINS, 3);
     lookUp(2, 10_000);
     runFor(210);
     // The others cannot tell whether the third node has failed or will execute its attempt.
@@ -118,18 +97,9 @@ final class CrossingLookupsTest {
     assertEquals(1, acknowledged);
   }
 
-  private void start(ConflictPolicy policy) {
-    for (NodeId id : nodes) {
-      replicas.add(
-          new HomeReplica(
-              id,
-              new ReplicaSet(id, nodes, List.of()),
-              new MergeRules(policy, 64, true),
-              LeaderlessConfig.defaults(),
-              this::execute));
-    }
-    replicas.forEach(replica -> replica.writesMarkers = true);
-    replicas.forEach(replica -> replica.start(now()));
+  /// Starts replicas of which only neighbors are connected.
+  private void startChain(ConflictPolicy policy, int count) {
+    start(policy, count);
     replicas.forEach(replica -> replica.core.setRoundTrip(() -> 2 * oneWayMillis * MILLI));
   }
 
@@ -143,7 +113,8 @@ final class CrossingLookupsTest {
             now());
   }
 
-  private void execute(HomeReplica from, LeaderlessEffect effect) {
+  @Override
+  void execute(HomeReplica from, LeaderlessEffect effect) {
     if (effect instanceof LeaderlessEffect.Send(var to, var message)
         && to.value() <= replicas.size()
         && Math.abs(to.value() - from.id.value()) == 1) {
@@ -158,22 +129,10 @@ final class CrossingLookupsTest {
     }
   }
 
-  private void runFor(long durationMillis) {
-    for (long end = millis + durationMillis; millis < end; millis += 10) {
-      while (!messages.isEmpty() && messages.getFirst().atMillis() <= millis) {
-        messages.remove().deliver().run();
-      }
-      for (HomeReplica replica : replicas) {
-        while (replica.unsyncedCount() > 0) {
-          replica.sync(now());
-        }
-        replica.step(new LeaderlessEvent.TimerFired(LeaderlessTimer.RECALLS), now());
-        replica.step(new LeaderlessEvent.TimerFired(LeaderlessTimer.WRITES), now());
-      }
+  @Override
+  void deliverMessages() {
+    while (!messages.isEmpty() && messages.getFirst().atMillis() <= millis) {
+      messages.remove().deliver().run();
     }
-  }
-
-  private Now now() {
-    return new Now(millis * MILLI, 10_000 + millis);
   }
 }

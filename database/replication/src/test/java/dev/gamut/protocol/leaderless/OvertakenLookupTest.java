@@ -5,40 +5,28 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
-import dev.gamut.base.NodeId;
-import dev.gamut.base.Now;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
-import dev.gamut.protocol.leaderless.message.LeaderlessTimer;
-import dev.gamut.protocol.leaderless.message.MergeRules;
-import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
-import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// A retry whose lookup missed the first attempt must not replace the client's next write.
-final class OvertakenLookupTest {
-  private static final long MILLI = 1_000_000;
-  private static final Bytes KEY = Bytes.utf8("k");
-  private static final WriteName NAME = new WriteName(7, 1);
+final class OvertakenLookupTest extends LookupFixture {
   private static final Value OLD = Value.text("old");
   private static final Value NEW = Value.text("new");
   private static final long NEXT_CALL = 9;
 
-  private final List<HomeReplica> replicas = new ArrayList<>();
   private final List<Message> messages = new ArrayList<>();
   private final Set<Long> acknowledged = new HashSet<>();
   private Predicate<Message> isDelayed = _ -> false;
-  private long millis = 1;
   private long retriedMillis;
   private int firstCoordinator = 1;
 
@@ -96,14 +84,7 @@ final class OvertakenLookupTest {
 
   /// The last node looks the write up, and node 2 responds before the first attempt runs.
   private void missFirstAttempt(int count) {
-    List<NodeId> ids = IntStream.rangeClosed(1, count).mapToObj(NodeId::new).toList();
-    MergeRules rules = new MergeRules(ConflictPolicy.LAST_WRITER_WINS, 64, true);
-    for (NodeId id : ids) {
-      ReplicaSet set = new ReplicaSet(id, ids, List.of());
-      replicas.add(new HomeReplica(id, set, rules, LeaderlessConfig.defaults(), this::execute));
-      replicas.getLast().writesMarkers = true;
-      replicas.getLast().start(now());
-    }
+    start(ConflictPolicy.LAST_WRITER_WINS, count);
     runFor(100);
     isDelayed = it -> !(it.from == count && it.to == 2) && !(it.from == 2 && it.to == 5);
     retriedMillis = millis;
@@ -159,7 +140,8 @@ final class OvertakenLookupTest {
         now());
   }
 
-  private void execute(HomeReplica from, LeaderlessEffect effect) {
+  @Override
+  void execute(HomeReplica from, LeaderlessEffect effect) {
     if (effect instanceof LeaderlessEffect.Send(var to, var message)) {
       var event = new LeaderlessEvent.Received(from.id, message);
       messages.add(new Message(from.id.value(), to.value(), event));
@@ -170,19 +152,11 @@ final class OvertakenLookupTest {
     }
   }
 
-  private void runFor(long durationMillis) {
-    for (long end = millis + durationMillis; millis < end; millis += 10) {
-      List<Message> due = messages.stream().filter(isDelayed.negate()).toList();
-      messages.removeIf(isDelayed.negate());
-      due.forEach(it -> node(it.to).step(it.event, now()));
-      for (HomeReplica replica : replicas) {
-        while (replica.unsyncedCount() > 0) {
-          replica.sync(now());
-        }
-        replica.step(new LeaderlessEvent.TimerFired(LeaderlessTimer.RECALLS), now());
-        replica.step(new LeaderlessEvent.TimerFired(LeaderlessTimer.WRITES), now());
-      }
-    }
+  @Override
+  void deliverMessages() {
+    List<Message> due = messages.stream().filter(isDelayed.negate()).toList();
+    messages.removeIf(isDelayed.negate());
+    due.forEach(it -> node(it.to).step(it.event, now()));
   }
 
   private HomeReplica node(int id) {
@@ -191,9 +165,5 @@ final class OvertakenLookupTest {
 
   private int quorum() {
     return replicas.size() / 2 + 1;
-  }
-
-  private Now now() {
-    return new Now(millis * MILLI, 10_000 + millis);
   }
 }

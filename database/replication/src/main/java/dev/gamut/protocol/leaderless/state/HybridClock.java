@@ -34,6 +34,7 @@ public final class HybridClock {
   private Supplier<HybridTime> stored = () -> HybridTime.ZERO;
   private final long aheadMillisMax;
   private final DotSequence dots;
+  private final boolean keepsSiblings;
 
   private HybridTime lastTime;
   private BooleanSupplier isVerified = () -> true;
@@ -54,7 +55,8 @@ public final class HybridClock {
     this.lastTime = start.time();
     boolean began = start.fresh() || !start.time().equals(HybridTime.ZERO);
     boolean late = start.replicaSet().isReplica() ? start.replicaSet().isTakingOver() : !began;
-    this.behind = late && !start.rules().keepsSiblings();
+    this.keepsSiblings = start.rules().keepsSiblings();
+    this.behind = late && !keepsSiblings;
   }
 
   /// Whether this replica takes part where others did before, and does not know yet how late they
@@ -81,25 +83,24 @@ public final class HybridClock {
     return next(after, now, 0);
   }
 
-  /// Assigns a version by the wall-clock time of `agoMillis` ago. Unlike with [#backdated], it
-  /// follows every timestamp that this clock has observed, such as that of a collected tombstone.
+  /// Assigns a version that is backdated by up to `agoMillis`. Under last-writer-wins, it follows
+  /// every timestamp that this clock has observed, such as that of a collected tombstone.
+  /// Otherwise, it follows only `after` and the stored timestamps that would remove its value.
   public @Nullable Version next(HybridTime after, Now now, long agoMillis) {
-    long wallMillis = Math.max(0, now.wallMillis() - agoMillis);
+    long wallMillis = Math.max(0, now.wallMillis() - (keepsSiblings ? 0 : agoMillis));
     boolean isOfKey = isFuture(after, now) && isUpgraded.getAsBoolean();
     HybridTime stamp = WriteStamps.next(isOfKey ? lastTime : later(after), wallMillis);
     if (now.monotonicNanos() < distrustUntilNanos || excessMillis(stamp, now) > 0) {
       return null;
     }
     lastTime = stamp;
-    return new Version(isOfKey ? WriteStamps.next(after, 0) : stamp, dots.next());
-  }
-
-  /// Moves a new version back by up to `millis`. It still follows `after`, and every stored
-  /// timestamp that would remove its value.
-  public Version backdated(Version version, long millis, HybridTime after) {
-    HybridTime floor = after.compareTo(stored.get()) > 0 ? after : stored.get();
-    HybridTime stamp = WriteStamps.next(floor, Math.max(0, version.time().millis() - millis));
-    return stamp.millis() < version.time().millis() ? new Version(stamp, version.dot()) : version;
+    HybridTime time = isOfKey ? WriteStamps.next(after, 0) : stamp;
+    if (keepsSiblings && agoMillis > 0) {
+      HybridTime floor = after.compareTo(stored.get()) > 0 ? after : stored.get();
+      HybridTime earlier = WriteStamps.next(floor, Math.max(0, time.millis() - agoMillis));
+      time = earlier.millis() < time.millis() ? earlier : time;
+    }
+    return new Version(time, dots.next());
   }
 
   /// A new stamp of a write that has its dot.
