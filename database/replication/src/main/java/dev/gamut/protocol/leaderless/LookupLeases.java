@@ -36,8 +36,9 @@ final class LookupLeases {
   }
 
   /// Returns whether a response counts only for the duration of a lease.
-  static boolean expires(RetryLookupResponse response) {
-    return response.kind() == Kind.NEVER_CAME || response.kind() == Kind.CONTESTED;
+  boolean expires(RetryLookupResponse response) {
+    return !state.start().rules().keepsSiblings()
+        && (response.kind() == Kind.NEVER_CAME || response.kind() == Kind.CONTESTED);
   }
 
   /// Returns the response to a node's lookup, given what this replica knows of the write.

@@ -148,9 +148,7 @@ final class RetryLookup {
   }
 
   private void number(Pending one) {
-    if (!rules.keepsSiblings()) {
-      one.answers.values().removeIf(LookupLeases::expires);
-    }
+    one.answers.values().removeIf(leases::expires);
     one.id = state.nextId();
     one.numberedNanos = state.nowNanos();
     one.validNanos = validNanos();
@@ -288,6 +286,10 @@ final class RetryLookup {
     }
     DefensiveBranch.RETRY_FOUND_ON_REPLICAS.takenIf(found);
     if (found) {
+      RivalLookups others = rivals.get(one.of.name());
+      if (others != null) {
+        others.acknowledged();
+      }
       if (isOnlyCopy(one) || !duplicates.markFound(one.of, stored(one, counted))) {
         state.add(new LeaderlessEffect.Written(one.of.call(), stored(one, counted), counted));
       }
@@ -458,10 +460,8 @@ final class RetryLookup {
   void askAgain(Frontier seen) {
     for (Pending one : pending.values()) {
       one.resendNanos = state.nowNanos();
-      if (promises != null) {
-        // Another replica may carry out repeated writes now, and nobody has promised it anything.
-        one.answers.clear();
-      }
+      // Promises and leases do not pass to a new retry coordinator or to a rebuilt replica.
+      one.answers.values().removeIf(it -> promises != null || leases.expires(it));
     }
     timerFired(seen);
   }

@@ -18,6 +18,7 @@ final class RivalLookups {
   private final Set<NodeId> rivals = new TreeSet<>();
   private long yieldUntilNanos = Long.MIN_VALUE;
   private long limitNanos = Long.MIN_VALUE;
+  private boolean isAcknowledged;
 
   /// @param waitNanosMax limits the wait for a rival that has failed, or cannot complete its lookup
   RivalLookups(long waitNanosMax) {
@@ -34,8 +35,16 @@ final class RivalLookups {
     }
   }
 
+  /// Records that a lookup on this node has found the write. The other lookups here must then find
+  /// it too, because a lease excludes only those of other nodes.
+  void acknowledged() {
+    isAcknowledged = true;
+  }
+
   /// Returns whether a lookup that has found nothing must continue.
   boolean mustWait(Set<NodeId> responded, long nowNanos) {
-    return nowNanos < limitNanos && (nowNanos < yieldUntilNanos || !responded.containsAll(rivals));
+    return isAcknowledged
+        || (nowNanos < limitNanos
+            && (nowNanos < yieldUntilNanos || !responded.containsAll(rivals)));
   }
 }

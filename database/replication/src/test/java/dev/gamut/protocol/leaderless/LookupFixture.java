@@ -1,6 +1,5 @@
 package dev.gamut.protocol.leaderless;
 
-
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;

@@ -5,12 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
+import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -30,7 +33,7 @@ final class OvertakenLookupTest extends LookupFixture {
   private long retriedMillis;
   private int firstCoordinator = 1;
 
-  private record Message(int from, int to, LeaderlessEvent event) {}
+  private record Message(int from, int to, LeaderlessEvent.Received event) {}
 
   @Test
   void theFirstAttemptIsAcknowledged() {
@@ -80,6 +83,46 @@ final class OvertakenLookupTest extends LookupFixture {
     firstCoordinator = 2;
     missFirstAttempt(3);
     assertNextWriteWins(2);
+  }
+
+  @Test
+  void aThirdAttemptReachesTheNodeThatHoldsTheLease() {
+    missFirstAttempt(3);
+    lookUp(3, 3);
+    // The responses to the later lookup overtake those to the earlier one.
+    long laterId = lookupId(messages.getLast());
+    isDelayed = it -> Math.max(it.from, it.to) == 3 && lookupId(it) != laterId;
+    assertNextWriteWins(2);
+  }
+
+  @Test
+  void theReplicaThatRespondedIsRebuilt() {
+    missFirstAttempt(5);
+    replicas.set(1, newReplica(node(2).id, ConflictPolicy.LAST_WRITER_WINS));
+    node(2).start(now());
+    enterEpoch(List.of(node(2).id));
+    enterEpoch(List.of());
+    assertNextWriteWins(4);
+  }
+
+  private void enterEpoch(List<NodeId> rebuilding) {
+    messages.clear();
+    var members = new ReplicaSet.Members(nodes, List.of(), null, null, false, null, rebuilding);
+    for (HomeReplica replica : replicas) {
+      List<LeaderlessEffect> effects = new ArrayList<>();
+      replica.core.reconfigure(members, now(), effects);
+      effects.forEach(effect -> execute(replica, effect));
+    }
+  }
+
+  private static long lookupId(Message message) {
+    return switch (message.event.message()) {
+      case LeaderlessMessage.RetryLookupRequest request -> request.id();
+      case LeaderlessMessage.RetryLookupResponse response -> response.id();
+      case LeaderlessMessage.ItemRequest request -> request.id();
+      case LeaderlessMessage.ItemResponse response -> response.id();
+      default -> 0;
+    };
   }
 
   /// The last node looks the write up, and node 2 responds before the first attempt runs.
