@@ -40,14 +40,42 @@ final class AbandonedAttemptTtlTest {
     "ADD_WINS, true, 2, false",
     "ADD_WINS, true, 2, true",
     "LAST_WRITER_WINS, false, 1, false",
+    "LAST_WRITER_WINS, true, 2, false",
     "LAST_WRITER_WINS, true, 2, true"
   })
   void theWaitOfAnAttemptDoesNotExtendItsTtl(
       ConflictPolicy policy, boolean isSloppy, int writers, boolean hasAge) {
-    Quorums quorums = new Quorums(2, writers, isSloppy, policy);
+    assertExpiresOnTime(new Quorums(2, writers, isSloppy, policy), hasAge, false);
+  }
+
+  /// Under last-writer-wins, an attempt cannot be backdated past the writes of other keys.
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, false", "2, true"})
+  void writesToOtherKeysDoNotExtendTheTtl(int writers, boolean hasAge) {
+    Quorums quorums = new Quorums(2, writers, true, ConflictPolicy.LAST_WRITER_WINS);
+    assertExpiresOnTime(quorums, hasAge, true);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0", "0, 15", "400, 15"})
+  void aPutWithoutAnAgeSucceedsDuringAPartition(long roundTripMillis, long afterSeconds) {
+    Quorums quorums = new Quorums(2, 2, true, ConflictPolicy.LAST_WRITER_WINS);
+    sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
+    List<NodeId> nodes = sites.table("t").partitions().getFirst().participants();
+    ProgramClient client = sites.warmClientsOf(nodes.subList(2, 3), put("x")).getFirst();
+    sites.setRoundTripExcept(200_000 + roundTripMillis * 1_000_000, client, nodes.get(2));
+    sites.world.runFor(15 * SECOND);
+    nodes.subList(0, 2).forEach(sites::cutFromPeers);
+    sites.world.runFor(afterSeconds * SECOND);
+
+    write(client, new Call.Named(put("k"), ID, AttemptAge.UNKNOWN));
+  }
+
+  private void assertExpiresOnTime(Quorums quorums, boolean hasAge, boolean isBusy) {
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(quorums));
     List<NodeId> nodes = sites.table("t").partitions().getFirst().participants();
     List<ProgramClient> clients = sites.warmClientsOf(nodes.subList(0, 3), put("x"));
+    ProgramClient other = sites.warmClientsOf(nodes.subList(2, 3), put("x")).getFirst();
     List<SimulatedMachine> machines = nodes.stream().map(sites::machine).toList();
     List<SimulatedMachine> left = machines.subList(0, 2);
     List<SimulatedMachine> right =
@@ -61,7 +89,12 @@ final class AbandonedAttemptTtlTest {
         sites.world.network().partition(List.of(clients.getLast().machine()), machines);
     write(clients.getFirst(), new Call.Named(put("k"), ID, AttemptAge.first(0)));
     long expiryNanos = sites.world.nowNanos() + TTL_NANOS;
-    sites.world.runFor(8 * SECOND);
+    for (int i = 0; i < 32; i++) {
+      if (isBusy) {
+        other.submit(put("x"), _ -> {});
+      }
+      sites.world.runFor(SECOND / 4);
+    }
     sites.heal(cut);
 
     sites.world.runFor(expiryNanos - SECOND / 4 - sites.world.nowNanos());

@@ -203,7 +203,7 @@ final class LeaderlessCalls {
         envelope.attempts().isOfSite(),
         quorum,
         copies,
-        WriteAttempts.isRepeatable(attempt, machine.rules()),
+        WriteAttempts.isRepeatable(attempt, machine.rules(), host),
         isBlocked,
         limit.untilNanos());
   }

@@ -25,6 +25,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.state.HybridClock;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.Collections;
@@ -204,7 +205,12 @@ record SessionPastReads(
       return call;
     }
     long waitedNanos = host.monotonicNanos() - call.arrivedNanos();
-    return new OwnCall(call.request().late(waitedNanos), call.deadlineNanos(), call::answer);
+    // A put retains its arrival time, to which it is backdated.
+    Request late =
+        call.request().operation() instanceof Operation.Put
+            ? call.request().late(1, waitedNanos)
+            : call.request().late(waitedNanos);
+    return new OwnCall(late, call.deadlineNanos(), call::answer);
   }
 
   private final class Read implements PartitionPolls.Poll {

@@ -4,6 +4,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
 import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
 import dev.gamut.protocol.leaderless.message.Marking;
@@ -96,13 +97,15 @@ final class WriteAttempts {
 
   /// Returns false for an attempt that could replace writes made after an acknowledgment. A client
   /// that generates its own IDs sends no attempt after that, but an earlier one can arrive late.
-  static boolean isRepeatable(NodeCall call, MergeRules rules) {
+  static boolean isRepeatable(NodeCall call, MergeRules rules, ReplicaHost host) {
     Envelope envelope = call.request().envelope();
     boolean isDelayed = envelope.attempts().isDelayed();
     if (call.request().operation() instanceof Operation.Put put) {
-      // This node's own poll can delay every attempt of these puts.
+      // This node's own polls can delay every attempt of these puts, each by a round trip.
       boolean isPolled = isUndated(call) || call instanceof SessionPastReads.PutWithPast;
-      return !isDelayed || isPolled || !rules.winsByTime(put.value());
+      long waitedNanos = host.monotonicNanos() - call.arrivedNanos();
+      boolean isPrompt = waitedNanos < host.withRoundTrips(Request.SENT_AGAIN_NANOS, 2);
+      return !isDelayed || (isPolled && isPrompt) || !rules.winsByTime(put.value());
     }
     return !deletesLatest(call, rules)
         || !(WriteName.of(envelope.operation()).isOfCaller() || isDelayed);
