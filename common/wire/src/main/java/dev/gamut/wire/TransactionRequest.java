@@ -191,7 +191,9 @@ public sealed interface TransactionRequest {
   ///
   /// @param request [Commit#checksum]
   /// @param fingerprints see [#fingerprints]
-  record Prepare(PartitionId home, int request, List<Step> steps, List<Integer> fingerprints)
+  /// @param attempt identifies the sender for a [Release]; 0 if it sends none
+  record Prepare(
+      PartitionId home, int request, List<Step> steps, List<Integer> fingerprints, long attempt)
       implements TransactionRequest {
     public Prepare {
       steps = List.copyOf(steps);
@@ -199,7 +201,7 @@ public sealed interface TransactionRequest {
     }
 
     public Prepare(PartitionId home, int request, List<Step> steps) {
-      this(home, request, steps, List.of());
+      this(home, request, steps, List.of(), 0);
     }
   }
 
@@ -244,6 +246,10 @@ public sealed interface TransactionRequest {
   /// Does the steps that are prepared, or forgets them, and unlocks their keys.
   record Finish(TransactionId transaction, boolean isCommitted) implements TransactionRequest {}
 
+  /// Undoes the [Prepare] of an attempt that will never propose a [Decide], so that a retry can
+  /// prepare again. Has no effect if another attempt may rely on it. Requires cluster version 1.
+  record Release(TransactionId transaction, long attempt) implements TransactionRequest {}
+
   /// Ends transactions in a partition whose table was dropped: whatever is decided was decided
   /// before this entry. Answered by a refusal as long as others have yet to finish something.
   record Close() implements TransactionRequest {}
@@ -273,10 +279,11 @@ public sealed interface TransactionRequest {
   default int size() {
     return switch (this) {
       case Submitted submitted -> size(submitted.steps());
-      case Prepare(var unused, var unused2, List<Step> steps, var unused3) -> size(steps);
+      case Prepare prepare -> size(prepare.steps());
       case Decide(List<Step> steps, var unused, var unused2, var unused3) -> size(steps);
       case Abort unused -> 0;
       case Finish unused -> 0;
+      case Release unused -> 0;
       case Forget unused -> 0;
       case AwaitTurn unused -> 0;
       case Close unused -> 0;
@@ -298,8 +305,16 @@ public sealed interface TransactionRequest {
     switch (this) {
       case Commit(List<Step> steps) -> writeSteps(steps, out.u8(1));
       case Batch(List<Step> steps) -> writeSteps(steps, out.u8(10));
-      case Prepare(PartitionId home, int request, List<Step> steps, var unused) ->
-          writeSteps(steps, out.u8(2).varint(home.value()).i32(request));
+      case Prepare(PartitionId home, int request, List<Step> steps, var unused, long attempt) -> {
+        writeSteps(steps, out.u8(attempt == 0 ? 2 : 11).varint(home.value()).i32(request));
+        if (attempt != 0) {
+          out.i64(attempt);
+        }
+      }
+      case Release(TransactionId transaction, long attempt) -> {
+        transaction.writeTo(out.u8(12));
+        out.i64(attempt);
+      }
       case Decide(List<Step> steps, List<PartitionId> others, int request, var unused) -> {
         writeSteps(steps, out.u8(3));
         out.list(others, partition -> out.varint(partition.value())).i32(request);
@@ -343,9 +358,14 @@ public sealed interface TransactionRequest {
     return switch (kind) {
       case 1 -> new Commit(readSteps(in, Limits.TRANSACTION_KEY_COUNT_MAX));
       case 10 -> new Batch(readSteps(in, BATCH_STEP_COUNT_MAX));
-      case 2 ->
+      case 2, 11 ->
           new Prepare(
-              readPartition(in), in.i32(), readSteps(in, BATCH_STEP_COUNT_MAX), fingerprints);
+              readPartition(in),
+              in.i32(),
+              readSteps(in, BATCH_STEP_COUNT_MAX),
+              fingerprints,
+              kind == 2 ? 0 : in.i64());
+      case 12 -> new Release(TransactionId.read(in), in.i64());
       case 3 ->
           new Decide(
               readSteps(in, BATCH_STEP_COUNT_MAX),

@@ -145,13 +145,18 @@ final class WireSamples {
     TransactionRequest.TransactionId id =
         new TransactionRequest.TransactionId(number(entropy), number(entropy), positive(entropy));
     List<Integer> fingerprints = list(entropy.below(3), () -> positive(entropy));
-    return switch (entropy.below(8)) {
+    return switch (entropy.below(9)) {
       case 0 -> new TransactionRequest.Commit(steps);
       case 6 -> new TransactionRequest.Close();
       case 5 -> TransactionRequest.AwaitTurn.of(positive(entropy), steps);
       case 1 ->
           new TransactionRequest.Prepare(
-              new PartitionId(positive(entropy)), positive(entropy), steps, fingerprints);
+              new PartitionId(positive(entropy)),
+              positive(entropy),
+              steps,
+              fingerprints,
+              entropy.below(2));
+      case 7 -> new TransactionRequest.Release(id, number(entropy));
       case 2 ->
           new TransactionRequest.Decide(
               steps, List.of(new PartitionId(positive(entropy))), positive(entropy), fingerprints);

@@ -7,6 +7,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.SequenceWindow;
 import java.util.Arrays;
@@ -80,6 +81,13 @@ final class ClientOutcomes {
     return new HybridTime(expires);
   }
 
+  /// The ids of the first releases do not say when they were granted: the log's time decides.
+  static boolean isExpired(HybridTime expires, HybridTime now, long grantedMillis) {
+    return OperationId.grantedMillis(expires) == 0
+        ? expires.compareTo(now) <= 0
+        : expires.millis() <= grantedMillis;
+  }
+
   void expiresAt(HybridTime time) {
     if (time.compareTo(expires()) > 0) {
       expires = time.value();
@@ -114,6 +122,22 @@ final class ClientOutcomes {
         older.accept(number);
       }
     }
+  }
+
+  /// @param older receives a number for each record of older outcomes that changes
+  void remove(long number, LongConsumer older) {
+    int place = place(number);
+    if (place < 0) {
+      return;
+    }
+    int outside = Math.min(place, newest() - 1);
+    if (outside >= from) {
+      older.accept(numbers[outside]);
+    }
+    to--;
+    System.arraycopy(numbers, place + 1, numbers, place, to - place);
+    System.arraycopy(outcomes, place + 1, outcomes, place, to - place);
+    outcomes[to] = null;
   }
 
   private int insert(int place, long number) {

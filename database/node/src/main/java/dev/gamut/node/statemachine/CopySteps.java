@@ -22,8 +22,10 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -207,13 +209,28 @@ public final class CopySteps {
     return new Result.CopyState(out.take(), next, version);
   }
 
+  /// Omits the prepares that can still be released, because the copy would keep their outcomes. The
+  /// reported index precedes them, so that the read under the lock includes those that remain.
   private Result read(CopyRequest.ReadOutcomes asked, Version version) {
+    Set<Outcome> omitted = new HashSet<>();
+    long index = version.dot().sequence();
+    for (Prepared each : transactions.prepared()) {
+      if (each.attempt() != 0
+          && outcomes.stored(each.operation()) instanceof Outcome.Applied stored) {
+        omitted.add(stored);
+        index = Math.min(index, stored.version().dot().sequence() - 1);
+      }
+    }
     ByteWriter out = new ByteWriter().bytes(Bytes.EMPTY);
     EarlierWrites.writeEvictions(outcomes, version.time(), out);
     WriteName next =
         outcomes.writeFrom(
-            asked.from(), asked.sizeMax(), each -> mayBeAfter(asked.afterIndex(), each), out);
-    return new Result.CopyState(out.take(), next, version);
+            asked.from(),
+            asked.sizeMax(),
+            each -> mayBeAfter(asked.afterIndex(), each) && !omitted.contains(each),
+            out);
+    Version complete = new Version(version.time(), new Dot(descriptor.origin(), index));
+    return new Result.CopyState(out.take(), next, complete);
   }
 
   /// Whether an outcome may have been stored after an entry. Only an applied write has the index of

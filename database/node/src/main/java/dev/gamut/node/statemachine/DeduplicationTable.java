@@ -1,5 +1,7 @@
 package dev.gamut.node.statemachine;
 
+import static dev.gamut.node.statemachine.ClientOutcomes.isExpired;
+
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -192,13 +194,6 @@ public final class DeduplicationTable {
         : RequestFingerprints.find(requests.find(RequestFingerprints.number(number)), number);
   }
 
-  /// The ids of the first releases do not say when they were granted: the log's time decides.
-  private static boolean isExpired(HybridTime expires, HybridTime now, long grantedMillis) {
-    return OperationId.grantedMillis(expires) == 0
-        ? expires.compareTo(now) <= 0
-        : expires.millis() <= grantedMillis;
-  }
-
   private @Nullable ClientOutcomes clientOrNull(long id) {
     if (lastUsed == null || lastUsed.id != id) {
       lastUsed = clients.get(id);
@@ -235,15 +230,12 @@ public final class DeduplicationTable {
 
   /// Remembers what became of a write.
   public void remember(OperationId id, Outcome outcome) {
-    if (id.client() != 0 && !isForgotten(id)) {
+    if (id.client() != 0
+        && !(Defect.FORGET_SURPLUS_OUTCOMES.isPlanted()
+            && client(id.client()).count() >= perClientMax)) {
       remember(client(id.client()), id, outcome);
       granted(OperationId.trustedMillis(id, clients.size()));
     }
-  }
-
-  private boolean isForgotten(OperationId id) {
-    return Defect.FORGET_SURPLUS_OUTCOMES.isPlanted()
-        && client(id.client()).count() >= perClientMax;
   }
 
   private void remember(ClientOutcomes client, OperationId id, Outcome outcome) {
@@ -251,6 +243,14 @@ public final class DeduplicationTable {
     client.put(id.sequence(), outcome, number -> changedOlder(client, number));
     client.expiresAt(id.expires());
     client.forgetBelow(id.lowestUnfinished(), number -> changedOlder(client, number));
+  }
+
+  void forget(OperationId id) {
+    ClientOutcomes client = clientOrNull(id.client());
+    if (client != null) {
+      changed(client);
+      client.remove(id.sequence(), number -> changedOlder(client, number));
+    }
   }
 
   /// Nothing that a caller made up counts for later than the log's time, or it would have everybody

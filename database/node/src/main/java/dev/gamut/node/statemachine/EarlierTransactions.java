@@ -24,7 +24,7 @@ import java.util.TreeMap;
 /// for its indexes or for changes that are kept. So replicas may come to different results when
 /// more than 16 MiB are replaced.
 final class EarlierTransactions {
-  private static final int FORMAT = 1;
+  static final int FORMAT = 1;
   private static final TransactionJudgement.Bounds BOUNDS =
       new TransactionJudgement.Bounds(
           Limits.TRANSACTION_SIZE_MAX, 8L * Limits.TRANSACTION_SIZE_MAX);
@@ -90,7 +90,7 @@ final class EarlierTransactions {
   }
 
   /// Takes a record behind its format.
-  Transactions.Prepared load(ByteReader in) throws MalformedException {
+  Prepared load(ByteReader in) throws MalformedException {
     OperationId operation = OperationId.read(in);
     HybridTime time = new HybridTime(in.i64());
     if (!(TransactionRequest.read(in) instanceof TransactionRequest.Prepare request)) {
@@ -102,9 +102,9 @@ final class EarlierTransactions {
 
   /// What others need to know of it. Nobody noted when items expire that were read, so each may
   /// have.
-  static Transactions.Prepared locking(
+  static Prepared locking(
       OperationId operation, HybridTime time, TransactionRequest.Prepare request) {
-    return new Transactions.Prepared(
+    return new Prepared(
         operation,
         time,
         request.home(),
@@ -112,6 +112,7 @@ final class EarlierTransactions {
         0,
         request.steps().stream()
             .map(step -> new JudgedStep(step.encodedKey(), step.write() != null, null, 0))
-            .toList());
+            .toList(),
+        0);
   }
 }

@@ -68,7 +68,7 @@ public final class RetryMatcher {
   /// Returns the fingerprints for a participant's request to abort a transaction that it has
   /// prepared: the one that it stored, unless that is the checksum. The home must store the same
   /// one, because the checksum does not identify a retry after the next conversion.
-  public List<Integer> fingerprintsOf(Transactions.Prepared prepared) {
+  public List<Integer> fingerprintsOf(Prepared prepared) {
     int stored = outcomes.fingerprint(prepared.operation());
     return stored == RequestFingerprints.NONE || stored == prepared.request()
         ? List.of()

@@ -91,6 +91,7 @@ public final class TableStateMachine implements StateMachine {
     }
     Command command = Command.of(entry);
     transactions.noteFormat(command, batch);
+    transactions.pinPrepared(command, batch);
     if (command.operation() instanceof Operation.KeepChanges(long millis, boolean isKeysOnly)) {
       if (millis > 0 && !isKeysOnly && transactions.locks().isMuchReplaced()) {
         done.result(TransactionLocks.LOCKED);

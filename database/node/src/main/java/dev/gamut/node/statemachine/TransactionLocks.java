@@ -80,6 +80,11 @@ public final class TransactionLocks {
 
   /// @param replacesMuch whether it replaces more than may be kept as changes
   void lock(TransactionId holder, List<JudgedStep> steps, boolean replacesMuch) {
+    if (gone.remove(holder)) {
+      // It was released earlier in this batch of entries.
+      replacingMuch.remove(holder);
+      keys.values().forEach(locks -> locks.removeIf(lock -> lock.holder().equals(holder)));
+    }
     holders.add(holder);
     if (replacesMuch) {
       replacingMuch.add(holder);

@@ -69,14 +69,12 @@ final class TransactionSteps {
 
   /// Returns the encoded keys of the items that [#judge] and [#write] may read for a request.
   List<Bytes> itemsToRead(
-      TransactionRequest request,
-      Command command,
-      Map<TransactionId, Transactions.Prepared> prepared) {
+      TransactionRequest request, Command command, Map<TransactionId, Prepared> prepared) {
     return switch (request) {
       case TransactionRequest.Prepare prepare -> itemsToJudge(prepare.steps(), command);
       case TransactionRequest.Decide decide -> itemsToJudge(decide.steps(), command);
       case TransactionRequest.Finish(TransactionId id, boolean isCommitted) when isCommitted -> {
-        Transactions.Prepared known = prepared.get(id);
+        Prepared known = prepared.get(id);
         yield known == null ? List.of() : itemsToReplace(known.steps());
       }
       default -> List.of();

@@ -9,13 +9,10 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
-import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
-import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.node.apply.JudgedStep;
 import dev.gamut.node.apply.TransactionJudgement;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
@@ -39,11 +36,6 @@ import org.jspecify.annotations.Nullable;
 /// kept, and written when it is finished: that cannot fail, and the locks have kept everything else
 /// as it was.
 public final class Transactions {
-  private static final int FORMAT = 1;
-
-  /// Of what is prepared; [EarlierTransactions] has the one before.
-  private static final int FORMAT_JUDGED = 2;
-
   private static final String PREPARED = "transaction/p";
   private static final String DECIDED = "transaction/d";
 
@@ -66,45 +58,6 @@ public final class Transactions {
   private boolean isFormatKnown;
   private boolean isClosed;
   private boolean isLoading;
-
-  /// A transaction that is settled here and waits for its home.
-  ///
-  /// `2 u8 · operation id · time i64 · home LEB128 · checksum u32 · replaced bytes LEB128 · count
-  /// LEB128 · keys`, as [JudgedStep] writes them.
-  ///
-  /// @param time of the entry
-  /// @param home the partition that decides
-  /// @param request [TransactionRequest.Commit#checksum]
-  /// @param replacedBytes of what its writes replace
-  /// @param steps its keys, and what they are to hold
-  public record Prepared(
-      OperationId operation,
-      HybridTime time,
-      PartitionId home,
-      int request,
-      long replacedBytes,
-      List<JudgedStep> steps) {
-    public TransactionId id() {
-      return TransactionId.of(operation, request);
-    }
-
-    Bytes encode() {
-      ByteWriter out = new ByteWriter().u8(FORMAT_JUDGED);
-      operation.write(out);
-      out.i64(time.value()).varint(home.value()).i32(request).varint(replacedBytes);
-      return out.list(steps, step -> step.writeTo(out)).take();
-    }
-
-    static Prepared read(ByteReader in) throws MalformedException {
-      return new Prepared(
-          OperationId.read(in),
-          new HybridTime(in.i64()),
-          new PartitionId(in.varint()),
-          in.i32(),
-          in.varint(),
-          in.list(2, JudgedStep::read));
-    }
-  }
 
   Transactions(
       PartitionDescriptor descriptor,
@@ -165,6 +118,22 @@ public final class Transactions {
     }
   }
 
+  /// Prevents the release of a prepare once another attempt has seen its stored outcome.
+  void pinPrepared(Command command, Store.Batch batch) {
+    if (prepared.isEmpty() || !(command.operation() instanceof Operation.OfTransaction(var step))) {
+      return;
+    }
+    long attempt = step instanceof TransactionRequest.Prepare prepare ? prepare.attempt() : 0;
+    TransactionId first = TransactionId.of(command.id(), Integer.MIN_VALUE);
+    TransactionId last = TransactionId.of(command.id(), Integer.MAX_VALUE);
+    for (var each : prepared.subMap(first, true, last, true).entrySet()) {
+      if (each.getValue().attempt() != 0 && each.getValue().attempt() != attempt) {
+        each.setValue(each.getValue().pinned());
+        batch.put(key(PREPARED, each.getKey()), each.getValue().encode());
+      }
+    }
+  }
+
   /// Whether nothing is prepared or decided here any more, since the table was dropped.
   public boolean isClosed() {
     return isClosed;
@@ -208,6 +177,15 @@ public final class Transactions {
           done.result(abort(why, command, entry));
       case TransactionRequest.Finish(TransactionId transaction, boolean isCommitted) ->
           finish(transaction, isCommitted, entry, batch, done);
+      case TransactionRequest.Release(TransactionId transaction, long attempt) -> {
+        Prepared known = prepared.get(transaction);
+        if (known == null || attempt == 0 || known.attempt() != attempt) {
+          done.result(new Result.Missing());
+        } else {
+          outcomes.forget(known.operation());
+          finish(transaction, false, entry, batch, done);
+        }
+      }
       case TransactionRequest.Forget(List<TransactionId> transactions) -> {
         for (TransactionId each : transactions) {
           if (decided.remove(each) != null) {
@@ -275,7 +253,8 @@ public final class Transactions {
             request.home(),
             request.request(),
             judgement.replacedBytes(),
-            judgement.steps());
+            judgement.steps(),
+            request.attempt());
     Bytes record =
         command.isJudgedAlike()
             ? next.encode()
@@ -472,8 +451,8 @@ public final class Transactions {
       int format = in.u8();
       add(
           switch (format) {
-            case FORMAT -> earlier.load(in);
-            case FORMAT_JUDGED -> Prepared.read(in);
+            case EarlierTransactions.FORMAT -> earlier.load(in);
+            case Prepared.FORMAT, Prepared.FORMAT_RELEASABLE -> Prepared.read(format, in);
             default -> throw unknown(format);
           });
     }

@@ -148,6 +148,10 @@ final class AccessSamples {
         new Sample(
             of(new TransactionRequest.Finish(new TransactionRequest.TransactionId(1, 1, 1), true)),
             Need.NODE));
+    all.add(
+        new Sample(
+            of(new TransactionRequest.Release(new TransactionRequest.TransactionId(1, 1, 1), 1)),
+            Need.NODE));
     all.add(new Sample(of(new TransactionRequest.Forget(List.of())), Need.NODE));
     all.add(new Sample(new Operation.OfLocks(new LockRequest.List("", 1)), Need.READ_LOCKS));
     Claim schedule = new Claim(new ClaimId(1, 1), BackupSchedule.LOCK, "owner", 1, 10_000);

@@ -381,9 +381,11 @@ final class Leader {
 
   // Reads.
 
-  void readRequested(long id) {
+  void readRequested(long id, boolean isUrgent) {
     readIndex.requested(id);
-    startWaitingReads();
+    if (isUrgent || readIndex.wantsRound()) {
+      beginRound();
+    }
   }
 
   private void startWaitingReads() {

@@ -126,7 +126,7 @@ public final class Raft {
       case Received(var from, var message) -> receive(from, message);
       case Persisted(var sequence) -> persisted(sequence);
       case TimerFired(var timer) -> timerFired(timer);
-      case ReadRequested(var id) -> readRequested(id);
+      case ReadRequested(var id, var isUrgent) -> readRequested(id, isUrgent);
       case RaftEvent.ApplyGathered() -> applier.run();
       case Applied(var index) -> applier.applied(index);
       case Compact(var index) -> compact(index);
@@ -168,9 +168,9 @@ public final class Raft {
     }
   }
 
-  private void readRequested(long id) {
+  private void readRequested(long id, boolean isUrgent) {
     if (isLeader()) {
-      leading.readRequested(id);
+      leading.readRequested(id, isUrgent);
     } else {
       state.effects.add(new RaftEffect.ReadRefused(id, state.leader));
     }

@@ -60,7 +60,7 @@ public final class Preconditions {
     this.replicas = replicas;
     this.nodeCatalogs = nodeCatalogs;
     this.catalog = new CommittedCatalog(first);
-    this.transactions = new TransactionPreconditions(catalog);
+    this.transactions = new TransactionPreconditions(catalog, writes);
 
     this.leases = new LeasePreconditions(world);
     this.leaderless = new LeaderlessPreconditions(catalog);

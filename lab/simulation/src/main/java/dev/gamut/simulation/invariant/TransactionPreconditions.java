@@ -20,6 +20,7 @@ import java.util.Set;
 ///
 /// - a coordinator commits only while every participant is prepared;
 /// - a participant finishes only after the coordinator has decided, and with that decision;
+/// - a participant releases only a transaction that is not committed;
 /// - a coordinator forgets a commit, or is forgotten with its dropped table, only after every
 ///   participant has finished.
 ///
@@ -28,9 +29,13 @@ import java.util.Set;
 /// first, and is then checked when the decision appears.
 final class TransactionPreconditions {
   private final CommittedCatalog catalog;
+  private final WritePreconditions writes;
 
   /// The coordinator of each transaction that is currently prepared at a participant.
   private final Map<Branch, PartitionId> prepared = new LinkedHashMap<>();
+
+  /// The prepares that only one attempt has seen.
+  private final Map<Branch, Long> soleAttempts = new LinkedHashMap<>();
 
   /// The participants of each committed transaction, by its coordinator.
   private final Map<Branch, List<PartitionId>> committed = new HashMap<>();
@@ -45,19 +50,31 @@ final class TransactionPreconditions {
   private final Map<Branch, List<PartitionId>> committedEarly = new HashMap<>();
 
   /// The part of a transaction in one partition.
-  private record Branch(PartitionId partition, TransactionId id) {}
+  private record Branch(PartitionId partition, TransactionId id) {
+    boolean sharesOperation(Branch other) {
+      return partition.equals(other.partition)
+          && id.client() == other.id.client()
+          && id.sequence() == other.id.sequence();
+    }
+  }
 
-  TransactionPreconditions(CommittedCatalog catalog) {
+  TransactionPreconditions(CommittedCatalog catalog, WritePreconditions writes) {
+    this.writes = writes;
     this.catalog = catalog;
   }
 
   void committed(CommittedCommand step, TransactionRequest request) {
     Branch branch =
         new Branch(step.partition(), TransactionId.of(step.command().id(), request.request()));
+    long sender = request instanceof TransactionRequest.Prepare prepare ? prepare.attempt() : 0;
+    soleAttempts
+        .entrySet()
+        .removeIf(each -> each.getValue() != sender && each.getKey().sharesOperation(branch));
     switch (request) {
       case TransactionRequest.Prepare prepare -> {
         if (step.tookEffect()) {
           prepared.put(branch, prepare.home());
+          soleAttempts.put(branch, prepare.attempt());
         }
       }
       case TransactionRequest.Decide decide -> {
@@ -69,6 +86,8 @@ final class TransactionPreconditions {
       case TransactionRequest.Abort _ -> decided(step, branch);
       case TransactionRequest.Finish(TransactionId id, boolean commits) ->
           finish(step, new Branch(step.partition(), id), commits);
+      case TransactionRequest.Release(TransactionId id, long attempt) ->
+          release(step, new Branch(step.partition(), id), attempt);
       case TransactionRequest.Forget(List<TransactionId> ids) ->
           ids.forEach(id -> checkFinished(new Branch(step.partition(), id)));
       case TransactionRequest.Close _,
@@ -105,6 +124,7 @@ final class TransactionPreconditions {
   }
 
   private void finish(CommittedCommand step, Branch participant, boolean commits) {
+    soleAttempts.remove(participant);
     PartitionId home = prepared.remove(participant);
     if (home == null) {
       return;
@@ -127,6 +147,21 @@ final class TransactionPreconditions {
         participant.id(),
         home,
         isCommitted ? "committed" : decided.contains(coordinator) ? "aborted" : "not decided");
+  }
+
+  private void release(CommittedCommand step, Branch participant, long attempt) {
+    PartitionId home =
+        soleAttempts.remove(participant, attempt) ? prepared.remove(participant) : null;
+    if (home == null) {
+      return;
+    }
+    writes.released(
+        participant.partition(), participant.id().client(), participant.id().sequence());
+    Invariant.check(
+        !committed.containsKey(new Branch(home, participant.id())),
+        "finish precondition: %s releases %s, which is committed",
+        step,
+        participant.id());
   }
 
   private void checkFinished(Branch coordinator) {

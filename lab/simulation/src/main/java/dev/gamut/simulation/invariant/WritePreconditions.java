@@ -29,6 +29,11 @@ final class WritePreconditions {
     allowsDuplicates = true;
   }
 
+  /// A prepare was undone without writing anything, so a retry may prepare again.
+  void released(PartitionId partition, long client, long sequence) {
+    applied.remove(new WriteId(partition, client, sequence));
+  }
+
   /// @param writes the single write of the entry, or those of its transaction
   void tookEffect(CommittedCommand step, List<Operation.Write> writes) {
     OperationId id = step.command().id();

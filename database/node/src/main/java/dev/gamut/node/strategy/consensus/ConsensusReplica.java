@@ -86,7 +86,6 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private Applier applier;
   private boolean closed;
 
-  /// The state with which a replica begins.
   record Origin(
       InitialState start,
       AppliedPosition applied,
@@ -113,11 +112,12 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
             ? null
             : new TransactionCoordinator(
                 host, descriptor, state, locks, this::leadingTerm, this::writeToLog);
+    this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
     if (transactions != null) {
+      transactions.confirmLeadershipWith(reads::confirmLeadership);
       reader.views().heldBy(transactions::serve, this::writeToLog, this::needsFullDisk);
     }
     this.replicaReads = new ReplicaReads(descriptor);
-    this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
     this.compaction = new LogCompaction(host, origin.kept(), origin.tuning().entriesKept());
     this.rebalancing = new LeaderRebalancing(host, descriptor);
     this.leaderChanges = new LeaderChangeReporter(host, descriptor.id());

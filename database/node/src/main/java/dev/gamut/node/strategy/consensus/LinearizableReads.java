@@ -44,6 +44,11 @@ final class LinearizableReads {
   /// Confirmed, but not applied yet; indexes rise.
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
+  /// Tasks that wait for a confirmation of the leadership: those of this turn, and by read id.
+  private final List<Runnable> arrivedTasks = new ArrayList<>();
+
+  private final Map<Long, List<Runnable>> askedTasks = new HashMap<>();
+
   private long lastId;
   private long lastRoundNanos;
 
@@ -75,7 +80,22 @@ final class LinearizableReads {
     reader.serve(call, read, reader.given(level, () -> List.of(host.self()), applied));
   }
 
+  /// Runs a task once a majority has confirmed this leader, or never if it is deposed first.
+  void confirmLeadership(Runnable task) {
+    arrivedTasks.add(task);
+    host.touch();
+  }
+
   void ask(Consumer<RaftEvent> step) {
+    askForReads(step);
+    if (!arrivedTasks.isEmpty()) {
+      askedTasks.put(++lastId, List.copyOf(arrivedTasks));
+      arrivedTasks.clear();
+      step.accept(new RaftEvent.ReadRequested(lastId, true));
+    }
+  }
+
+  private void askForReads(Consumer<RaftEvent> step) {
     if (arrived.isEmpty()) {
       return;
     }
@@ -112,6 +132,11 @@ final class LinearizableReads {
 
   /// @return when it was asked for
   long ready(long id, long index, long appliedIndex) {
+    List<Runnable> tasks = askedTasks.remove(id);
+    if (tasks != null) {
+      tasks.forEach(Runnable::run);
+      return Long.MIN_VALUE; // As in announce.
+    }
     Round round = asked.remove(id);
     if (round == null) {
       throw new IllegalStateException("read " + id + " is not asked for");
@@ -164,6 +189,7 @@ final class LinearizableReads {
   }
 
   void refused(long id, @Nullable NodeId leader) {
+    askedTasks.remove(id);
     Round round = asked.remove(id);
     if (round != null) {
       round.calls().forEach(call -> call.answer(Refusals.notLeader(leader), null));

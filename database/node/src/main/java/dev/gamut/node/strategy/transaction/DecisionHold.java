@@ -6,6 +6,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.node.apply.JudgedStep;
 import dev.gamut.node.statemachine.CommitRecord;
+import dev.gamut.node.statemachine.Prepared;
 import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -154,7 +155,7 @@ final class DecisionHold implements ViewOpener.Cuts {
   }
 
   /// A batch of an `async` or `local` table writes only its home, so no view can have a part of it.
-  private boolean mayWriteOutsideHome(Transactions.Prepared prepared) {
+  private boolean mayWriteOutsideHome(Prepared prepared) {
     return prepared.steps().stream().anyMatch(JudgedStep::isWritten)
         || host.catalog().tables().values().stream()
             .filter(table -> TransactionTables.fault(table.spec()) != null)

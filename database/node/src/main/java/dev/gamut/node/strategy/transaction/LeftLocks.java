@@ -4,6 +4,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.node.statemachine.Prepared;
 import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.OtherPartitions;
 import dev.gamut.wire.Result;
@@ -41,7 +42,7 @@ final class LeftLocks {
 
   void look(long nowNanos) {
     Set<TransactionId> there = new HashSet<>();
-    for (Transactions.Prepared each : List.copyOf(state.prepared())) {
+    for (Prepared each : List.copyOf(state.prepared())) {
       there.add(each.id());
       Long since = seenNanos.putIfAbsent(each.id(), nowNanos);
       if (since != null && nowNanos - since >= ASK_AFTER_NANOS) {
@@ -53,7 +54,7 @@ final class LeftLocks {
     seenNanos.keySet().retainAll(there);
   }
 
-  private void askHome(Transactions.Prepared of) {
+  private void askHome(Prepared of) {
     if (Defect.UNLOCK_UNDECIDED.isPlanted()) {
       finish(of.id(), false);
       return;

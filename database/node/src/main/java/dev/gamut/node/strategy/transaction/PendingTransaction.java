@@ -1,6 +1,9 @@
 package dev.gamut.node.strategy.transaction;
 
+import static dev.gamut.node.strategy.transaction.TransactionResults.IN_CUTOVER;
+import static dev.gamut.node.strategy.transaction.TransactionResults.TOO_MANY;
 import static dev.gamut.node.strategy.transaction.TransactionResults.TOO_MANY_UNFINISHED;
+import static dev.gamut.node.strategy.transaction.TransactionResults.UNDECIDED;
 import static dev.gamut.node.strategy.transaction.TransactionResults.isCommitted;
 import static dev.gamut.node.strategy.transaction.TransactionResults.isFinal;
 import static dev.gamut.node.strategy.transaction.TransactionResults.isReused;
@@ -57,21 +60,11 @@ final class PendingTransaction {
 
   private static final long RETRY_NANOS = 20_000_000;
 
-  private static final Result TOO_MANY =
-      new Result.Written(new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED));
-
-  private static final Result.Refused UNDECIDED =
-      Result.Refused.forNow(
-          Result.Reason.NOT_LEADER, "the transaction's coordinator could not log a decision");
-
-  private static final Result.Refused IN_CUTOVER =
-      Result.Refused.forNow(
-          Result.Reason.RECOVERING, "the table is locked for the cutover of an online migration");
-
   private final TransactionCoordinator home;
   private final List<NodeCall> callers = new ArrayList<>();
   private final NodeCall first;
   private final TransactionId id;
+  private final CommitAttempt attempt;
   private SortedMap<PartitionId, List<Step>> parts = new TreeMap<>();
   private List<Integer> fingerprints = List.of();
   private Outcome.@Nullable Aborted fault;
@@ -103,6 +96,7 @@ final class PendingTransaction {
     this.home = home;
     this.first = call;
     this.id = id;
+    this.attempt = new CommitAttempt(home, id);
     callers.add(call);
   }
 
@@ -270,10 +264,7 @@ final class PendingTransaction {
           if (partition.equals(home.partition())) {
             answered(partition, null);
           } else {
-            prepare(
-                partition,
-                new TransactionRequest.Prepare(
-                    home.partition(), id.request(), steps, fingerprints));
+            prepare(partition, attempt.prepare(partition, steps, fingerprints));
           }
         });
   }
@@ -296,6 +287,7 @@ final class PendingTransaction {
   }
 
   private void prepared(PartitionId partition, TransactionRequest.Prepare request, Result result) {
+    attempt.releaseIfEnded(partition);
     if (awaited.contains(partition) && restartsAfterMigration(partition, result)) {
       return;
     }
@@ -361,7 +353,7 @@ final class PendingTransaction {
         timeUp.cancel();
       }
       if (fault == null) {
-        decide();
+        attempt.commit(this::decide);
       } else {
         abort(fault);
       }
@@ -417,7 +409,8 @@ final class PendingTransaction {
           if (result instanceof Result.Refused
               ? !isReused(result)
               : result.equals(TransactionCoordinator.LEADER_CHANGED)) {
-            // This attempt cannot commit, but a retry can, so the participants stay prepared.
+            // This attempt cannot commit, but a retry can, so the participants must not abort.
+            attempt.release();
             end(home.isClosed() ? TransactionCoordinator.CLOSED : UNDECIDED, null);
           } else {
             settled(result, null);
@@ -477,6 +470,7 @@ final class PendingTransaction {
       return;
     }
     isAbandoned = true;
+    attempt.release();
     isAwaitingTurns = false;
     awaited.clear();
     if (timeUp != null) {

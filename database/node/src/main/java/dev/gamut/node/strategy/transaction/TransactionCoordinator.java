@@ -9,6 +9,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.CommitRecord;
+import dev.gamut.node.statemachine.Prepared;
 import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OtherPartitions;
@@ -100,6 +101,8 @@ public final class TransactionCoordinator {
   /// The latest transactions that were rejected because they address a replaced table.
   private final SequencedSet<TransactionId> outdated = new LinkedHashSet<>();
 
+  Consumer<Runnable> confirmLeadership = Runnable::run;
+
   private boolean isForgetting;
 
   private Loop.@Nullable Timer timer;
@@ -129,6 +132,11 @@ public final class TransactionCoordinator {
     this.hold = new DecisionHold(host, state, this::unfinished);
   }
 
+  /// Sets how a replicated partition runs a task once a majority has confirmed its leader.
+  public void confirmLeadershipWith(Consumer<Runnable> confirm) {
+    confirmLeadership = confirm;
+  }
+
   /// Takes a request to the leader.
   public void handle(NodeCall call, TransactionRequest request) {
     followLeadership();
@@ -152,6 +160,7 @@ public final class TransactionCoordinator {
       case TransactionRequest.Prepare prepare -> prepare(call, prepare);
       case TransactionRequest.Finish(TransactionId id, boolean isCommitted) ->
           finish(call, id, isCommitted);
+      case TransactionRequest.Release _ -> log.end(call);
       case TransactionRequest.Abort abort ->
           resolve(call, TransactionId.of(operation, abort.request()));
       case TransactionRequest.Close _ when state.isClosed() -> call.answer(closed(), null);
@@ -451,7 +460,7 @@ public final class TransactionCoordinator {
     if (log.leadingTerm() == 0) {
       return;
     }
-    for (Transactions.Prepared each : state.prepared()) {
+    for (Prepared each : state.prepared()) {
       long millis = host.wallMillis() - each.time().millis();
       new LongLock(descriptor.id(), each.home(), millis).putInto(figures);
     }

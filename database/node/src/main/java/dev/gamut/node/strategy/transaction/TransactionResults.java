@@ -14,6 +14,17 @@ final class TransactionResults {
   static final Outcome.Aborted TOO_MANY_UNFINISHED =
       new Outcome.Aborted(-1, "its client has too many unfinished writes");
 
+  static final Result TOO_MANY =
+      new Result.Written(new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED));
+
+  static final Result.Refused UNDECIDED =
+      Result.Refused.forNow(
+          Result.Reason.NOT_LEADER, "the transaction's coordinator could not log a decision");
+
+  static final Result.Refused IN_CUTOVER =
+      Result.Refused.forNow(
+          Result.Reason.RECOVERING, "the table is locked for the cutover of an online migration");
+
   private TransactionResults() {}
 
   /// Why a participant that does not accept the operation id aborts the transaction.

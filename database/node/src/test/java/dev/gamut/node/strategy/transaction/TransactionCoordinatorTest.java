@@ -401,7 +401,7 @@ final class TransactionCoordinatorTest {
 
   private void assertEarlierPrepareAborts() {
     List<Step> steps = List.of(step(1, HOME.table()));
-    Caller home = send(new TransactionRequest.Prepare(OTHER, 77, steps, List.of(55)));
+    Caller home = send(new TransactionRequest.Prepare(OTHER, 77, steps, List.of(55), 0));
     log.getLast().answer(APPLIED, null);
     assertAborted(home);
   }
@@ -429,7 +429,7 @@ final class TransactionCoordinatorTest {
   /// Prepares a transaction with the checksum 77, and returns the request that its home receives
   /// when the locks stay.
   private TransactionRequest orphanedAbort(List<Integer> sent) {
-    send(new TransactionRequest.Prepare(OTHER, 77, List.of(step(1, HOME.table())), sent));
+    send(new TransactionRequest.Prepare(OTHER, 77, List.of(step(1, HOME.table())), sent, 0));
     apply(1, false);
     loop.pass(1_000_000);
     LeftLocks locks = new LeftLocks(new Participants(), machine.transactions(), coordinator.log);

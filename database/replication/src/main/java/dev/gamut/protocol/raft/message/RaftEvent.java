@@ -23,7 +23,13 @@ public sealed interface RaftEvent {
 
   /// A linearizable read wants to know from which applied index on it may be served (Raft §6.4).
   /// One round of messages confirms every read that arrived before it began.
-  record ReadRequested(long id) implements RaftEvent {}
+  ///
+  /// @param isUrgent whether its round begins at once, even if another is under way
+  record ReadRequested(long id, boolean isUrgent) implements RaftEvent {
+    public ReadRequested(long id) {
+      this(id, false);
+    }
+  }
 
   /// Somebody wants to read what this replica has applied: what it knows to be committed gathers no
   /// longer.

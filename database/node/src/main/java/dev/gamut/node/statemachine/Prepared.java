@@ -1,0 +1,62 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.OperationId;
+import dev.gamut.node.apply.JudgedStep;
+import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.List;
+
+/// A transaction that is settled here and waits for its home.
+///
+/// `2 u8 · operation id · time i64 · home LEB128 · checksum u32 · replaced bytes LEB128 · count
+/// LEB128 · keys`, as [JudgedStep] writes them. Format 3 appends `attempt i64`.
+///
+/// @param time of the entry
+/// @param home the partition that decides
+/// @param request the checksum of the commit request
+/// @param replacedBytes of what its writes replace
+/// @param steps its keys, and what they are to hold
+/// @param attempt the only attempt that relies on it, and so may release it; otherwise 0
+public record Prepared(
+    OperationId operation,
+    HybridTime time,
+    PartitionId home,
+    int request,
+    long replacedBytes,
+    List<JudgedStep> steps,
+    long attempt) {
+  static final int FORMAT = 2;
+  static final int FORMAT_RELEASABLE = 3;
+
+  public TransactionId id() {
+    return TransactionId.of(operation, request);
+  }
+
+  Prepared pinned() {
+    return new Prepared(operation, time, home, request, replacedBytes, steps, 0);
+  }
+
+  Bytes encode() {
+    ByteWriter out = new ByteWriter().u8(attempt == 0 ? FORMAT : FORMAT_RELEASABLE);
+    operation.write(out);
+    out.i64(time.value()).varint(home.value()).i32(request).varint(replacedBytes);
+    out.list(steps, step -> step.writeTo(out));
+    return (attempt == 0 ? out : out.i64(attempt)).take();
+  }
+
+  static Prepared read(int format, ByteReader in) throws MalformedException {
+    return new Prepared(
+        OperationId.read(in),
+        new HybridTime(in.i64()),
+        new PartitionId(in.varint()),
+        in.i32(),
+        in.varint(),
+        in.list(2, JudgedStep::read),
+        format == FORMAT ? 0 : in.i64());
+  }
+}

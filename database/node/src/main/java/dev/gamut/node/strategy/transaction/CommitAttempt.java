@@ -1,0 +1,107 @@
+package dev.gamut.node.strategy.transaction;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.OperationId;
+import dev.gamut.node.strategy.replica.OtherPartitions;
+import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.wire.TransactionRequest.Step;
+import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// One attempt to commit a transaction, which either proposes the commit or releases its prepares,
+/// but never both.
+///
+/// A commit that a leader proposes without a majority stays in doubt, and keeps the participants
+/// locked, until the majority returns. The leader therefore confirms its leadership while they
+/// prepare. If it is deposed instead, it has proposed nothing and can release them.
+final class CommitAttempt {
+  private static final long RETRY_NANOS = 200_000_000;
+  private static final int RETRY_COUNT_MAX = 50;
+
+  private final TransactionCoordinator home;
+  private final TransactionId id;
+
+  /// Random; 0 while a node may not support releases.
+  private final long number;
+
+  private final Set<PartitionId> participants = new TreeSet<>();
+  private @Nullable Runnable proposal;
+  private boolean isConfirmed;
+  private boolean isReleased;
+
+  CommitAttempt(TransactionCoordinator home, TransactionId id) {
+    this.home = home;
+    this.id = id;
+    number = home.host.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? home.host.seed() : 0;
+    isConfirmed = number == 0;
+  }
+
+  /// Returns the request for a participant. The first call also starts the confirmation.
+  TransactionRequest.Prepare prepare(
+      PartitionId participant, List<Step> steps, List<Integer> fingerprints) {
+    if (participants.isEmpty() && !isConfirmed) {
+      home.confirmLeadership.accept(this::confirmed);
+    }
+    participants.add(participant);
+    return new TransactionRequest.Prepare(
+        home.partition(), id.request(), steps, fingerprints, number);
+  }
+
+  private void confirmed() {
+    isConfirmed = true;
+    if (proposal != null) {
+      commit(proposal);
+    }
+  }
+
+  /// Proposes the commit once the leadership is confirmed, unless the attempt is released first.
+  void commit(Runnable propose) {
+    proposal = propose;
+    if (mayCommit() && !isReleased) {
+      propose.run();
+    }
+  }
+
+  private boolean mayCommit() {
+    return proposal != null && (isConfirmed || participants.isEmpty());
+  }
+
+  /// Releases the participants, unless the commit may have been proposed.
+  void release() {
+    if (!isReleased && !mayCommit()) {
+      isReleased = true;
+      participants.forEach(this::releaseIfEnded);
+    }
+  }
+
+  /// Call this after each response to a prepare, which an earlier release may have overtaken.
+  void releaseIfEnded(PartitionId participant) {
+    if (isReleased && number != 0) {
+      send(participant, RETRY_COUNT_MAX);
+    }
+  }
+
+  private void send(PartitionId participant, int retries) {
+    home.others.ask(
+        participant,
+        OperationId.NONE,
+        new TransactionRequest.Release(id, number),
+        home.log.answerNanos(),
+        result -> {
+          boolean isDone =
+              result instanceof Result.Missing
+                  || result.equals(OtherPartitions.DROPPED)
+                  || result.equals(Refusals.REPLACED);
+          if (!isDone && retries > 0) {
+            long next = home.host.monotonicNanos() + RETRY_NANOS;
+            home.host.loop().schedule(next, () -> send(participant, retries - 1));
+          }
+        });
+  }
+}
