@@ -52,7 +52,7 @@ final class CallPreparation {
     this.replica = shared.paxos();
     this.promises = new CounterPromises(host, shared);
     this.dispatch = dispatch;
-    this.polls = new PartitionPolls(host);
+    this.polls = new PartitionPolls(host, this::mustBePrompt);
     this.reused = new ReusedIds(shared, items);
     this.undated = new UndatedWrites(host, polls, core, machine.sequences(), machine.copyRecords());
     this.unseen = new UnseenAttempts(host, shared, items, polls);
@@ -70,6 +70,23 @@ final class CallPreparation {
         name ->
             !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
                 || machine.sequences().mayBeUsed(name));
+  }
+
+  private boolean mustBePrompt(NodeCall call) {
+    return machine.table().quorums().sloppy()
+        && call.request().operation() instanceof Operation.Put put
+        && put.isUnconditionalWrite()
+        && machine.rules().winsByTime(put.value());
+  }
+
+  /// Applies [RetryCommitWait] to the retry of a session's last-writer-wins write.
+  NodeCall withCommitWait(NodeCall call) {
+    return call.request().envelope().attempts().ageNanos() > 0
+            && call.sessionNeed() != null
+            && SessionRequests.needsStamp(call, machine.rules().conflict())
+            && !replica.terms().isDecided(call)
+        ? RetryCommitWait.start(host, call, replica.terms(), polls)
+        : call;
   }
 
   /// Makes the replicas retain their new markers until a put on this handoff node has ended.

@@ -224,7 +224,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   @Override
   public void handle(NodeCall call) {
-    NodeCall held = preparation.retainingMarkers(call);
+    NodeCall held = preparation.retainingMarkers(preparation.withCommitWait(call));
     batcher.handle(held, () -> dispatch(held));
   }
 

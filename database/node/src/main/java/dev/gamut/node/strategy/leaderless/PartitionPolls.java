@@ -2,14 +2,19 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.wire.Request;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /// Sends a request to the other nodes of a partition, in all sites, on behalf of a call. A poll
 /// ends when it is complete, when all reachable nodes have responded, or at its time limit.
@@ -22,9 +27,20 @@ final class PartitionPolls {
   /// Limits the wait for a replica that does not respond although its node is reachable.
   private static final long OPTIONAL_WAIT_NANOS_MAX = 3_000_000_000L;
 
+  /// Leaves a sloppy put time for further attempts. Its retry lookup waits as long.
+  private static final long FIRST_WAIT_NANOS = 1_000_000_000L;
+
+  /// Short enough for both polls of a put to end before it counts as delayed.
+  private static final long REPEATED_WAIT_NANOS = Request.SENT_AGAIN_NANOS / 3;
+
   private final ReplicaHost host;
+  private final Predicate<NodeCall> mustBePrompt;
   private final Map<Long, Running> running = new LinkedHashMap<>();
   private long lastId;
+
+  /// Sloppy puts that have waited for a silent node. That delay can cause their rejection (see
+  /// [WriteAttempts#isRepeatable]), so their next attempts wait only briefly.
+  private final Set<WriteName> timedOut = new HashSet<>();
 
   /// One request and the evaluation of its responses.
   interface Poll {
@@ -36,12 +52,19 @@ final class PartitionPolls {
     boolean isCompleteWithout(List<NodeId> missing);
 
     void finish(boolean isComplete);
+
+    /// Returns false if the call runs during the poll.
+    default boolean defersCall() {
+      return true;
+    }
   }
 
   private record Running(
       long id, NodeCall call, Poll poll, List<NodeId> missing, long untilNanos) {}
 
-  PartitionPolls(ReplicaHost host) {
+  /// @param mustBePrompt selects the calls that can be rejected after a slow poll
+  PartitionPolls(ReplicaHost host, Predicate<NodeCall> mustBePrompt) {
+    this.mustBePrompt = mustBePrompt;
     this.host = host;
   }
 
@@ -56,10 +79,14 @@ final class PartitionPolls {
     }
     long now = host.monotonicNanos();
     long remaining = call.deadlineNanos() - now;
+    long optionalNanos = OPTIONAL_WAIT_NANOS_MAX;
+    if (mustBePrompt.test(call)) {
+      optionalNanos = timedOut.contains(name(call)) ? REPEATED_WAIT_NANOS : FIRST_WAIT_NANOS;
+    }
     long waitNanos =
         isRequired
             ? remaining * 3 / 4
-            : Math.min(remaining / 2, host.withRoundTrips(OPTIONAL_WAIT_NANOS_MAX, 1));
+            : Math.min(remaining / 2, host.withRoundTrips(optionalNanos, 1));
     // Responses to the previous process can still arrive.
     lastId = lastId == 0 ? FIRST_ID + (host.seed() >>> 8) : lastId + 1;
     Running started = new Running(lastId, call, poll, others, now + waitNanos);
@@ -96,13 +123,31 @@ final class PartitionPolls {
         host.monotonicNanos() >= one.untilNanos()
             || one.missing().stream().allMatch(host::isUnreachable);
     if ((isComplete || isOver) && running.remove(one.id()) != null) {
+      if (!isComplete && host.monotonicNanos() >= one.untilNanos()) {
+        recordTimeout(one.call());
+      }
       one.poll().finish(isComplete);
     }
   }
 
-  /// Abandons all polls and returns their calls.
+  private void recordTimeout(NodeCall call) {
+    WriteName name = name(call);
+    if (mustBePrompt.test(call) && !name.isNone() && timedOut.add(name)) {
+      var _ = host.loop().schedule(call.deadlineNanos(), () -> timedOut.remove(name));
+    }
+  }
+
+  private static WriteName name(NodeCall call) {
+    return WriteName.of(call.request().envelope().operation());
+  }
+
+  /// Abandons all polls and returns the calls that they deferred.
   List<NodeCall> cancel() {
-    List<NodeCall> calls = running.values().stream().map(Running::call).toList();
+    List<NodeCall> calls =
+        running.values().stream()
+            .filter(one -> one.poll().defersCall())
+            .map(Running::call)
+            .toList();
     running.clear();
     return calls;
   }

@@ -63,13 +63,15 @@ record UndatedWrites(
             new Check(write.encodedKey(), name, terms, needsAll, done));
   }
 
-  /// Responds to the check of another node.
+  /// Responds to the check of another node, or to its [RetryCommitWait].
   void respond(NodeId to, RetryLookupRequest request) {
     RetryLookupResponse.Kind kind =
         mayBeApplied(request.encodedKey(), request.name())
             ? RetryLookupResponse.Kind.UNDER_WAY
             : RetryLookupResponse.Kind.NEVER_CAME;
-    polls.send(to, new RetryLookupResponse(request.id(), kind, Version.NONE));
+    Version known = core.known(request.encodedKey(), request.name());
+    polls.send(
+        to, new RetryLookupResponse(request.id(), kind, known == null ? Version.NONE : known));
   }
 
   private boolean mayBeApplied(Bytes key, WriteName name) {
