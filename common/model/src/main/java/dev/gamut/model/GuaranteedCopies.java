@@ -12,23 +12,30 @@ import java.util.stream.Stream;
 
 /// Records the partitions of a leaderless or multi-leader table in which an acknowledged write can
 /// have fewer than W copies. A partition is *unsynchronized* from a change of W, or the loss of a
-/// node that held sloppy writes, until all its replicas have the writes from before. Immutable.
+/// node that held sloppy writes, until all its replicas have the writes from before. Immutable. An
+/// increase of R has the same effect if a node that misses it would keep a smaller quorum.
 ///
 /// The state is kept in two internal table options, which exist only meanwhile; see
 /// `docs/internals/protocols/leaderless-moves.md`.
 ///
-/// @param since the catalog version of the last change of W
+/// @param since the catalog version of the last such change of R or W
 /// @param formerWrite the highest W on which a node with an older catalog may base its reads; 0 if
 ///   W was not lowered
 /// @param isForced whether the lower W applies although such nodes could miss its writes
 /// @param firstPartition the ID of the partition that the first digit describes
 /// @param digits the guaranteed copies of each partition, in base 36; 0 if it is synchronized
+/// @param formerQuorum the fewest nodes that could serve the table with its earlier settings
 public record GuaranteedCopies(
-    long since, int formerWrite, boolean isForced, long firstPartition, String digits) {
+    long since,
+    int formerWrite,
+    boolean isForced,
+    long firstPartition,
+    String digits,
+    int formerQuorum) {
   static final String OPTION = "copies";
   static final String DISCARDED = "discarded";
 
-  private static final GuaranteedCopies NONE = new GuaranteedCopies(0, 0, false, 0, "");
+  private static final GuaranteedCopies NONE = new GuaranteedCopies(0, 0, false, 0, "", 0);
 
   /// Returns the state of a table.
   public static GuaranteedCopies of(TableSpec table) {
@@ -42,7 +49,8 @@ public record GuaranteedCopies(
         Integer.parseInt(fields[1]),
         fields[2].equals("1"),
         Long.parseLong(fields[3]),
-        fields[4]);
+        fields[4],
+        Integer.parseInt(fields[5]));
   }
 
   /// Returns how many nodes have acknowledged each write of a partition, at least.
@@ -100,11 +108,13 @@ public record GuaranteedCopies(
             .anyMatch(reachable -> reachable > 0 && reachable < formerWrite);
   }
 
-  /// Returns an altered table, with all partitions unsynchronized if W has changed.
+  /// Returns an altered table, with all partitions unsynchronized if W has changed or its smallest
+  /// quorum has grown.
   public static Table afterAlteration(Table before, Table after, long version) {
     int old = before.spec().quorums().write();
     int write = after.spec().quorums().write();
-    if (old == write || !after.isCut()) {
+    int quorum = NameSafety.servingQuorum(before.spec());
+    if ((old == write && quorum >= NameSafety.servingQuorum(after.spec())) || !after.isCut()) {
       return after;
     }
     GuaranteedCopies state = of(before.spec()).covering(before, version);
@@ -112,7 +122,12 @@ public record GuaranteedCopies(
     int former = isLowered ? Math.max(old, state.formerWrite) : state.formerWrite;
     state =
         new GuaranteedCopies(
-            version, former, state.isForced && !isLowered, state.firstPartition, state.digits);
+            version,
+            former,
+            state.isForced && !isLowered,
+            state.firstPartition,
+            state.digits,
+            Math.min(quorum, state.formerQuorum));
     for (PartitionDescriptor partition : after.partitions()) {
       state = state.with(partition.id(), Math.min(write, in(before.spec(), partition.id())));
     }
@@ -151,7 +166,12 @@ public record GuaranteedCopies(
   public static TableSpec forced(TableSpec table) {
     GuaranteedCopies state = of(table);
     return new GuaranteedCopies(
-            state.since, state.formerWrite, true, state.firstPartition, state.digits)
+            state.since,
+            state.formerWrite,
+            true,
+            state.firstPartition,
+            state.digits,
+            state.formerQuorum)
         .recordIn(table);
   }
 
@@ -170,7 +190,12 @@ public record GuaranteedCopies(
     LongSummaryStatistics ids =
         table.partitions().stream().mapToLong(each -> each.id().value()).summaryStatistics();
     return new GuaranteedCopies(
-        version, 0, false, ids.getMin(), "0".repeat((int) (ids.getMax() - ids.getMin() + 1)));
+        version,
+        0,
+        false,
+        ids.getMin(),
+        "0".repeat((int) (ids.getMax() - ids.getMin() + 1)),
+        NameSafety.servingQuorum(table.spec()));
   }
 
   private GuaranteedCopies with(PartitionId partition, int copies) {
@@ -178,7 +203,8 @@ public record GuaranteedCopies(
     changed.setCharAt(
         (int) (partition.value() - firstPartition),
         Character.forDigit(copies, Character.MAX_RADIX));
-    return new GuaranteedCopies(since, formerWrite, isForced, firstPartition, changed.toString());
+    return new GuaranteedCopies(
+        since, formerWrite, isForced, firstPartition, changed.toString(), formerQuorum);
   }
 
   private TableSpec recordIn(TableSpec table) {
@@ -186,7 +212,8 @@ public record GuaranteedCopies(
         digits.chars().allMatch(digit -> digit == '0')
             ? ""
             : Text.format(
-                "%d,%d,%d,%d,%s", since, formerWrite, isForced ? 1 : 0, firstPartition, digits);
+                "%d,%d,%d,%d,%s,%d",
+                since, formerWrite, isForced ? 1 : 0, firstPartition, digits, formerQuorum);
     return table.with(table.settings().with(OPTION, value));
   }
 

@@ -18,7 +18,8 @@ public final class NameSafety {
             || smallestQuorum(table) == 1);
   }
 
-  /// Returns whether the given nodes alone could form a read or write quorum of any partition.
+  /// Returns whether the given nodes alone could form a read or write quorum of any partition, with
+  /// the current settings or with earlier ones that they may still have.
   public static boolean canFormQuorum(Table table, Collection<NodeId> nodes) {
     return table.partitions().stream().anyMatch(each -> canFormQuorum(table.spec(), each, nodes));
   }
@@ -30,12 +31,20 @@ public final class NameSafety {
       return present.size() > partition.replicas().size() / 2;
     }
     List<List<NodeId>> sites = present.stream().map(node -> partition.siteOf(node, table)).toList();
-    // A regular scan reads just enough replicas to overlap W, which can be fewer than R.
+    GuaranteedCopies state = GuaranteedCopies.of(table);
     int quorum =
-        table.quorums().sloppy()
-            ? smallestQuorum(table)
-            : Math.min(smallestQuorum(table), GuaranteedCopies.regularReaders(table));
+        state.isSynchronized(partition.id())
+            ? servingQuorum(table)
+            : Math.min(servingQuorum(table), state.formerQuorum());
     return sites.stream().anyMatch(site -> Collections.frequency(sites, site) >= quorum);
+  }
+
+  /// Returns the fewest nodes that can serve a leaderless or multi-leader table.
+  static int servingQuorum(TableSpec table) {
+    // A regular scan reads just enough replicas to overlap W, which can be fewer than R.
+    return table.quorums().sloppy()
+        ? smallestQuorum(table)
+        : Math.min(smallestQuorum(table), GuaranteedCopies.regularReaders(table));
   }
 
   /// Conditional writes need a majority, whatever R and W are.

@@ -34,9 +34,9 @@ final class InternalFormatsTest {
   @Test
   void theOptionsOfUnsynchronizedPartitionsKeepTheirFormat() {
     TableSpec lowered = GuaranteedCopies.afterAlteration(table(3), table(2), 9).spec();
-    assertEquals("9,3,0,7,2", lowered.settings().more().get("copies"));
+    assertEquals("9,3,0,7,2,1", lowered.settings().more().get("copies"));
     assertEquals(
-        new GuaranteedCopies(9, 3, true, 7, "2"),
+        new GuaranteedCopies(9, 3, true, 7, "2", 1),
         GuaranteedCopies.of(GuaranteedCopies.forced(lowered)));
     TableSpec discarded = lowered.with(lowered.settings().with("discarded", "7:3,77:2,7:1"));
     assertEquals(

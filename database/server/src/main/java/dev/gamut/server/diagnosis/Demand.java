@@ -4,6 +4,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
@@ -106,7 +107,7 @@ public record Demand(@Nullable String table, Access access, int quorum) {
                     Comparator.comparingLong(
                         site -> site.stream().filter(answering::contains).count()))
                 .orElseThrow();
-        int needed = needed(known, replicas.size());
+        int needed = needed(known, partition.id(), replicas.size());
         long count = count(replicas, answering);
         boolean isChanging = partition.peers().move() != null;
         if (count < needed && !(isChanging && led.contains(partition.id()))) {
@@ -138,14 +139,18 @@ public record Demand(@Nullable String table, Access access, int quorum) {
   }
 
   /// @param replicas that there are, which may be fewer or more than the table is to have
-  private int needed(Table known, int replicas) {
+  private int needed(Table known, PartitionId partition, int replicas) {
     if (!known.spec().strategy().hasQuorums()) {
       return majority(replicas);
     }
     Quorums quorums = known.spec().quorums();
+    int write =
+        GuaranteedCopies.of(known.spec()).isSynchronized(partition)
+            ? quorums.write()
+            : GuaranteedCopies.assumedByReads(known.spec());
     return switch (access) {
       case READ -> quorum > 0 ? quorum : quorums.read();
-      case WRITE -> quorum > 0 ? quorum : quorums.write();
+      case WRITE -> quorum > 0 ? quorum : write;
       case SCAN -> 1;
     };
   }

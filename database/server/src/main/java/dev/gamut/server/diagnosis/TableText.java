@@ -3,6 +3,7 @@ package dev.gamut.server.diagnosis;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableOptions;
@@ -59,7 +60,8 @@ public final class TableText {
   public static String shortText(TableSpec spec) {
     String quorums =
         spec.strategy().hasQuorums() && !spec.quorums().conditionalOnly()
-            ? Text.format(", R=%d W=%d", spec.quorums().read(), spec.quorums().write())
+            ? Text.format(
+                ", R=%d W=%d%s", spec.quorums().read(), spec.quorums().write(), formerWrite(spec))
             : spec.strategy() == StrategyKind.SINGLE_LEADER
                 ? ", " + spec.acknowledgement().mode().label()
                 : "";
@@ -84,12 +86,21 @@ public final class TableText {
       return ", conditional writes only: reads are linearizable";
     }
     return Text.format(
-        ", R=%d W=%d%s, %s: reads are %s",
+        ", R=%d W=%d%s%s, %s: reads are %s",
         quorums.read(),
         quorums.write(),
+        formerWrite(spec),
         quorums.sloppy() ? " sloppy" : "",
         quorums.conflict().label(),
         levelOf(spec));
+  }
+
+  /// Returns the suffix for a lowered W that may not apply yet, or an empty string.
+  public static String formerWrite(TableSpec spec) {
+    int former = GuaranteedCopies.assumedByReads(spec);
+    return former > spec.quorums().write()
+        ? Text.format(" (%d until %d replicas confirm the lower W)", former, former)
+        : "";
   }
 
   private static String acknowledgement(TableSpec spec) {

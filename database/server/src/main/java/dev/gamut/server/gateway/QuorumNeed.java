@@ -13,6 +13,7 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.server.diagnosis.TableText;
 import org.jspecify.annotations.Nullable;
 
 /// Says in a refusal for want of nodes how many replicas the call needs: that so many nodes answer
@@ -98,7 +99,9 @@ final class QuorumNeed {
     TableSpec spec = table.spec();
     boolean hasQuorum =
         spec.strategy().hasQuorums() && condition.ofItem() instanceof Condition.Always;
-    return words("write", spec, hasQuorum ? spec.quorums().write() : copies(spec));
+    return hasQuorum
+        ? words("write", spec, spec.quorums().write()) + TableText.formerWrite(spec)
+        : words("write", spec, copies(spec));
   }
 
   /// How many replicas have a write of a log before it is acknowledged.

@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,6 +28,8 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Priority;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableLineage;
@@ -134,6 +137,68 @@ final class NameChangesTest {
             .forNodes(3));
     var _ = isolate(1);
     assertInstanceOf(Reply.Failed.class, cluster.tryChange(prepare("drop")));
+  }
+
+  /// Creates a table with the first of some `R/W` pairs, and applies the others with a node down.
+  private NodeId missAlterations(String pairs, boolean isSloppy, boolean isForced) {
+    List<TableAlteration> steps =
+        Stream.of(pairs.split(" ", -1))
+            .map(pair -> pair.split("/", -1))
+            .map(pair -> Map.of("readQuorum", pair[0], "writeQuorum", pair[1]))
+            .map(TableAlteration::parse)
+            .toList();
+    var options = Map.of("strategy", "leaderless", "partitions", "1", "sloppy", isSloppy);
+    cluster.create(steps.getFirst().of(TableOptions.create("t", options).forNodes(5)));
+    cluster.world.runFor(2 * SECOND);
+    NodeId node = cluster.table("t").partitions().getFirst().participants().getLast();
+    cluster.stop(node);
+    for (TableAlteration step : steps.subList(1, steps.size())) {
+      Call alter = new AdminCall(new CatalogChange.AlterTable("t", step), isForced, 15 * SECOND);
+      assertInstanceOf(Reply.Confirmed.class, cluster.call(alter));
+    }
+    cluster.world.runFor(3 * SECOND);
+    return node;
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "drop, 3/1 3/2, false, false",
+    "rename, 3/1 2/2, false, false",
+    "replace, 3/1 2/2, false, false",
+    "drop, 1/3 2/2, false, false",
+    "drop, 2/3 2/2, false, true",
+    "drop, 1/2 2/2, false, false",
+    "drop, 3/1 3/3 2/2 3/2, false, true",
+    "drop, 2/1 2/2, true, false",
+    "drop, 1/2 2/2, true, false"
+  })
+  void formerQuorumsCountUntilEveryNodeKnowsTheNewOnes(
+      String command, String pairs, boolean isSloppy, boolean isForced) {
+    NodeId node = missAlterations(pairs, isSloppy, isForced);
+    CatalogChange change = prepare(command);
+    String reply = cluster.tryChange(change).toString();
+    assertTrue(reply.contains("could continue to serve"), reply);
+
+    cluster.machine(node).restart();
+    cluster.world.runFor(10 * SECOND);
+    cluster.stop(node);
+    assertEquals(List.of(node), unreachableBy(change, false));
+  }
+
+  @Test
+  void aNodeThatWasNeverAQuorumPreventsNothingByMissingAlterations() {
+    NodeId node = missAlterations("2/2 3/2 2/2", false, false);
+    assertEquals(List.of(node), unreachableBy(prepare("drop"), false));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMigrationWaitsForANodeWithFormerQuorums(boolean isSloppy) {
+    NodeId node = missAlterations("3/1 2/2", isSloppy, false);
+    Table before = cluster.begin(TABLE);
+    assertFalse(cluster.isReplacedWithin(before, 30));
+    cluster.machine(node).restart();
+    assertTrue(cluster.isReplacedWithin(before, 60));
   }
 
   @Test

@@ -4,7 +4,10 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.ProgressListener;
 import dev.gamut.backup.repository.Compression;
@@ -23,6 +26,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
+import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -58,6 +62,22 @@ final class RestoreDuringCutTest {
     var _ = sites.isolate(ISOLATED, local);
     Call get = new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), false, 5 * SECOND));
     assertNotNull(ThreeSites.expect(Reply.Read.class, local, get).item());
+  }
+
+  @Test
+  void aChangeThatNeedsForceIsNotRetried() throws Exception {
+    RestoreCalls calls = new RestoreCalls(new Command(sites.clientNear(ISOLATED)));
+    calls.change(new CatalogChange.CreateTable(TableSpec.local("t").withPartitions(3).forNodes(3)));
+    sites.world.runFor(5 * SECOND);
+    var _ = sites.cutFromPeers(ISOLATED);
+    sites.world.runFor(10 * SECOND);
+    long startNanos = sites.world.nowNanos();
+
+    String error =
+        assertThrows(BackupException.class, () -> calls.change(new CatalogChange.DropTable("t")))
+            .toString();
+    assertTrue(error.contains("--force"), error);
+    assertTrue(sites.world.nowNanos() - startNanos < 10 * SECOND);
   }
 
   private static Manifest.TableBackup saveTable(BackupStorage storage) throws IOException {

@@ -185,8 +185,8 @@ public final class Diagnosis {
         table = one;
       }
     }
-    OptionSpec write = command.findOption("-W");
-    OptionSpec read = command.findOption("-R");
+    OptionSpec write = requestQuorum(command, "-W");
+    OptionSpec read = requestQuorum(command, "-R");
     OptionSpec quorum = write == null ? read : write;
     Demand.Access access =
         write != null
@@ -194,5 +194,11 @@ public final class Diagnosis {
             : read != null ? Demand.Access.READ : Demand.Access.SCAN;
     Integer asked = quorum == null ? null : quorum.getValue();
     return new Demand(table, access, asked == null ? 0 : asked);
+  }
+
+  /// Ignores the table settings of the same names, which are text options.
+  private static @Nullable OptionSpec requestQuorum(CommandSpec command, String name) {
+    OptionSpec option = command.findOption(name);
+    return option != null && option.type() == Integer.class ? option : null;
   }
 }
