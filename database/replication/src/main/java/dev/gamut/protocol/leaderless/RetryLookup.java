@@ -60,7 +60,7 @@ final class RetryLookup {
   private final RecentWrites recentWrites;
   private final MergeRules rules;
   private final DuplicateWrites duplicates;
-  private final SloppyRetries sloppy;
+  private final LookupMisses misses;
   final LookupLeases leases;
 
   /// For writes that count again if they are carried out twice; null where that is mended.
@@ -117,8 +117,8 @@ final class RetryLookup {
       RecentWrites recentWrites,
       @Nullable RetryPromises promises,
       DuplicateWrites duplicates,
-      SloppyRetries sloppy) {
-    this.sloppy = sloppy;
+      LookupMisses misses) {
+    this.misses = misses;
     this.duplicates = duplicates;
     this.state = state;
     this.replicaSet = state.start().replicaSet();
@@ -245,14 +245,6 @@ final class RetryLookup {
     }
   }
 
-  /// How many must never have heard of a write that is carried out then: so many that one of them
-  /// would have it. Where more than a majority has to have a write, the table may have been content
-  /// with one when this was acknowledged.
-  private int neverCame(int quorum) {
-    int majority = replicaSet.count() / 2 + 1;
-    return replicaSet.count() - Math.min(quorum, majority) + 1;
-  }
-
   private boolean finishIfDone(Pending one) {
     boolean found =
         one.answers.values().stream().anyMatch(it -> !it.version().equals(Version.NONE));
@@ -263,15 +255,14 @@ final class RetryLookup {
     if (!found && promises != null && !Defect.COUNT_AGAIN_AFTER_QUORUM.isPlanted()) {
       return finishOnce(one, promises);
     }
-    int needed = found ? one.of.quorum() : neverCame(one.of.copies());
     List<NodeId> saying = found ? storing(one) : lacking(one);
     if (promises != null && !saying.contains(replicaSet.self())) {
       // Its caller is told the sum as it is here.
       return false;
     }
-    if (!replicaSet.isQuorum(saying, needed, replicaSet.canHandOff())
-        || (!found && !sloppy.mayExecute(one.of, saying, one.begunNanos))
-        || (!found && !one.of.isOfSite() && mayBeElsewhere(saying, needed))) {
+    if (found
+        ? !replicaSet.isQuorum(saying, one.of.quorum(), replicaSet.canHandOff())
+        : !misses.mayExecute(one.of, saying, one.begunNanos)) {
       if (!found && haveAllAnswered(one)) {
         DefensiveBranch.RETRY_OUTCOME_FORGOTTEN.taken();
         state.add(new LeaderlessEffect.WriteForgotten(one.of.call()));
@@ -295,7 +286,7 @@ final class RetryLookup {
       }
     } else if (one.of.ageNanos() >= UNKNOWN_AGE_NANOS) {
       state.add(new LeaderlessEffect.WriteForgotten(one.of.call()));
-    } else if (sloppy.mayBeOvertaken(one.of, saying, one.begunNanos, roundTripNanos.getAsLong())) {
+    } else if (misses.mayBeOvertaken(one.of, saying, one.begunNanos, roundTripNanos.getAsLong())) {
       state.add(new LeaderlessEffect.WriteUnknown(one.of.call(), List.of()));
     } else {
       recentWrites.isNew(one.of.name());
@@ -319,7 +310,7 @@ final class RetryLookup {
     return (others != null && others.mustWait(one.answers.keySet(), state.nowNanos()))
         || leases.isContested(one.of.name(), one.answers.keySet())
         || (!haveAllAnswered(one)
-            && sloppy.waits(one.of, one.begunNanos, roundTripNanos.getAsLong()));
+            && misses.waits(one.of, one.begunNanos, roundTripNanos.getAsLong()));
   }
 
   /// Returns whether every node has reported the same attempt.
@@ -327,12 +318,6 @@ final class RetryLookup {
     return haveAllAnswered(one)
         && !one.hasForgetfulNode
         && one.answers.values().stream().map(RetryLookupResponse::version).distinct().count() == 1;
-  }
-
-  /// Whether another site may have carried it out.
-  private boolean mayBeElsewhere(List<NodeId> neverCame, int needed) {
-    return !replicaSet.isQuorumElsewhere(neverCame, needed)
-        && !Defect.RETRY_WITHOUT_ASKING_SITES.isPlanted();
   }
 
   /// Whoever may have carried it out has to say that it did not, and will not. One replica alone

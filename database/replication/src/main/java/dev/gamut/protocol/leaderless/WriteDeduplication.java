@@ -60,7 +60,7 @@ final class WriteDeduplication {
             recentWrites,
             promises,
             duplicates,
-            new SloppyRetries(state, antiEntropy, recentWrites));
+            new LookupMisses(state, antiEntropy, recentWrites));
   }
 
   /// Records that a coordinator has executed a write, and returns whether this replica may count

@@ -108,7 +108,8 @@ public record ApiError(
       case TIMED_OUT -> "the request timed out";
       case DISCONNECTED -> "the connection to the node that was executing it was lost";
       case LEADER_CHANGED -> "the partition's leader changed";
-      case QUORUM_NOT_REACHED -> "the write has not reached a write quorum yet";
+      case QUORUM_NOT_REACHED ->
+          "too few replicas responded to confirm the write, or to rule out an earlier attempt";
     };
   }
 }

@@ -205,6 +205,9 @@ final class LeaderlessCalls {
         copies,
         WriteAttempts.isRepeatable(attempt, machine.rules(), host),
         isBlocked,
+        isBlocked && !isReplaced && !machine.sequences().mayBeUsed(name)
+            ? quorums.unreachable()
+            : List.of(),
         limit.untilNanos());
   }
 

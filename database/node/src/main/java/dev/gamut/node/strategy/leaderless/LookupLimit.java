@@ -1,7 +1,9 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.wire.Envelope;
 
 /// Determines how long a replica looks for the other attempts of a write.
 ///
@@ -29,7 +31,9 @@ record LookupLimit(long untilNanos, Rejection rejection) {
   /// @param isBlocked whether the lookup needs an unreachable node unless it finds the write
   /// @param usual applies to a lookup that is neither blocked nor delayed
   static LookupLimit of(NodeCall call, boolean isBlocked, Rejection usual, ReplicaHost host) {
-    if (!isBlocked && !call.request().envelope().attempts().isDelayed()) {
+    Envelope envelope = call.request().envelope();
+    boolean isDelayed = envelope.attempts().isDelayed();
+    if (!isBlocked && !isDelayed) {
       long untilNanos = host.monotonicNanos() + host.withRoundTrips(LONG_LOOKUP_NANOS, 2);
       return usual != Rejection.NEVER && untilNanos < call.deadlineNanos()
           ? new LookupLimit(untilNanos, usual)
@@ -40,7 +44,10 @@ record LookupLimit(long untilNanos, Rejection rejection) {
     long remainingNanos = call.deadlineNanos() - now;
     long longNanos = remainingNanos > LONG_LOOKUP_NANOS ? 0 : remainingNanos - LAST_ATTEMPT_NANOS;
     long nanos = Math.max(host.withRoundTrips(DELAYED_LOOKUP_NANOS, 2), longNanos);
-    return new LookupLimit(now + Math.min(remainingNanos, nanos), Rejection.ALWAYS);
+    // Only the gateway can resend an application's write as a first attempt, so it needs time.
+    boolean isResent = isBlocked && isDelayed && WriteName.of(envelope.operation()).isOfCaller();
+    long nanosMax = isResent ? remainingNanos / 3 : remainingNanos;
+    return new LookupLimit(now + Math.min(nanosMax, nanos), Rejection.ALWAYS);
   }
 
   boolean rejects(boolean hasTimedOut) {

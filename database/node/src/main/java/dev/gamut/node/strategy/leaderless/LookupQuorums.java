@@ -1,9 +1,11 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.wire.Envelope;
+import java.util.List;
 
 /// Determines which nodes the lookup of a retry needs.
 record LookupQuorums(
@@ -22,6 +24,13 @@ record LookupQuorums(
       return LookupLimit.Rejection.ALWAYS;
     }
     return terms.isDecided(call) ? LookupLimit.Rejection.NEVER : LookupLimit.Rejection.ON_TIMEOUT;
+  }
+
+  /// Returns the other nodes of the partition that are unreachable.
+  List<NodeId> unreachable() {
+    return terms.descriptor().participants().stream()
+        .filter(node -> !node.equals(host.self()) && host.isUnreachable(node))
+        .toList();
   }
 
   /// Returns whether ruling out an attempt with so many copies can need an unreachable node.

@@ -70,6 +70,7 @@ public sealed interface LeaderlessEvent {
   /// @param copies the lowest quorum with which an earlier attempt may have been acknowledged
   /// @param isRepeatable false if the attempt could replace writes that followed an acknowledgment
   /// @param isBlocked whether ruling out the other attempts needs an unreachable node
+  /// @param optional the unreachable nodes without which a repeatable write may be executed
   record LookUpRetry(
       long call,
       Bytes encodedKey,
@@ -81,6 +82,7 @@ public sealed interface LeaderlessEvent {
       int copies,
       boolean isRepeatable,
       boolean isBlocked,
+      List<NodeId> optional,
       long deadlineNanos)
       implements LeaderlessEvent {
 
@@ -104,6 +106,7 @@ public sealed interface LeaderlessEvent {
           quorum,
           true,
           false,
+          List.of(),
           deadlineNanos);
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless;
 
+import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.antientropy.AntiEntropy;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
@@ -8,10 +9,11 @@ import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Decides whether a sloppy table executes a retry that its lookup has not found. Sloppy quorums do
-/// not intersect, so other nodes may have acknowledged an earlier attempt. The retry then proceeds
-/// only if a second execution is harmless: for a put, if those nodes still have its marker.
-record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy, RecentWrites recentWrites) {
+/// Decides whether to execute a retry that its lookup has not found. Write quorums need not
+/// intersect if they are sloppy, small or in different sites, so other nodes may have acknowledged
+/// an earlier attempt. The retry then proceeds only if a second execution is harmless: for a put,
+/// if those nodes still have its marker.
+record LookupMisses(LeaderlessState state, AntiEntropy antiEntropy, RecentWrites recentWrites) {
 
   private static final long REPLICA_WAIT_NANOS = 1_000_000_000L;
 
@@ -26,6 +28,12 @@ record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy, RecentWrite
     if (isConclusive(retry, neverCame)) {
       return true;
     }
+    if (!nodes.canHandOff()) {
+      return nodes.isQuorum(neverCame, retry.quorum(), false) && mayBypass(retry, others);
+    }
+    if (!isLookupQuorum(retry, neverCame)) {
+      return false;
+    }
     if (retry.value().isTombstone() || !retry.isRepeatable()) {
       return retry.isRepeatable();
     }
@@ -35,6 +43,21 @@ record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy, RecentWrite
                 && !antiEntropy.hasStatedFloorSince(begunNanos - retry.ageNanos()));
     return isUncollected
         && (!state.writesMarkers() || others.stream().allMatch(antiEntropy.leases()::isHeldFrom));
+  }
+
+  /// Returns whether a table with strict quorums proceeds without some nodes. They grant no marker
+  /// leases, so the write must need no marker: a last-writer-wins put, or a delete with a context,
+  /// which is the only repeatable delete with an application's ID.
+  private boolean mayBypass(LeaderlessEvent.LookUpRetry retry, List<NodeId> others) {
+    boolean needsNoMarker =
+        retry.value().isTombstone()
+            ? retry.name().isOfCaller()
+            : !state.start().rules().keepsSiblings();
+    return needsNoMarker
+        && retry.isRepeatable()
+        && retry.optional().containsAll(others)
+        && state.isUpgraded()
+        && !state.start().replicaSet().quorumsOverlap(retry.quorum());
   }
 
   /// Returns whether the timestamp of a retry could win against a write that followed the
@@ -56,7 +79,19 @@ record SloppyRetries(LeaderlessState state, AntiEntropy antiEntropy, RecentWrite
   }
 
   private boolean isConclusive(LeaderlessEvent.LookUpRetry retry, List<NodeId> neverCame) {
-    return !state.start().replicaSet().canHandOff() || others(neverCame).size() < retry.copies();
+    return isLookupQuorum(retry, neverCame)
+        && (!state.start().replicaSet().canHandOff() || others(neverCame).size() < retry.copies());
+  }
+
+  /// Returns whether N - W + 1 nodes lack the write in every site that may have received it. W is
+  /// capped at a majority, because it may have been raised since the first attempt.
+  private boolean isLookupQuorum(LeaderlessEvent.LookUpRetry retry, List<NodeId> neverCame) {
+    ReplicaSet nodes = state.start().replicaSet();
+    int needed = nodes.count() - Math.min(retry.copies(), nodes.count() / 2 + 1) + 1;
+    return nodes.isQuorum(neverCame, needed, nodes.canHandOff())
+        && (retry.isOfSite()
+            || nodes.isQuorumElsewhere(neverCame, needed)
+            || Defect.RETRY_WITHOUT_ASKING_SITES.isPlanted());
   }
 
   private List<NodeId> others(List<NodeId> neverCame) {
