@@ -41,6 +41,7 @@
     <module>lab/checker</module>
     <module>lab/contract</module>
     <module>lab/simulation</module>
+    <module>lab/mutation</module>
     <module>lab/bench</module>
     <module>lab/ycsb</module>
     <module>lab/commands</module>
@@ -88,6 +89,8 @@
     <junit.version>6.1.3</junit.version>
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <pitest.version>1.30.1</pitest.version>
+    <jacoco.version>0.8.15</jacoco.version>
     <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <vertx-openapi.version>5.2.3</vertx-openapi.version>
     <playwright.version>1.64.0</playwright.version>

@@ -18,7 +18,8 @@ final class Artifacts {
 
   /// Of use only to the build itself.
   private static final Set<String> INTERNAL =
-      Set.of("testing", "browser", "architecture", "integration", "fuzz", "conformance");
+      Set.of(
+          "testing", "browser", "architecture", "integration", "fuzz", "conformance", "mutation");
 
   private static List<String> all(Pattern pattern, String file) throws IOException {
     String text = Files.readString(Sources.ROOT.resolve(file));

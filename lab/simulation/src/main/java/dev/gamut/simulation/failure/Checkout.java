@@ -45,7 +45,7 @@ public record Checkout(Path root) {
   }
 
   /// Returns the output of a Git command, or null if it fails or Git is not installed.
-  private @Nullable String git(String... arguments) throws InterruptedException {
+  public @Nullable String git(String... arguments) throws InterruptedException {
     List<String> command = new ArrayList<>(List.of("git", "--no-optional-locks"));
     command.addAll(List.of(arguments));
     try {

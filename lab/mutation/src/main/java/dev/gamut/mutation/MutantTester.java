@@ -1,0 +1,99 @@
+package dev.gamut.mutation;
+
+import dev.gamut.base.Text;
+import dev.gamut.mutation.MutantResult.Verdict;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/// Repeats the reference runs that reach a mutant, fastest first, until one of them fails.
+final class MutantTester implements AutoCloseable {
+  private static final int SLOWDOWN_MAX = 10;
+
+  private final Class<?> main;
+  private final Path directory;
+  private final Duration warmUp;
+  private final List<ReferenceRun> references;
+  private WorkerProcess worker;
+
+  /// Creates a tester that ignores the references that failed.
+  ///
+  /// @param warmUp the CPU time that each run may take in addition to a multiple of its reference
+  MutantTester(Class<?> main, Path directory, Duration warmUp, List<ReferenceRun> references)
+      throws IOException {
+    this.main = main;
+    this.directory = directory;
+    this.warmUp = warmUp;
+    this.references =
+        references.stream()
+            .filter(run -> run.result().passed())
+            .sorted(Comparator.comparing(ReferenceRun::cpuTime))
+            .toList();
+    this.worker = WorkerProcess.forMutants(main, directory);
+  }
+
+  MutantResult test(Mutant mutant) throws IOException, InterruptedException {
+    List<ReferenceRun> reaching = new ArrayList<>();
+    for (ReferenceRun reference : references) {
+      if (reference.reaches(mutant)) {
+        reaching.add(reference);
+      }
+    }
+    if (reaching.isEmpty()) {
+      return new MutantResult(mutant, Verdict.NOT_REACHED, "no seed executes the line");
+    }
+    worker.define(mutant.className(), MutantGenerator.classFile(mutant));
+    int changed = 0;
+    for (ReferenceRun reference : reaching) {
+      SeedResult result = repeat(reference);
+      if (!result.passed()) {
+        restore(mutant);
+        requireReproducible(reference);
+        return new MutantResult(
+            mutant, Verdict.DETECTED, "seed " + reference.seed() + ": " + result.failure());
+      }
+      changed += result.equals(reference.result()) ? 0 : 1;
+    }
+    restore(mutant);
+    return new MutantResult(
+        mutant,
+        changed > 0 ? Verdict.NOT_CHECKED : Verdict.POSSIBLY_EQUIVALENT,
+        Text.format("reached by %s, changed %d", Text.count(reaching.size(), "seed"), changed));
+  }
+
+  private SeedResult repeat(ReferenceRun reference) throws IOException, InterruptedException {
+    return worker.run(
+        reference.seed(), reference.cpuTime().multipliedBy(SLOWDOWN_MAX).plus(warmUp));
+  }
+
+  private void restore(Mutant mutant) throws IOException, InterruptedException {
+    if (worker.isAlive()) {
+      worker.define(mutant.className(), SourceFile.classFile(mutant.className()));
+    } else {
+      worker = WorkerProcess.forMutants(main, directory);
+    }
+  }
+
+  /// Verifies that the mutant caused a failure, and prevents it from affecting later mutants.
+  private void requireReproducible(ReferenceRun reference)
+      throws IOException, InterruptedException {
+    if (repeat(reference).equals(reference.result())) {
+      return;
+    }
+    // The mutant may have corrupted static state.
+    worker.close();
+    worker = WorkerProcess.forMutants(main, directory);
+    if (!repeat(reference).equals(reference.result())) {
+      throw new IOException(
+          "seed " + reference.seed() + " is not deterministic; compare two of its traces");
+    }
+  }
+
+  @Override
+  public void close() {
+    worker.close();
+  }
+}

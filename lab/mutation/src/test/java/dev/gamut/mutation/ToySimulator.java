@@ -1,0 +1,39 @@
+package dev.gamut.mutation;
+
+import java.io.IOException;
+import java.util.BitSet;
+
+/// A program with one mutant of each kind, and a check of its results.
+final class ToySimulator {
+  private ToySimulator() {}
+
+  public static void main(String[] arguments) throws IOException {
+    WorkerMain.serve(ToySimulator::run);
+  }
+
+  private static SeedResult run(long seed) {
+    if (seed == 0 || (seed == 2 && checked(seed) != 7)) {
+      return SeedResult.failed("wrong sum");
+    }
+    BitSet isDone = new BitSet();
+    while (!isDone.get(0)) {
+      isDone.set(0);
+    }
+    return new SeedResult(unchecked(seed) + absolute(seed), "");
+  }
+
+  private static long checked(long seed) {
+    return seed + 5;
+  }
+
+  private static long unchecked(long seed) {
+    if (seed > 100) {
+      return seed + 7;
+    }
+    return seed + 6;
+  }
+
+  private static long absolute(long seed) {
+    return seed < 0 ? -seed : seed;
+  }
+}

@@ -1,0 +1,24 @@
+# `./gamut mutate`: builds and runs lab/mutation, which is not part of the regular build's libraries.
+# shellcheck shell=sh disable=SC2154 # ./gamut sets home, out and jdk
+
+# Copies the jars, so that a later build cannot change them during a measurement.
+build_mutation() { # DIRECTORY
+  if is_newest "$1/stamp"; then return; fi
+  find_maven
+  say "building (log: target/gamut/build.log)"
+  rm -rf "$1"
+  mkdir -p "$1"
+  : >"$1/started"
+  maven -Pfast,'!format' -pl :gamut-mutation -am package -DskipTests \
+    dependency:copy-dependencies -DincludeScope=runtime "-DoutputDirectory=$1" 2>&1 \
+    | tee "$out/build.log" | show_build
+  grep -q 'BUILD SUCCESS' "$out/build.log" || fail "the build failed; see $out/build.log"
+  cp "$home"/lab/mutation/target/fast/gamut-mutation-*.jar "$1/"
+  mv "$1/started" "$1/stamp"
+}
+
+mutate() { # ARGUMENT…
+  locked build build_mutation "$out/mutation/lib" || exit 4
+  "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dgamut.home=$home" \
+    -cp "$out/mutation/lib/*" dev.gamut.mutation.MutateCommand "$@"
+}
