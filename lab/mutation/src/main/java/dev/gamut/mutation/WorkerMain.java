@@ -43,7 +43,7 @@ public final class WorkerMain {
     RunOptions options = new RunOptions(List.of(Strategies.ANY), Set.of());
     serve(
         seed -> {
-          RunReport report = options.newRun(seed).run();
+          RunReport report = options.run(options.newRun(seed));
           String failure = report.failure();
           return failure == null
               ? new SeedResult(report.traceHash(), "")

@@ -12,6 +12,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import dev.gamut.base.Buggify;
 import dev.gamut.base.TestMode;
 import java.util.List;
 import java.util.Set;
@@ -93,8 +94,9 @@ final class DeterminismRules {
           type -> !type.getName().startsWith(BATON) && !type.getName().equals(THREAD_STEPS));
 
   /// [TestMode] reads the JVM's options once, into a constant that is the same in every simulation.
+  /// [Buggify] uses a thread-local variable to separate simulations that run in parallel.
   private static final DescribedPredicate<JavaClass> IS_NOT_TEST_MODE =
-      DescribedPredicate.not(type(TestMode.class));
+      DescribedPredicate.not(type(TestMode.class).or(type(Buggify.class)));
 
   private static final Set<String> WORLDLY_CALLS =
       Set.of(

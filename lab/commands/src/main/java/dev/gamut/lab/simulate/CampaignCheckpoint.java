@@ -58,7 +58,7 @@ final class CampaignCheckpoint {
             + (plan.seeds() == Integer.MAX_VALUE ? "" : " --seeds " + plan.seeds())
             + " --strategy "
             + (run.strategies().size() > 1 ? "all" : run.strategies().getFirst().label())
-            + (run.faults().isEmpty() ? "" : " --fault " + run.faultList())
+            + run.otherArguments()
             + (plan.withPairs() ? " --pairs" : "");
   }
 

@@ -10,13 +10,12 @@ import dev.gamut.cli.OutputWriter;
 import dev.gamut.lab.simulate.CampaignCheckpoint.FailedSeed;
 import dev.gamut.lab.simulate.SimulationFormatter.CampaignTexts;
 import dev.gamut.simulation.cluster.Campaign;
-import dev.gamut.simulation.cluster.ClusterRun;
 import dev.gamut.simulation.cluster.LinearizabilityFailure;
 import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.cluster.RunReport;
+import dev.gamut.simulation.cluster.Simulation;
 import dev.gamut.simulation.cluster.SimulatorBenchmark;
 import dev.gamut.simulation.cluster.Strategies;
-import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.failure.Checkout;
 import dev.gamut.simulation.failure.FailureRecorder;
 import dev.gamut.simulation.pairs.ExpectedPairs;
@@ -27,13 +26,9 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -84,8 +79,9 @@ import picocli.CommandLine.Option;
       "  gamut simulate levels",
       "  gamut simulate fallacies",
       "",
-      "Exit codes: 0 all checks passed; 1 a violation was found, or a fault type or",
-      "defensive branch never occurred in a campaign of 1,000 or more seeds; 2 usage."
+      "Exit codes: 0 all checks passed; 1 a violation was found, or a fault type,",
+      "defensive branch or buggify point never occurred in a campaign of 1,000 or more",
+      "seeds; 2 usage."
     })
 public final class SimulateCommand implements Callable<Integer> {
   /// A campaign this large must have met every kind of fault.
@@ -102,6 +98,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private static final double MINUTES_MAX = 7 * 24 * 60;
 
   @Mixin private OutputOptions output = new OutputOptions();
+  @Mixin private RunSelection selection = new RunSelection();
 
   @Option(
       names = "--seeds",
@@ -127,7 +124,11 @@ public final class SimulateCommand implements Callable<Integer> {
               + " operation types, fault types, table options and interfaces.")
   private boolean withPairs;
 
-  @Option(names = "--branches", description = "List how often each defensive branch was taken.")
+  @Option(
+      names = "--branches",
+      description =
+          "List how often each defensive branch was taken, and the buggify points that"
+              + " never fired.")
   private boolean withBranches;
 
   @Option(
@@ -146,17 +147,6 @@ public final class SimulateCommand implements Callable<Integer> {
           "Write a record of each failing seed to this directory. Default:"
               + " lab/simulation/failures in a checkout; otherwise records are only printed.")
   private @Nullable Path failures;
-
-  @Option(
-      names = "--fault",
-      paramLabel = "KIND",
-      split = ",",
-      description =
-          "Inject this fault type into every run at its maximum rate, in addition to the"
-              + " faults that the seed selects. A campaign's summary lists the types;"
-              + " compaction_slow and disk_rolled_back are injected only on request. Can be"
-              + " repeated.")
-  private List<String> faults = new ArrayList<>();
 
   @Option(
       names = "--first-seed",
@@ -192,16 +182,6 @@ public final class SimulateCommand implements Callable<Integer> {
           "Number of seeds to run in parallel, one per thread. Does not affect the results."
               + " Default: the number of cores.")
   private @Nullable Integer workers;
-
-  @Option(
-      names = "--strategy",
-      paramLabel = "any|all|ordered|leaderless|multi-leader|single-leader",
-      defaultValue = "any",
-      description =
-          "The replication strategies to test: any (selected by the seed; one in four is"
-              + " leaderless), ordered (consensus or local), leaderless, multi-leader,"
-              + " single-leader, or all (each of these in turn). Default: ${DEFAULT-VALUE}.")
-  private String strategy = "any";
 
   @Option(
       names = "--steady",
@@ -262,17 +242,17 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private int runOne(long one) throws IOException, InterruptedException {
-    RunOptions options = new RunOptions(strategies(), also());
+    RunOptions options = selection.toOptions();
     FailureRecorder recorder = recorder();
-    ClusterRun run = options.newRun(one);
+    Simulation run = options.newRun(one);
     RunReport report;
     Path file = trace;
     if (file == null) {
-      report = run.run();
+      report = options.run(run);
     } else {
       try (Writer writer = OutputWriter.of(file, Files.newOutputStream(file))) {
         run.world().writeTrace(writer);
-        report = run.run();
+        report = options.run(run);
       }
     }
     if (!report.passed()) {
@@ -299,7 +279,7 @@ public final class SimulateCommand implements Callable<Integer> {
     int threads = workers == null ? Runtime.getRuntime().availableProcessors() : workers;
     int most = seeds != null ? seeds : minutes != null ? Integer.MAX_VALUE : SEEDS;
     long nanos = minutes == null ? Long.MAX_VALUE : (long) (minutes * 60e9);
-    RunOptions options = new RunOptions(strategies(), also());
+    RunOptions options = selection.toOptions();
     Campaign.Plan plan =
         new Campaign.Plan(firstSeed, most, threads, options, nanos, stopAtFirst, withPairs);
     CampaignCheckpoint checkpoint =
@@ -317,6 +297,8 @@ public final class SimulateCommand implements Callable<Integer> {
     Map<String, Object> fields = CampaignTexts.fields(report, failed, steady);
     BranchReport branches = new BranchReport(report.branches());
     branches.addTo(fields);
+    PointReport points = new PointReport(report.points());
+    points.addTo(fields);
     PairsFormatter pairs = new PairsFormatter(report.pairs());
     boolean isLarge = report.seeds() >= SEEDS_FOR_ALL_FAULTS;
     String first = isStopped ? SimulationFormatter.verdict(report.failed().getFirst()) + "\n" : "";
@@ -324,6 +306,7 @@ public final class SimulateCommand implements Callable<Integer> {
         first
             + CampaignTexts.text(report, failed, threads, steady)
             + branches.text(withBranches || isLarge)
+            + points.text(withBranches || isLarge)
             + (withPairs ? pairs.text() : ""),
         withPairs ? pairs.addTo(fields) : fields);
     // A campaign with one kind of table cannot reach the branches of the others.
@@ -331,39 +314,10 @@ public final class SimulateCommand implements Callable<Integer> {
     boolean complete =
         report.silent().isEmpty()
             && report.forwarded() > 0
-            && (!hasAllTables || branches.neverTaken().isEmpty());
+            && (!hasAllTables || branches.neverTaken().isEmpty())
+            && (!options.isUnrestricted() || points.neverFired().isEmpty());
     boolean held = failed.isEmpty() && (steady == null || steady.failure() == null);
-    return Experiment.code(held && (complete || !isLarge));
-  }
-
-  private Set<FaultKind> also() {
-    Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
-    for (String name : faults) {
-      List<String> known =
-          Arrays.stream(FaultKind.values())
-              .filter(kind -> kind.measure() != FaultKind.Measure.CONSEQUENCE)
-              .map(kind -> kind.name().toLowerCase(Locale.ROOT))
-              .toList();
-      String given = name.toLowerCase(Locale.ROOT);
-      CommandException.requireKnown("--fault", given, known);
-      kinds.add(FaultKind.valueOf(name.toUpperCase(Locale.ROOT)));
-    }
-    return kinds;
-  }
-
-  private List<Strategies> strategies() {
-    if (strategy.equals("all")) {
-      return RunOptions.ALL_STRATEGIES;
-    }
-    for (Strategies each : Strategies.values()) {
-      if (each.label().equals(strategy)) {
-        return List.of(each);
-      }
-    }
-    throw CommandException.usage(
-        "--strategy is " + strategy,
-        "Specify any, all, ordered, leaderless, multi-leader or single-leader, as in --strategy"
-            + " leaderless");
+    return Experiment.code(held && (complete || !isLarge || options.kind() != null));
   }
 
   private int runSteady(int seconds) {

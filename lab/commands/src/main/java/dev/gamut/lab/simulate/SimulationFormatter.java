@@ -39,7 +39,8 @@ final class SimulationFormatter {
             + " %,d events, %.1f simulated seconds, trace %016x",
         report.seed(),
         report.passed() ? "all checks passed" : "FAILED: " + report.failure(),
-        report.shape(),
+        report.description()
+            + (report.points().isEmpty() ? "" : "\nbuggify points: " + report.points()),
         report.operations(),
         report.succeeded(),
         report.succeededAfterHealing(),
@@ -73,6 +74,7 @@ final class SimulationFormatter {
     fields.put("events", report.events());
     fields.put("simulatedSeconds", report.simulatedSeconds());
     fields.put("trace", format("%016x", report.traceHash()));
+    fields.put("points", report.points());
     return fields;
   }
 

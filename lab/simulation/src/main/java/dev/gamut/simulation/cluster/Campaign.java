@@ -94,6 +94,7 @@ public final class Campaign {
   /// @param seeds how many were run
   /// @param failed the runs that failed; of a resumed campaign, only those since it was resumed
   /// @param branches how often each was taken, including by runs that the campaign abandoned
+  /// @param points in how many runs each declared buggify point fired
   /// @param silent kinds of fault that never happened, though drawn mixes can have them
   /// @param pairs of features that have met, if that was noted
   /// @param speed of the runs, judgement included; its time of cores is that of all workers
@@ -108,6 +109,7 @@ public final class Campaign {
       Map<FaultKind, Long> faults,
       List<FaultKind> silent,
       Map<DefensiveBranch, Long> branches,
+      Map<String, Long> points,
       Pairs pairs) {
     public Report {
       failed = List.copyOf(failed);
@@ -161,11 +163,11 @@ public final class Campaign {
   }
 
   private static RunReport run(Plan plan, long seed) {
-    ClusterRun run = plan.options().newRun(seed);
+    Simulation run = plan.options().newRun(seed);
     if (plan.withPairs()) {
       run.recordPairs();
     }
-    return run.run();
+    return plan.options().run(run);
   }
 
   /// Starts runs ahead of the one that is awaited, and restores the order of their reports.

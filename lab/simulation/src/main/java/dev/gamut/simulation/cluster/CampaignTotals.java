@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.DefensiveBranch;
+import dev.gamut.simulation.buggify.DeclaredPoints;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SimulationSpeed;
 import dev.gamut.simulation.event.Stopwatch;
@@ -25,6 +26,7 @@ public final class CampaignTotals {
   private static final String CPU_NANOS = "cpuNanos";
   private static final String FAULT = "fault.";
   private static final String BRANCH = "branch.";
+  private static final String POINT = "point.";
   private static final String PAIR = "pair.";
 
   private final Map<String, Long> counters = new TreeMap<>();
@@ -55,6 +57,7 @@ public final class CampaignTotals {
     add(FORWARDED, run.forwarded());
     add(SIMULATED_NANOS, Math.round(run.simulatedSeconds() * 1e9));
     run.faults().counts().forEach((kind, count) -> add(FAULT + kind.name(), count));
+    run.points().keySet().forEach(name -> add(POINT + name, 1));
     run.pairs().forEachCount((name, count) -> add(PAIR + name, count));
   }
 
@@ -74,6 +77,8 @@ public final class CampaignTotals {
             .filter(kind -> kind.isDrawn() || kind.measure() == FaultKind.Measure.CONSEQUENCE)
             .filter(kind -> get(FAULT + kind.name()) == 0)
             .toList();
+    Map<String, Long> points = new TreeMap<>();
+    DeclaredPoints.names().forEach(name -> points.put(name, get(POINT + name)));
     return new Campaign.Report(
         seeds(),
         failed,
@@ -85,6 +90,7 @@ public final class CampaignTotals {
         faults,
         silent,
         counts(DefensiveBranch.class, BRANCH),
+        points,
         Pairs.ofCounts(name -> Math.toIntExact(get(PAIR + name))));
   }
 

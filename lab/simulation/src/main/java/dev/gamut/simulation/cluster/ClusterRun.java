@@ -29,6 +29,7 @@ import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// One seed: a cluster and its clients, a while with faults, a while without, and judgement. Safety
 /// is judged by the invariants after every event and by the history; liveness by operations that
 /// must succeed soon once everything has healed.
-public final class ClusterRun {
+public final class ClusterRun implements Simulation {
   private static final long SECOND = 1_000_000_000L;
   private static final long CREATED_WITHIN_NANOS = 60 * SECOND;
   private static final long PROGRESS_WITHIN_NANOS = 60 * SECOND;
@@ -184,11 +185,13 @@ public final class ClusterRun {
     return shape;
   }
 
+  @Override
   public SimulatedWorld world() {
     return world;
   }
 
   /// Has it note which features meet. The run is the same, and takes a little longer.
+  @Override
   public void recordPairs() {
     pairs.start();
   }
@@ -208,6 +211,7 @@ public final class ClusterRun {
     return run;
   }
 
+  @Override
   public RunReport run() {
     TestMode.require("a simulated run");
     return BatonSteps.onVirtualThread(this::runHere);
@@ -375,7 +379,7 @@ public final class ClusterRun {
   private RunReport report(@Nullable String failure) {
     return new RunReport(
         seed,
-        shape,
+        shape.toString(),
         failure,
         load.ended(),
         load.succeeded(),
@@ -388,6 +392,7 @@ public final class ClusterRun {
         pairs.pairs(),
         world.traceHash(),
         failure == null ? List.of() : world.recentTrace(),
-        misorder);
+        misorder,
+        Map.of());
   }
 }

@@ -2,8 +2,9 @@ package dev.gamut.simulation.cluster;
 
 import dev.gamut.simulation.event.FaultReport;
 import dev.gamut.simulation.pairs.Pairs;
-import dev.gamut.simulation.workload.RunParameters;
+import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// What came of one seed.
@@ -13,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 /// @param pairs of features that have met, if that was noted
 /// @param traceHash of every event: the same seed gives the same
 /// @param misorder the history, when that is what was wrong; otherwise null
+/// @param points the buggify points that fired, with their values
 public record RunReport(
     long seed,
-    RunParameters shape,
+    String description,
     @Nullable String failure,
     long operations,
     long succeeded,
@@ -28,9 +30,56 @@ public record RunReport(
     Pairs pairs,
     long traceHash,
     List<String> lastEvents,
-    @Nullable LinearizabilityFailure misorder) {
+    @Nullable LinearizabilityFailure misorder,
+    Map<String, String> points) {
   public RunReport {
     lastEvents = List.copyOf(lastEvents);
+  }
+
+  /// Returns the report of a run that counts only its operations.
+  public static RunReport of(
+      SimulatedWorld world,
+      String description,
+      @Nullable String failure,
+      long operations,
+      long succeeded) {
+    return new RunReport(
+        world.seed(),
+        description,
+        failure,
+        operations,
+        succeeded,
+        0,
+        0,
+        0,
+        world.events(),
+        world.nowNanos() / 1e9,
+        world.faults(),
+        new Pairs(),
+        world.traceHash(),
+        failure == null ? List.of() : world.recentTrace(),
+        null,
+        Map.of());
+  }
+
+  RunReport withPoints(Map<String, String> fired) {
+    return new RunReport(
+        seed,
+        description,
+        failure,
+        operations,
+        succeeded,
+        succeededAfterHealing,
+        invariantChecks,
+        forwarded,
+        events,
+        simulatedSeconds,
+        faults,
+        pairs,
+        traceHash,
+        lastEvents,
+        misorder,
+        fired);
   }
 
   public boolean passed() {

@@ -57,6 +57,7 @@ public final class SimulatedWorld {
   private final MessageFaults messageFaults;
   private final double[] chances = new double[FaultKind.values().length];
   private Predicate<Throwable> endsOnlyTheNode = _ -> false;
+  private boolean isInjectingFaults;
   private long now;
   private long eventCount;
   private @Nullable SimulatedLoop currentLoop;
@@ -244,10 +245,16 @@ public final class SimulatedWorld {
 
   /// Lets the faults that strike single frames and jobs happen, as the mix says, or not.
   public void takeChances(boolean on) {
+    isInjectingFaults = on;
     for (FaultKind kind : FaultKind.values()) {
       boolean isChance = kind.measure() == FaultKind.Measure.CHANCE;
       chances[kind.slot()] = on && isChance ? mix.rate(kind) : 0;
     }
+  }
+
+  /// Returns the last argument of [#takeChances].
+  public boolean isInjectingFaults() {
+    return isInjectingFaults;
   }
 
   public double chance(FaultKind kind) {

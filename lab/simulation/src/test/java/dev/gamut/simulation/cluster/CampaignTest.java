@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultReport;
 import dev.gamut.simulation.pairs.Pairs;
-import dev.gamut.simulation.workload.RunParameters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,9 +21,23 @@ final class CampaignTest {
 
   private static RunReport report(long seed, @Nullable String failure) {
     FaultReport faults = new FaultReport(Map.of(FaultKind.PAUSED, seed));
-    RunParameters shape = RunParameters.forSpeed();
     return new RunReport(
-        seed, shape, failure, seed, 1, 1, 1, 1, 1, 1.5, faults, new Pairs(), 0, List.of(), null);
+        seed,
+        "",
+        failure,
+        seed,
+        1,
+        1,
+        1,
+        1,
+        1,
+        1.5,
+        faults,
+        new Pairs(),
+        0,
+        List.of(),
+        null,
+        Map.of());
   }
 
   private static Campaign.Plan plan(int seeds, long nanosMax) {

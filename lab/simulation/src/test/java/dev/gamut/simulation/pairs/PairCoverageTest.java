@@ -2,6 +2,7 @@ package dev.gamut.simulation.pairs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.simulation.cluster.ClusterRun;
 import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.failure.RecordedCampaign;
@@ -75,7 +76,9 @@ final class PairCoverageTest {
     Predicate<RunParameters> isPreferred =
         needs.isEmpty() ? PairCoverageTest::hasManyWorkloads : needs.getFirst();
     long seed = previous + 1;
-    while (seed % ANY_SEED_ONE_IN != 0 && !isPreferred.test(options.newRun(seed).parameters())) {
+    while (seed % ANY_SEED_ONE_IN != 0
+        && !(options.newRun(seed) instanceof ClusterRun run
+            && isPreferred.test(run.parameters()))) {
       seed++;
     }
     return seed;
