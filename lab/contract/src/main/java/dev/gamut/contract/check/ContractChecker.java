@@ -40,6 +40,9 @@ public final class ContractChecker {
       restores.check(call);
       rejections.check(call);
       availability.check(call);
+      if (call.result().isOk()) {
+        findings.count(Report.SUCCEEDED);
+      }
     }
     return findings.report();
   }

@@ -20,11 +20,18 @@ public record Report(
     List<Violation> violations,
     Map<Guarantee, Long> exercised,
     SortedMap<String, Long> counts) {
+  static final String SUCCEEDED = "calls.succeeded";
+
   /// What a run shows about a guarantee.
   public enum Verdict {
     HELD,
     VIOLATED,
     NOT_EXERCISED
+  }
+
+  /// Returns the number of calls that succeeded.
+  public long succeeded() {
+    return counts.getOrDefault(SUCCEEDED, 0L);
   }
 
   /// Returns the verdict on a guarantee.

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.simulation.contract.ContractSimulation;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
 import java.util.Arrays;
@@ -10,12 +11,19 @@ import java.util.Set;
 /// The kinds of runs in a campaign.
 public enum RunKind {
   /// Workloads and operators under every fault, with the protocol invariants.
-  CLUSTER(10);
+  CLUSTER(8),
+  /// The contract test, with renames, restores, upgrades and distant sites.
+  CONTRACT(8);
 
   private final int weight;
 
   RunKind(int weight) {
     this.weight = weight;
+  }
+
+  /// Returns the fraction of all seeds that select this kind.
+  double share() {
+    return (double) weight / Arrays.stream(values()).mapToInt(kind -> kind.weight).sum();
   }
 
   static RunKind draw(long seed) {
@@ -29,6 +37,7 @@ public enum RunKind {
   Simulation create(long seed, Strategies strategies, Set<FaultKind> faults) {
     return switch (this) {
       case CLUSTER -> new ClusterRun(seed, strategies, faults);
+      case CONTRACT -> new ContractSimulation(seed);
     };
   }
 }

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// One seed of the contract test in the simulator. The seed determines the topology, the faults,
 /// the table and the load.
@@ -36,11 +37,16 @@ public final class ContractRun {
 
   /// Prepares a run whose table has the given options. Without `hasFaults`, it injects no faults.
   public ContractRun(long seed, Map<String, String> options, boolean hasFaults) {
+    this(seed, options, hasFaults ? null : FaultMode.NONE);
+  }
+
+  /// Prepares a run with the given faults or, if they are null, with those that the seed selects.
+  ContractRun(long seed, Map<String, String> options, @Nullable FaultMode faults) {
     this.seed = seed;
     RandomSource random = new SeededRandom(seed).purpose("contract");
     topology = Topology.draw(random);
     FaultMode drawn = FaultMode.draw(random);
-    mode = hasFaults ? drawn : FaultMode.NONE;
+    mode = faults == null ? drawn : faults;
     mix = mode.mix(random);
     boolean isMaintained =
         mode != FaultMode.DAYS && mode != FaultMode.OUTDATED_DISK && random.chance(0.16);
@@ -60,12 +66,20 @@ public final class ContractRun {
             EnumSet.allOf(Request.Verb.class));
   }
 
+  SimulatedWorld newWorld() {
+    return new SimulatedWorld(seed, mix);
+  }
+
   /// Runs the simulation. Any exception is reported as a loss of availability.
   public Report run() {
+    return runIn(newWorld());
+  }
+
+  Report runIn(SimulatedWorld world) {
     return BatonSteps.onVirtualThread(
         () -> {
           try {
-            return simulate();
+            return simulate(world);
           } catch (RuntimeException | Error e) {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             return aborted(
@@ -75,8 +89,7 @@ public final class ContractRun {
         });
   }
 
-  private Report simulate() {
-    SimulatedWorld world = new SimulatedWorld(seed, mix);
+  private Report simulate(SimulatedWorld world) {
     List<Report> reports = new ArrayList<>();
     try {
       SimulatedTarget target = new SimulatedTarget(world, topology, mode, maintenance);
@@ -101,14 +114,20 @@ public final class ContractRun {
   /// Returns a violation as text, with the seed and topology of this run.
   public String describe(Violation violation) {
     return Text.format(
-        "seed %d violates %s: %s\n  table %s\n  %s; maintenance: %s; faults: %s\n%s\n",
+        "seed %d violates %s: %s\n  table %s\n  %s\n%s\n",
         seed,
         violation.guarantees().stream().map(Guarantee::number).toList(),
         violation.message(),
         violation.table(),
+        description(),
+        String.join("\n", violation.history()));
+  }
+
+  String description() {
+    return Text.format(
+        "%s; maintenance: %s; faults: %s",
         topology,
         Text.label(maintenance),
-        mix.rates().isEmpty() ? Text.label(mode) : mix.rates().keySet(),
-        String.join("\n", violation.history()));
+        mix.rates().isEmpty() ? Text.label(mode) : mix.rates().keySet());
   }
 }
