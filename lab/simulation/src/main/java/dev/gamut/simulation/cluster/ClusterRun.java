@@ -65,6 +65,7 @@ public final class ClusterRun implements Simulation {
   private final Load load;
   private final List<NetworkPartition> clientPartitions = new ArrayList<>();
   private long faultyNanos;
+  private boolean isThrottled;
   private Consumer<Nemesis.Targets> faultScript = _ -> {};
   private long succeededAfterHealing;
   private @Nullable LinearizabilityFailure misorder;
@@ -76,7 +77,8 @@ public final class ClusterRun implements Simulation {
   /// @param also kinds of fault that strike as often as they ever do, beside those that are drawn
   public ClusterRun(long seed, Strategies strategies, Set<FaultKind> also) {
     FaultMix mix = mix(seed);
-    RunParameters shape = shape(seed, strategies, mix).with(Workload.drawnBy(seed));
+    RunParameters basic = shape(seed, strategies, mix);
+    RunParameters shape = basic.with(Workload.drawnBy(seed, basic.strategy()));
     Focus focus = FocusedRun.draw(seed, shape);
     FocusedRun focused = new FocusedRun(seed, focus);
     boolean isOrdinary = focus == Focus.NONE;
@@ -84,6 +86,7 @@ public final class ClusterRun implements Simulation {
         seed,
         (isOrdinary ? aimed(seed, mix, shape) : focused.mix(mix)).withAll(also),
         withResultChecks(isOrdinary ? shape : focused.shape(shape)));
+    isThrottled = true;
   }
 
   /// Only the contract test checks the results of unconditional calls on convergent tables.
@@ -246,6 +249,9 @@ public final class ClusterRun implements Simulation {
     load.allowFaults(nemesis.directedFaults());
     nemesis.allowKills(load.killableClients());
     world.takeChances(true);
+    if (isThrottled) {
+      load.startThrottling();
+    }
     nemesis.preferSteps(shape.focus().stepPrefixes());
     nemesis.start();
     faultScript.accept(targets());

@@ -162,9 +162,8 @@ final class FocusedRun {
   /// Returns the workloads that use the feature in the most varied ways.
   private List<Workload> applications() {
     return switch (focus) {
-      case MIGRATION -> List.of(Workload.MIXED_ITEMS, Workload.TYPED_CALLS);
-      case TRANSACTIONS, BACKUPS, GLOBAL_INDEX, SNAPSHOTS, FAILOVER ->
-          List.of(Workload.MIXED_ITEMS);
+      case MIGRATION -> List.of(Workload.CONTRACT, Workload.TYPED_CALLS);
+      case TRANSACTIONS, BACKUPS, GLOBAL_INDEX, SNAPSHOTS, FAILOVER -> List.of(Workload.CONTRACT);
       case PAXOS -> List.of(Workload.TYPED_CALLS);
       case REPLICA_MOVES, NODE_CHANGES -> List.of(Workload.HASTY_OPERATOR);
       case NONE, WORKLOAD, LOCKS, REPAIR -> List.of();

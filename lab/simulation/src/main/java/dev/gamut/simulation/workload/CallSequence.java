@@ -38,12 +38,12 @@ abstract class CallSequence extends LogicalProcess {
   }
 
   private void use() {
-    sleepUpTo(2 * load.meanPauseNanos());
+    awaitTurn(2 * load.meanPauseNanos());
     while (load.isRunning()) {
       if (load.created()) {
         next();
       }
-      sleepUpTo(2 * load.meanPauseNanos());
+      awaitTurn(2 * load.meanPauseNanos());
     }
   }
 

@@ -151,7 +151,7 @@ final class ChangeFollower extends LogicalProcess {
     reader.close();
     // As it is kept for another program.
     position = ChangePosition.parse(position.toString());
-    sleepUpTo(nanosMax);
+    awaitTurn(nanosMax);
     reader = reader();
   }
 

@@ -72,7 +72,7 @@ final class Intruder extends LogicalProcess {
   private void use() {
     create(TableSpec.consensus(OWN).withPartitions(1).withReplicas(target.replicaCount()));
     while (load.isRunning()) {
-      sleepUpTo(PAUSE_NANOS_MAX);
+      awaitTurn(PAUSE_NANOS_MAX);
       if (!isKnown || entropy.below(30) == 0) {
         isKnown |= change(drawRights()) instanceof Reply.Changed;
       } else {

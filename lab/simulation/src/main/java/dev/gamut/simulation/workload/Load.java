@@ -64,6 +64,7 @@ public final class Load {
   private final Set<String> conditionalKeys = new LinkedHashSet<>();
   private Consumer<CatalogChange.CopyStep> copyListener = _ -> {};
   private final SideWorkloads operators;
+  final Throttle throttle;
   public final FinalChecks finalChecks = new FinalChecks();
   private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
 
@@ -110,6 +111,7 @@ public final class Load {
             && !table.quorums().sloppy()
             && !isConditionalOnly;
     this.operators = new SideWorkloads(world, shape, table, records);
+    this.throttle = new Throttle(world, shape);
     RandomSource uses = world.entropy("uses");
     for (int i = 0; i < shape.keys(); i++) {
       Key key = Key.of("k" + i);
@@ -225,6 +227,11 @@ public final class Load {
   /// Lets workloads inject faults of their own.
   public void allowFaults(DirectedFaults allowed) {
     faults = allowed;
+  }
+
+  /// Limits the request rate until the faults end.
+  public void startThrottling() {
+    throttle.startBurst();
   }
 
   /// Stops operators from starting or canceling operations. Clients continue.

@@ -166,10 +166,19 @@ abstract class LogicalProcess {
     sleep(entropy.between(1, nanosMax));
   }
 
+  /// Pauses for a random time, and then for as long as the [Throttle] requires.
+  final void awaitTurn(long pauseNanosMax) {
+    sleepUpTo(pauseNanosMax);
+    long delayNanos = load.throttle.delayNanos();
+    if (delayNanos > 0) {
+      sleep(delayNanos);
+    }
+  }
+
   /// Takes a turn after each pause of a random time, while there is load.
   final void takeTurns(long pauseNanosMax, Runnable turn) {
     while (load.isRunning()) {
-      sleepUpTo(pauseNanosMax);
+      awaitTurn(pauseNanosMax);
       turn.run();
     }
   }

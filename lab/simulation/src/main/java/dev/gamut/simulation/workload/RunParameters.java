@@ -13,7 +13,6 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /// What a run is made of, drawn by its seed.
 ///
@@ -170,17 +169,8 @@ public record RunParameters(
   /// Whether the contract test runs on a table like that of the basic load.
   boolean hasContractTable(SimulatedWorld world) {
     return beside.contains(Workload.CONTRACT)
-        || Stream.of(
-                Workload.BOUNDED_READS,
-                Workload.COUNTERS,
-                Workload.EVENTUAL_READS,
-                Workload.HTTP_CALLERS,
-                Workload.INDEX_AND_EXPIRY,
-                Workload.MIXED_ITEMS,
-                Workload.REPEATED_WRITES,
-                Workload.SESSIONS,
-                Workload.TYPED_SCANS)
-            .anyMatch(kind -> has(world, kind));
+        || has(world, Workload.INDEX_AND_EXPIRY)
+        || has(world, Workload.TYPED_SCANS);
   }
 
   /// Whether an operator has other replicas lead all the time.

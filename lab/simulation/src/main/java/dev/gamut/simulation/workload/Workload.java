@@ -1,34 +1,31 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.model.StrategyKind;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// Kinds of work that a run can have beside its usual load. Each is drawn by itself, so that any
 /// two meet in some runs; whether the run's table allows it, [RunParameters] says.
 public enum Workload {
   ALTERED_TABLE,
-  BOUNDED_READS,
   /// Followers of changes read each page anew, and through any node, as callers over HTTP do.
   CHANGES_BY_PAGE,
   CHANGING_TABLES,
   CHOSEN_LEADERS,
-  COUNTERS,
-  EVENTUAL_READS,
   FLAGS,
   GLOBAL_INDEX,
   /// Somebody asks for what must be refused.
   HASTY_OPERATOR,
-  HTTP_CALLERS,
   INDEX_AND_EXPIRY,
   LEADERLESS_COUNTERS,
   LOCKS,
   NODES_THAT_JOIN,
-  REPEATED_WRITES,
   RESIZED_TABLES,
   SEATS,
-  SESSIONS,
   SETS,
   SHORT_LIVED_CLIENTS,
   TRANSACTIONS,
@@ -40,8 +37,6 @@ public enum Workload {
 
   /// Applications use the update loops and transactions of the typed Java API.
   TYPED_CALLS,
-
-  MIXED_ITEMS,
 
   /// Applications iterate over scans and index queries of the Java API.
   TYPED_SCANS,
@@ -59,29 +54,67 @@ public enum Workload {
   private static final long SALT = 0x30b10adL;
   private static final int PAIR_ONE_IN = 10;
 
-  /// Those of a seed: a few or many, and in some runs two alone, so that nothing else disturbs what
-  /// takes several steps (Groce et al., *Swarm Testing*, 2012).
-  public static Set<Workload> drawnBy(long seed) {
+  /// Returns the workloads of a seed. Some runs have only two, so that nothing else disturbs an
+  /// operation of several steps (Groce et al., *Swarm Testing*, 2012).
+  ///
+  /// @param strategy of the main table
+  public static Set<Workload> drawnBy(long seed, StrategyKind strategy) {
     RandomSource entropy = RandomSource.seeded(seed ^ SALT);
+    List<Workload> candidates = Stream.of(values()).filter(each -> each.runsOn(strategy)).toList();
     Set<Workload> drawn = EnumSet.noneOf(Workload.class);
     if (entropy.below(PAIR_ONE_IN) == 0) {
-      Workload[] all = values();
-      drawn.add(all[entropy.below(all.length)]);
-      drawn.add(all[entropy.below(all.length)]);
+      drawn.add(candidates.get(entropy.below(candidates.size())));
+      drawn.add(candidates.get(entropy.below(candidates.size())));
       return drawn;
     }
     double share = entropy.between(5, 50) / 100.0;
-    for (Workload each : values()) {
+    for (Workload each : candidates) {
       if (entropy.chance(share)) {
         drawn.add(each);
       }
     }
     // Conversions matter most to these, so they meet more often than other pairs.
-    for (Workload each : List.of(TYPED_CALLS, MIXED_ITEMS, TYPED_CONSUMERS)) {
-      if (drawn.contains(CONVERTED_TABLES) && entropy.chance(0.3)) {
+    for (Workload each : List.of(TYPED_CALLS, CONTRACT, TYPED_CONSUMERS)) {
+      if (drawn.contains(CONVERTED_TABLES) && each.runsOn(strategy) && entropy.chance(0.3)) {
         drawn.add(each);
       }
     }
+    List<Workload> costly = new ArrayList<>(drawn.stream().filter(Workload::isCostly).toList());
+    int costlyMax = strategy.hasQuorums() ? 2 : 3;
+    while (costly.size() > costlyMax) {
+      drawn.remove(costly.remove(entropy.below(costly.size())));
+    }
     return drawn;
+  }
+
+  /// Returns false if the workload has no effect with this strategy, and would displace another.
+  boolean runsOn(StrategyKind strategy) {
+    return switch (this) {
+      case LEADERLESS_COUNTERS, SETS -> strategy.hasQuorums();
+      case TRANSACTIONS, BACKUPS, CHOSEN_LEADERS, RESIZED_TABLES -> strategy.canBeResized();
+      case CHANGES_BY_PAGE, GLOBAL_INDEX, LOCKS, SEATS, TYPED_LOCKS, TYPED_CONSUMERS ->
+          strategy.ordersWrites();
+      default -> true;
+    };
+  }
+
+  /// Returns whether the workload counts toward the limit of a run. Those that add tables or nodes,
+  /// or read all tables, multiply each other's cost.
+  boolean isCostly() {
+    return switch (this) {
+      case ALTERED_TABLE,
+          BACKUPS,
+          CHANGES_BY_PAGE,
+          CHOSEN_LEADERS,
+          CONTRACT,
+          FLAGS,
+          INDEX_AND_EXPIRY,
+          RESIZED_TABLES,
+          SHORT_LIVED_CLIENTS,
+          TYPED_SCANS,
+          USERS_ONLY ->
+          false;
+      default -> true;
+    };
   }
 }

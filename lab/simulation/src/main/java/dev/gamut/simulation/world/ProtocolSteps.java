@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProtocolSteps {
   private final List<Consumer<ProtocolStep>> listeners = new ArrayList<>();
   private @Nullable Decoder decoder;
+  private long requestFrames;
 
   /// Finds the steps in frames, and passes them to [#reached].
   public interface Decoder {
@@ -51,7 +52,13 @@ public final class ProtocolSteps {
     }
   }
 
+  /// Returns how many frames the client ends of all connections have sent.
+  public long requestFrames() {
+    return requestFrames;
+  }
+
   void connectionFrame(SimulatedConnection sender, SimulatedMachine to, Bytes frame) {
+    requestFrames += sender.isClientEnd() ? 1 : 0;
     if (decoder == null || listeners.isEmpty()) {
       return;
     }

@@ -48,10 +48,8 @@ final class ConvertedTableWorkloadsTest {
         EnumSet.of(
             Workload.CONVERTED_TABLES,
             Workload.ALTERED_TABLE,
-            Workload.BOUNDED_READS,
             Workload.CHOSEN_LEADERS,
-            Workload.EVENTUAL_READS,
-            Workload.SESSIONS);
+            Workload.CONTRACT);
     RunParameters shape =
         new RunParameters(
                 3, 1, 1, 1, 4, 20, 1, 3, initial, PartitionBy.HASH, Quorums.NONE, false, false)

@@ -2,6 +2,7 @@ package dev.gamut.simulation.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.model.StrategyKind;
 import dev.gamut.simulation.workload.Workload;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -29,7 +30,8 @@ final class RestorePointSimulationTest {
               Workload.TRANSACTIONS,
               Workload.SETS,
               Workload.LEADERLESS_COUNTERS);
-      beside.addAll(Workload.drawnBy(seed));
+      StrategyKind strategy = new ClusterRun(seed, strategies).parameters().strategy();
+      beside.addAll(Workload.drawnBy(seed, strategy));
       RunReport report = new ClusterRun(seed, strategies, Set.of(), beside).run();
       if (!report.passed()) {
         failures.add("seed " + seed + ": " + report.failure());

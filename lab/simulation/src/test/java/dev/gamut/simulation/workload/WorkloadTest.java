@@ -1,29 +1,31 @@
 package dev.gamut.simulation.workload;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.model.StrategyKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 final class WorkloadTest {
   private static final int SEEDS = 2_000;
 
-  @Test
-  void anyTwoAreDrawnTogetherBySomeSeedsAndApartByOthers() {
+  @ParameterizedTest
+  @EnumSource
+  void anyTwoAreDrawnTogetherBySomeSeedsAndApartByOthers(StrategyKind strategy) {
     List<String> missing = new ArrayList<>();
     for (Workload one : Workload.values()) {
       for (Workload other : Workload.values()) {
         boolean isTogether = false;
         boolean isApart = one == other;
         for (long seed = 0; seed < SEEDS && !(isTogether && isApart); seed++) {
-          Set<Workload> drawn = Workload.drawnBy(seed);
+          Set<Workload> drawn = Workload.drawnBy(seed, strategy);
           isTogether |= drawn.contains(one) && drawn.contains(other);
           isApart |= drawn.contains(one) && !drawn.contains(other);
         }
-        if (!isTogether || !isApart) {
+        if (one.runsOn(strategy) && other.runsOn(strategy) && !(isTogether && isApart)) {
           missing.add(one + " with " + other);
         }
       }
@@ -31,16 +33,18 @@ final class WorkloadTest {
     assertEquals(List.of(), missing);
   }
 
-  @Test
-  void someRunsHaveNothingAndSomeAreFull() {
+  @ParameterizedTest
+  @EnumSource
+  void theNumberOfCostlyWorkloadsRangesFromZeroToTheLimit(StrategyKind strategy) {
     int least = Workload.values().length;
     int most = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
-      int count = Workload.drawnBy(seed).size();
+      int count =
+          (int) Workload.drawnBy(seed, strategy).stream().filter(Workload::isCostly).count();
       least = Math.min(least, count);
       most = Math.max(most, count);
     }
     assertEquals(0, least);
-    assertTrue(most > Workload.values().length / 2, "at most " + most);
+    assertEquals(strategy.hasQuorums() ? 2 : 3, most);
   }
 }
