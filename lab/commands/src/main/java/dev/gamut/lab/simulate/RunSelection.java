@@ -25,8 +25,8 @@ final class RunSelection {
       paramLabel = "any|all|ordered|leaderless|multi-leader|single-leader",
       defaultValue = "any",
       description =
-          "The replication strategies to test: any (selected by the seed; one in four is"
-              + " leaderless), ordered (consensus or local), leaderless, multi-leader,"
+          "The replication strategies of cluster runs: any (selected by the seed),"
+              + " ordered (consensus or local), leaderless, multi-leader,"
               + " single-leader, or all (each of these in turn). Default: ${DEFAULT-VALUE}.")
   private String strategy = "any";
 

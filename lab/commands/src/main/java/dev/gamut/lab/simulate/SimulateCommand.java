@@ -15,7 +15,6 @@ import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.cluster.RunReport;
 import dev.gamut.simulation.cluster.Simulation;
 import dev.gamut.simulation.cluster.SimulatorBenchmark;
-import dev.gamut.simulation.cluster.Strategies;
 import dev.gamut.simulation.failure.Checkout;
 import dev.gamut.simulation.failure.FailureRecorder;
 import dev.gamut.simulation.pairs.ExpectedPairs;
@@ -46,9 +45,9 @@ import picocli.CommandLine.Option;
           + " errors. Nodes and clients run the production code on virtual time; only their"
           + " environment is simulated.",
       "",
-      "Invariants are checked after every event. The history must be linearizable or, for a"
-          + " leaderless table, satisfy the guarantees of its quorums. Operations must succeed"
-          + " again soon after the faults stop.",
+      "The seed also selects the kind of run, and the buggify points that lower limits and force"
+          + " rare paths. Cluster runs check invariants after every event, and the history at the"
+          + " end. Other runs check the guarantees, the Redis service or backups.",
       "",
       "The same seed always reproduces the same run, event for event."
     },
@@ -68,10 +67,10 @@ import picocli.CommandLine.Option;
       "  gamut simulate --minutes 10 --stop-at-first",
       "  gamut simulate --seeds 1000 --first-seed 5000",
       "  gamut simulate --seeds 200 --strategy leaderless",
-      "  gamut simulate --seeds 3000 --strategy all --resume campaign.txt",
+      "  gamut simulate --seeds 3000 --resume campaign.txt",
       "  gamut simulate --seed 4711 --trace run.txt --html why.html",
       "  gamut simulate --seeds 100 --fault disk_replaced",
-      "  gamut simulate --seeds 1000 --pairs",
+      "  gamut simulate --seeds 1000 --kind cluster --pairs",
       "  gamut simulate --steady",
       "  gamut simulate pbs",
       "  gamut simulate split",
@@ -84,9 +83,6 @@ import picocli.CommandLine.Option;
       "seeds; 2 usage."
     })
 public final class SimulateCommand implements Callable<Integer> {
-  /// A campaign this large must have met every kind of fault.
-  private static final int SEEDS_FOR_ALL_FAULTS = 1_000;
-
   /// Enough for a figure once a campaign has had its code compiled.
   private static final int STEADY_SECONDS_AFTER_CAMPAIGN = 200;
 
@@ -120,8 +116,8 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--pairs",
       description =
-          "Report the pairs of features that were never exercised together on one table:"
-              + " operation types, fault types, table options and interfaces.")
+          "Report the pairs of features that were never exercised together on one table"
+              + " of a cluster run: operation types, fault types, table options and interfaces.")
   private boolean withPairs;
 
   @Option(
@@ -171,8 +167,8 @@ public final class SimulateCommand implements Callable<Integer> {
       names = "--html",
       paramLabel = "FILE",
       description =
-          "With --seed, write a timeline of the violation if the history is not"
-              + " linearizable, like `gamut check --html`.")
+          "With --seed, write a timeline of the violation if the history of a cluster run"
+              + " is not linearizable, like `gamut check --html`.")
   private @Nullable Path html;
 
   @Option(
@@ -263,7 +259,8 @@ public final class SimulateCommand implements Callable<Integer> {
       OutputWriter.write(html, misorder.html());
       output.progress("timeline written to " + html);
     } else if (html != null) {
-      output.progress("no timeline written: the history is linearizable or was not checked");
+      output.progress(
+          "no timeline written: this is not a cluster run that violates linearizability");
     }
     output.say(SimulationFormatter.one(report), SimulationFormatter.fields(report));
     return Experiment.code(report.passed());
@@ -300,24 +297,19 @@ public final class SimulateCommand implements Callable<Integer> {
     PointReport points = new PointReport(report.points());
     points.addTo(fields);
     PairsFormatter pairs = new PairsFormatter(report.pairs());
-    boolean isLarge = report.seeds() >= SEEDS_FOR_ALL_FAULTS;
+    boolean isLarge = report.seeds() >= RequiredCoverage.SEEDS_MIN;
+    List<String> gaps = RequiredCoverage.gaps(report, options);
     String first = isStopped ? SimulationFormatter.verdict(report.failed().getFirst()) + "\n" : "";
     output.say(
         first
             + CampaignTexts.text(report, failed, threads, steady)
             + branches.text(withBranches || isLarge)
             + points.text(withBranches || isLarge)
-            + (withPairs ? pairs.text() : ""),
+            + (withPairs ? pairs.text() : "")
+            + (gaps.isEmpty() ? "" : "\nfailed: " + String.join("; ", gaps)),
         withPairs ? pairs.addTo(fields) : fields);
-    // A campaign with one kind of table cannot reach the branches of the others.
-    boolean hasAllTables = options.strategies().contains(Strategies.ANY);
-    boolean complete =
-        report.silent().isEmpty()
-            && report.forwarded() > 0
-            && (!hasAllTables || branches.neverTaken().isEmpty())
-            && (!options.isUnrestricted() || points.neverFired().isEmpty());
     boolean held = failed.isEmpty() && (steady == null || steady.failure() == null);
-    return Experiment.code(held && (complete || !isLarge || options.kind() != null));
+    return Experiment.code(held && gaps.isEmpty());
   }
 
   private int runSteady(int seconds) {

@@ -35,7 +35,7 @@ final class SimulationFormatter {
 
   static String verdict(RunReport report) {
     return format(
-        "seed %d: %s%n%s%n%,d operations (%,d succeeded, %,d of them after healing),"
+        "seed %d: %s%n%s%n%,d operations (%,d succeeded%s),"
             + " %,d events, %.1f simulated seconds, trace %016x",
         report.seed(),
         report.passed() ? "all checks passed" : "FAILED: " + report.failure(),
@@ -43,7 +43,9 @@ final class SimulationFormatter {
             + (report.points().isEmpty() ? "" : "\nbuggify points: " + report.points()),
         report.operations(),
         report.succeeded(),
-        report.succeededAfterHealing(),
+        report.succeededAfterHealing() == 0
+            ? ""
+            : format(", %,d of them after healing", report.succeededAfterHealing()),
         report.events(),
         report.simulatedSeconds(),
         report.traceHash());

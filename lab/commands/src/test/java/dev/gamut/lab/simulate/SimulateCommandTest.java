@@ -35,6 +35,15 @@ final class SimulateCommandTest {
     assertTrue(run.out().lines().allMatch(line -> line.length() <= 120), run.out());
   }
 
+  @Test
+  void aSeedRunsWithTheSelectedKindAndPoints() {
+    Run run = Run.gamut("simulate", "--seed=1", "--kind=contract", "--points=none");
+    assertEquals(0, run.exit(), run.err());
+    assertTrue(run.out().contains("contract run: "), run.out());
+    assertFalse(run.out().contains("buggify points"), run.out());
+    assertFalse(run.out().contains("after healing"), run.out());
+  }
+
   /// Almost every run detects this bug, so the test does not depend on particular seeds.
   @Test
   void theFirstFailureEndsACampaignAndIsNotRecordedIfTheBugWasInjected(@TempDir Path directory) {

@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
@@ -73,19 +72,6 @@ public final class Campaign {
   Campaign(Plan plan, LongFunction<RunReport> runner) {
     this.plan = plan;
     this.runner = runner;
-  }
-
-  /// @param workers threads, each with a run at a time
-  public Campaign(long firstSeed, int seeds, int workers, Strategies strategies) {
-    this(
-        new Plan(
-            firstSeed,
-            seeds,
-            workers,
-            new RunOptions(List.of(strategies), Set.of()),
-            Long.MAX_VALUE,
-            false,
-            false));
   }
 
   /// What came of all of them.

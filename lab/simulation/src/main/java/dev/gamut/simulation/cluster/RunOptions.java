@@ -55,14 +55,6 @@ public record RunOptions(
     return active.during(simulation::run).withPoints(active.firedPoints());
   }
 
-  /// Returns whether a campaign can reach every fault, defensive branch and buggify point.
-  public boolean isUnrestricted() {
-    return strategies.contains(Strategies.ANY)
-        && faults.isEmpty()
-        && kind == null
-        && points.isEmpty();
-  }
-
   /// Returns the arguments of `gamut` that replay a seed.
   public String replayArguments(long seed) {
     return "simulate --seed " + seed + " --strategy " + strategyOf(seed).label() + otherArguments();

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Computes from the drawn mixes, without running them, how often a campaign injects each fault.
+/// Computes from the drawn mixes, without running them, how often cluster runs inject each fault.
 class FaultFrequencyTest {
   private static final int SEEDS = 4_000;
   private static final int CAMPAIGN_SEEDS = 200;
@@ -45,7 +45,8 @@ class FaultFrequencyTest {
       }
     }
     runs.values().removeIf(expected -> expected >= RUNS_MIN);
-    assertEquals(Map.of(), runs, "expected runs with each fault in " + CAMPAIGN_SEEDS + " seeds");
+    assertEquals(
+        Map.of(), runs, "expected runs with each fault in " + CAMPAIGN_SEEDS + " cluster runs");
   }
 
   private static double chanceInRun(FaultMix mix, FaultKind kind) {

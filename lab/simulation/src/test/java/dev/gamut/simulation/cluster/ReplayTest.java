@@ -10,25 +10,45 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A seed is worth something only if it replays: in another JVM, and whoever runs beside it.
+/// Checks that every kind of run, with its buggify points, is the same in another JVM and alongside
+/// other runs.
 @Tag("slow")
 final class ReplayTest {
-  private static final int SEEDS = 4;
+  private static final int SEEDS = 2;
+
+  /// The empty prefix matches every name.
+  private static final List<String> ALL_POINTS = List.of("");
 
   private static String summary(RunReport run) {
     return Text.format(
-        "seed %d trace %016x events %d operations %d succeeded %d",
-        run.seed(), run.traceHash(), run.events(), run.operations(), run.succeeded());
+        "seed %d trace %016x events %d operations %d succeeded %d points %s",
+        run.seed(), run.traceHash(), run.events(), run.operations(), run.succeeded(), run.points());
+  }
+
+  /// Returns two campaigns of each kind: with the points that the seeds select, and with all.
+  private static List<Campaign.Plan> plans() {
+    return Arrays.stream(RunKind.values())
+        .flatMap(kind -> Stream.of(plan(kind, 1, List.of()), plan(kind, 1 + SEEDS, ALL_POINTS)))
+        .toList();
+  }
+
+  private static Campaign.Plan plan(RunKind kind, long firstSeed, List<String> points) {
+    RunOptions options = new RunOptions(List.of(Strategies.ANY), Set.of(), kind, points);
+    return new Campaign.Plan(firstSeed, SEEDS, SEEDS, options, Long.MAX_VALUE, false, false);
   }
 
   private static List<String> run() {
     List<String> summaries = new ArrayList<>();
-    for (long seed = 1; seed <= SEEDS; seed++) {
-      summaries.add(summary(new ClusterRun(seed, Strategies.ANY).run()));
+    for (Campaign.Plan plan : plans()) {
+      for (int i = 0; i < plan.seeds(); i++) {
+        summaries.add(summary(plan.options().run(plan.options().newRun(plan.firstSeed() + i))));
+      }
     }
     return summaries;
   }
@@ -40,7 +60,7 @@ final class ReplayTest {
     List<String> known = ran;
     if (known == null) {
       known = run();
-      assertEquals(SEEDS, known.stream().distinct().count());
+      assertEquals(known.size(), known.stream().distinct().count());
       ran = known;
     }
     return known;
@@ -58,7 +78,7 @@ final class ReplayTest {
   /// It differs in whatever a JVM may differ in: compilers, collector, identity hash codes, the
   /// salt of immutable sets.
   @Test
-  void anotherJvmGivesTheSameTraceOfWholeClusters() throws Exception {
+  void anotherJvmGivesTheSameTraceOfEveryKindOfRun() throws Exception {
     String[] options = {
       "-XX:TieredStopAtLevel=1",
       "-XX:+UseSerialGC",
@@ -83,7 +103,9 @@ final class ReplayTest {
   @Test
   void aCampaignGivesTheSameRunsInTheSameOrderWithAnyNumberOfWorkers() throws Exception {
     List<String> reported = new ArrayList<>();
-    new Campaign(1, SEEDS, 3, Strategies.ANY).run(run -> reported.add(summary(run)));
+    for (Campaign.Plan plan : plans()) {
+      new Campaign(plan).run(run -> reported.add(summary(run)));
+    }
     assertEquals(here(), reported);
   }
 }

@@ -3,6 +3,7 @@ package dev.gamut.simulation.pairs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.simulation.cluster.ClusterRun;
+import dev.gamut.simulation.cluster.RunKind;
 import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.failure.RecordedCampaign;
@@ -56,8 +57,7 @@ final class PairCoverageTest {
     for (int runs = 0; !missing.isEmpty() && runs < RUNS_MAX; runs++) {
       boolean isUnchanged = runs < UNCHANGED_SEEDS;
       seed = isUnchanged ? seed + 1 : nextPreferred(seed, missing);
-      RunOptions options =
-          new RunOptions(RunOptions.ALL_STRATEGIES, isUnchanged ? Set.of() : faultsAmong(missing));
+      RunOptions options = clusterRuns(isUnchanged ? Set.of() : faultsAmong(missing));
       RecordedCampaign.assertPasses(seed, 1, options, true)
           .pairs()
           .forEachCount((name, count) -> counts.merge(name, count, Integer::sum));
@@ -68,9 +68,14 @@ final class PairCoverageTest {
         List.of(), missing, "use each in a workload or fault mix, or exclude it in pairs.txt");
   }
 
+  /// Other kinds of runs do not record pairs.
+  private static RunOptions clusterRuns(Set<FaultKind> faults) {
+    return new RunOptions(RunOptions.ALL_STRATEGIES, faults, RunKind.CLUSTER, List.of());
+  }
+
   /// Returns the next seed that has many workloads, or is suited to a rare missing feature.
   private static long nextPreferred(long previous, List<Feature> missing) {
-    RunOptions options = new RunOptions(RunOptions.ALL_STRATEGIES, Set.of());
+    RunOptions options = clusterRuns(Set.of());
     List<Predicate<RunParameters>> needs =
         missing.stream().map(Feature::toString).map(RARE::get).filter(Objects::nonNull).toList();
     Predicate<RunParameters> isPreferred =
