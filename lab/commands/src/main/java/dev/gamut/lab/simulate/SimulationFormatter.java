@@ -171,10 +171,12 @@ final class SimulationFormatter {
       }
       text.append(
           format(
-              "campaign, %d at a time: %,.0f simulated seconds in %.1f s%n  %s%n",
+              "campaign, %d at a time: %,.0f simulated seconds in %.1f s,"
+                  + " %,.0f seeds per CPU minute%n  %s%n",
               workers,
               report.speed().simulatedSeconds(),
               report.speed().wallSeconds(),
+              report.seedsPerCpuMinute(),
               SimulationFormatter.rates(report.speed())));
       if (steady != null) {
         text.append(SimulationFormatter.steady(steady)).append('\n');
@@ -241,6 +243,7 @@ final class SimulationFormatter {
       fields.put("passedOn", report.forwarded());
       fields.put("simulatedSeconds", report.speed().simulatedSeconds());
       fields.put("wallSeconds", report.speed().wallSeconds());
+      fields.put("seedsPerCpuMinute", report.seedsPerCpuMinute());
       if (steady != null) {
         fields.put("simulatedSecondsPerSecond", steady.speed().simulatedSecondsPerSecond());
         fields.put("eventsPerSecond", steady.speed().eventsPerSecond());

@@ -22,6 +22,7 @@ final class SimulateCommandTest {
     Run text = Run.gamut("simulate", "--seeds", "2", "--workers", "2");
     assertEquals(0, text.exit(), text.err());
     assertTrue(text.out().contains("2 seeds, 0 failed"), text.out());
+    assertTrue(text.out().contains(" seeds per CPU minute"), text.out());
     assertTrue(text.out().contains("speed, five nodes without faults at "), text.out());
     assertTrue(text.out().contains("events per second; per CPU second:"), text.out());
   }

@@ -101,6 +101,10 @@ public final class Campaign {
       failed = List.copyOf(failed);
       silent = List.copyOf(silent);
     }
+
+    public double seedsPerCpuMinute() {
+      return seeds * 60e9 / Math.max(1, speed.cpuNanos());
+    }
   }
 
   /// @param progress hears of every run, on this thread

@@ -48,6 +48,7 @@ public final class ClusterRun implements Simulation {
   private static final long SINGLE_SALT = 0x51461eL;
   private static final long LEADERLESS_SALT = 0x1eade71e55L;
   private static final long SELDOM_SALT = 0x5e1d03L;
+  private static final long SMALL_SALT = 0x53a11L;
   private static final long AIMED_SALT = 0xa13edL;
   private static final List<FaultKind> AIMED =
       List.of(FaultKind.DECISION_LATE, FaultKind.WRITE_LATE, FaultKind.DECIDER_CUT_OFF);
@@ -77,7 +78,10 @@ public final class ClusterRun implements Simulation {
   /// @param also kinds of fault that strike as often as they ever do, beside those that are drawn
   public ClusterRun(long seed, Strategies strategies, Set<FaultKind> also) {
     FaultMix mix = mix(seed);
-    RunParameters basic = shape(seed, strategies, mix);
+    RunParameters drawn = shape(seed, strategies, mix);
+    // Heartbeats and continual replica moves make larger clusters about four times as expensive.
+    boolean isSmall = RandomSource.seeded(seed ^ SMALL_SALT).chance(0.5);
+    RunParameters basic = isSmall ? drawn.withFewNodes() : drawn;
     RunParameters shape = basic.with(Workload.drawnBy(seed, basic.strategy()));
     Focus focus = FocusedRun.draw(seed, shape);
     FocusedRun focused = new FocusedRun(seed, focus);
@@ -85,7 +89,7 @@ public final class ClusterRun implements Simulation {
     this(
         seed,
         (isOrdinary ? aimed(seed, mix, shape) : focused.mix(mix)).withAll(also),
-        withResultChecks(isOrdinary ? shape : focused.shape(shape)));
+        withResultChecks(isOrdinary ? shape.scaledToWorkloads() : focused.shape(shape)));
     isThrottled = true;
   }
 

@@ -325,6 +325,42 @@ public record RunParameters(
         focus);
   }
 
+  /// Returns a copy with at most three nodes, unless the quorums need more. A multi-leader cluster
+  /// loses only its spare nodes.
+  public RunParameters withFewNodes() {
+    if (strategy.isOfSites()) {
+      return with(sites() * replicas, replicas, strategy, quorums, tight);
+    }
+    boolean needsNodes = quorums.sloppy() || (strategy.hasQuorums() && replicas > 3);
+    return needsNodes
+        ? this
+        : with(Math.min(3, nodes), Math.min(3, replicas), strategy, quorums, tight);
+  }
+
+  /// Returns a copy with at most two clients and partitions if it has several costly workloads,
+  /// because most of them run on every client and copy the partitioning of the main table.
+  public RunParameters scaledToWorkloads() {
+    if (beside.stream().filter(Workload::isCostly).count() < 2) {
+      return this;
+    }
+    return new RunParameters(
+        nodes,
+        loops,
+        Math.min(2, clients),
+        workers,
+        keys,
+        opsPerSecond,
+        Math.min(2, partitions),
+        replicas,
+        strategy,
+        partitionBy,
+        quorums,
+        tight,
+        serverTimes,
+        beside,
+        focus);
+  }
+
   /// The same with a leaderless table: majorities as quorums, or any others, strict or sloppy.
   public RunParameters leaderless(RandomSource entropy) {
     int replicas = nodes >= 5 && entropy.chance(0.4) ? 5 : 3;

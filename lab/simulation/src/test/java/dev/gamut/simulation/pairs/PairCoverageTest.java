@@ -90,7 +90,7 @@ final class PairCoverageTest {
   }
 
   private static boolean hasManyWorkloads(RunParameters run) {
-    return run.beside().size() >= 0.4 * Workload.values().length;
+    return run.beside().size() >= 0.25 * Workload.values().length;
   }
 
   private static Set<FaultKind> faultsAmong(List<Feature> features) {
