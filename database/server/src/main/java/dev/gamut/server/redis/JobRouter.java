@@ -7,6 +7,7 @@ import dev.gamut.redis.Privileges;
 import dev.gamut.redis.cluster.Ticket;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
+import dev.gamut.redis.optimistic.KeyJob;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.List;

@@ -2,6 +2,9 @@ package dev.gamut.server.redis;
 
 import dev.gamut.base.Defect;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.optimistic.KeyJob;
+import dev.gamut.redis.optimistic.KeyName;
+import dev.gamut.redis.optimistic.KeyTransaction;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -1,5 +1,7 @@
 package dev.gamut.server.redis;
 
+import static org.junit.jupiter.api.Assertions.fail;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -20,6 +22,7 @@ import dev.gamut.model.Token;
 import dev.gamut.redis.command.ScanOptions;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemFormat;
+import dev.gamut.redis.optimistic.TableClient;
 import dev.gamut.redis.protocol.Arguments;
 import dev.gamut.redis.protocol.Glob;
 import dev.gamut.redis.protocol.RedisError;
@@ -94,7 +97,7 @@ final class TableCommands {
                 resume == null
                     ? atEnd
                     : () -> pages(table, range, page.after(resume), visitor, atEnd));
-          } else if (Tables.isFailed(reply, Failure.Reason.NO_SUCH_TABLE)) {
+          } else if (TableClient.isFailed(reply, Failure.Reason.NO_SUCH_TABLE)) {
             atEnd.run();
           } else {
             fail(reply);
@@ -274,9 +277,9 @@ final class TableCommands {
             .<Call>map(row -> new Call.Delete(table, row.key(), new Condition.Always(), terms))
             .toList(),
         replies -> {
-          hasDeleted |= replies.stream().anyMatch(Tables::isDone);
+          hasDeleted |= replies.stream().anyMatch(TableClient::isDone);
           replies.stream()
-              .filter(reply -> !Tables.isDone(reply))
+              .filter(reply -> !TableClient.isDone(reply))
               .findFirst()
               .ifPresentOrElse(this::fail, next);
         });

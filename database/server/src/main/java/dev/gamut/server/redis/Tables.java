@@ -1,18 +1,17 @@
 package dev.gamut.server.redis;
 
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.TransactionTables;
+import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.data.Database;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.optimistic.TableClient;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.server.ServerNode;
@@ -27,12 +26,11 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The cluster as the Redis interface asks it. All is called, and answered, on one event loop, on
 /// which the client runs too.
-final class Tables implements AutoCloseable {
+final class Tables implements TableClient, AutoCloseable {
 
   private static final int PAUSE_NANOS = 300_000;
 
@@ -56,8 +54,8 @@ final class Tables implements AutoCloseable {
     return loop;
   }
 
-  /// Returns the keyspace for one attempt on a table without an executor.
-  Keyspace keyspace(String name, ItemSource source) {
+  @Override
+  public Keyspace keyspace(String name, ItemSource source) {
     Table table = table(name);
     TableSpec spec = table == null ? Database.defaultTable(name, node.catalog()) : table.spec();
     Database database =
@@ -71,8 +69,8 @@ final class Tables implements AutoCloseable {
         shared.host);
   }
 
-  /// Returns why a table has no executor, with the remedy.
-  String restriction(String name) {
+  @Override
+  public String restriction(String name) {
     return Objects.requireNonNullElse(shared.service.restriction(name), Database.CHANGING);
   }
 
@@ -82,9 +80,14 @@ final class Tables implements AutoCloseable {
     return table != null && RequestRules.onePartition(table.spec()) != null;
   }
 
-  /// Returns the timeout of a command, which a Redis client cannot choose.
-  long timeoutNanos() {
+  @Override
+  public long timeoutNanos() {
     return withRoundTrips(GatewayClient.TIMEOUT_NANOS_DEFAULT, 20);
+  }
+
+  @Override
+  public RedisHost host() {
+    return shared.host;
   }
 
   Catalog catalog() {
@@ -95,18 +98,14 @@ final class Tables implements AutoCloseable {
     return shared.host.withRoundTrips(nanos, count);
   }
 
-  CommandTable commands() {
+  @Override
+  public CommandTable commands() {
     return shared.commands;
   }
 
-  /// See [RedisShared#holdRead].
-  boolean holdRead(long bytes) {
+  @Override
+  public boolean holdRead(long bytes) {
     return shared.holdRead(bytes);
-  }
-
-  /// As this node knows it; null for none.
-  @Nullable Table table(String name) {
-    return node.catalog().table(name);
   }
 
   /// @throws RedisError for a table that cannot be a database
@@ -123,12 +122,8 @@ final class Tables implements AutoCloseable {
     }
   }
 
-  boolean hasTransactions(String name) {
-    Table table = table(name);
-    return table == null || TransactionTables.fault(table.spec()) == null;
-  }
-
-  void ask(String principal, Call call, Consumer<Reply> done) {
+  @Override
+  public void ask(String principal, Call call, Consumer<Reply> done) {
     if (isClosed) {
       return; // The connections are closed, so nothing waits for the reply.
     }
@@ -142,37 +137,8 @@ final class Tables implements AutoCloseable {
             .thenAcceptAsync(done, loop);
   }
 
-  /// Asks for all at once, and answers in their order.
-  void askAll(String principal, List<Call> calls, Consumer<List<Reply>> done) {
-    askAll(principal, calls, reply -> reply, done);
-  }
-
-  /// @param kept what is kept of each reply until the last one has come
-  void askAll(
-      String principal, List<Call> calls, UnaryOperator<Reply> kept, Consumer<List<Reply>> done) {
-    Reply[] replies = new Reply[calls.size()];
-    int[] left = {calls.size()};
-    if (calls.isEmpty()) {
-      done.accept(List.of());
-    }
-    for (int i = 0; i < calls.size(); i++) {
-      int place = i;
-      ask(
-          principal,
-          calls.get(i),
-          reply -> {
-            replies[place] = kept.apply(reply);
-            if (--left[0] == 0) {
-              done.accept(List.of(replies));
-            }
-          });
-    }
-  }
-
-  /// Creates a consensus table with the usual options, unless another caller was faster.
-  ///
-  /// @param done hears why it is not there; null when it is
-  void create(String principal, String name, Consumer<@Nullable Resp> done) {
+  @Override
+  public void create(String principal, String name, Consumer<@Nullable Resp> done) {
     TableSpec spec = Database.defaultTable(name, node.catalog());
     ask(
         principal,
@@ -180,18 +146,15 @@ final class Tables implements AutoCloseable {
         reply -> done.accept(RedisService.creationError(name, reply)));
   }
 
-  /// Runs something after a random pause that grows with the attempts, so that nodes take turns.
-  void afterPause(int attempts, Runnable again) {
+  @Override
+  public void afterPause(int attempts, Runnable again) {
     long most = (long) PAUSE_NANOS << Math.min(attempts, 4);
     var _ = loop.schedule(again, ThreadLocalRandom.current().nextLong(most), TimeUnit.NANOSECONDS);
   }
 
-  static boolean isDone(Reply write) {
-    return write instanceof Reply.Written(Outcome outcome, _) && outcome.written() != null;
-  }
-
-  static boolean isFailed(Reply reply, Failure.Reason reason) {
-    return reply instanceof Reply.Failed(Failure failure) && failure.reason() == reason;
+  @Override
+  public Resp errorOf(Reply reply) {
+    return fault(reply);
   }
 
   /// Of a call that was not done, or not certainly.

@@ -1,4 +1,4 @@
-package dev.gamut.server.redis;
+package dev.gamut.redis.optimistic;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

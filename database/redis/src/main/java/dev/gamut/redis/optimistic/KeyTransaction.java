@@ -1,5 +1,9 @@
-package dev.gamut.server.redis;
+package dev.gamut.redis.optimistic;
 
+import static dev.gamut.redis.optimistic.TableClient.isDone;
+import static dev.gamut.redis.optimistic.TableClient.isFailed;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -20,7 +24,6 @@ import dev.gamut.redis.data.KeySlot;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Resp;
-import dev.gamut.server.gateway.ValueSizes;
 import dev.gamut.wire.Intent;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -33,17 +36,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Executes jobs with the same keys on a table without an executor, optimistically: reads the keys,
 /// runs the commands, and writes what they changed on the condition that what they read is still
 /// there. If it is not, they run again. Commands that only replace values read nothing.
-final class KeyTransaction {
-  private static final Logger LOG = LoggerFactory.getLogger(KeyTransaction.class);
+public final class KeyTransaction {
 
   /// Keys that are read at once: nobody knows beforehand how large their values are.
-  private static final int READ_COUNT = 32;
+  private static final Limit READ_COUNT = new Limit("redis.optimistic-read-count", 32, 1, 3);
 
   private static final long READ_SIZE_MAX = 16 << 20;
 
@@ -59,11 +59,11 @@ final class KeyTransaction {
           "ERR not executed: on a table without an executor, a transaction is limited to 2 MiB,"
               + " including its watched keys");
 
-  private final Tables tables;
+  private final TableClient tables;
   private final List<KeyJob> jobs;
   private final KeyJob first;
   private final Runnable ended;
-  private final long begunNanos = System.nanoTime();
+  private final long begunNanos;
 
   /// The tables that the latest attempt did not find.
   private final Set<String> missingTables = new HashSet<>();
@@ -79,14 +79,15 @@ final class KeyTransaction {
   private List<Resp> answers = List.of();
 
   /// @param ended called once, after all jobs have their answers
-  KeyTransaction(Tables tables, List<KeyJob> jobs, Runnable ended) {
+  public KeyTransaction(TableClient tables, List<KeyJob> jobs, Runnable ended) {
     this.tables = tables;
     this.jobs = jobs;
     this.first = jobs.getFirst();
     this.ended = ended;
+    this.begunNanos = tables.host().nanos();
   }
 
-  void begin() {
+  public void begin() {
     missingTables.clear();
     missingAt.clear();
     release();
@@ -98,7 +99,7 @@ final class KeyTransaction {
   }
 
   private long leftNanos() {
-    return Math.max(1, begunNanos + tables.timeoutNanos() - System.nanoTime());
+    return Math.max(1, begunNanos + tables.timeoutNanos() - tables.host().nanos());
   }
 
   private void run(@Nullable Map<KeyName, Item.Sibling> read) {
@@ -120,7 +121,7 @@ final class KeyTransaction {
     } catch (AttemptAborted aborted) {
       next = () -> refuse(aborted.answer());
     } catch (RuntimeException e) {
-      LOG.error("a Redis command failed", e);
+      tables.host().report(first.table(), "a command failed", e);
       next = () -> refuse(new Resp.Fault("ERR the node failed: " + e));
     }
     next.run();
@@ -159,7 +160,7 @@ final class KeyTransaction {
       done.accept(found);
       return;
     }
-    List<KeyName> some = left.subList(0, Math.min(READ_COUNT, left.size()));
+    List<KeyName> some = left.subList(0, READ_COUNT.cap(left.size()));
     boolean wantsReceipt = first.names().size() > 1 && first.job().isTransactional();
     ReadTerms terms = new ReadTerms(Level.linearizable(), wantsReceipt, leftNanos());
     List<Call> calls = new ArrayList<>(some.size());
@@ -180,7 +181,10 @@ final class KeyTransaction {
 
   /// What is read of one key is used at once; of several it is kept until all are there.
   private Reply hold(Reply read) {
-    long size = first.names().size() > 1 ? ValueSizes.of(read) : 0;
+    long size =
+        first.names().size() > 1 && read instanceof Reply.Read(Item item, _) && item != null
+            ? item.latest().single().value().bytes().length()
+            : 0;
     if (!tables.holdRead(size)) {
       return Reply.Failed.of(
           Failure.Reason.OVERLOADED,
@@ -205,10 +209,10 @@ final class KeyTransaction {
         } else if (receipt != null && first.job().isTransactional()) {
           missingAt.put(names.get(i), receipt.position());
         }
-      } else if (Tables.isFailed(replies.get(i), Failure.Reason.NO_SUCH_TABLE)) {
+      } else if (isFailed(replies.get(i), Failure.Reason.NO_SUCH_TABLE)) {
         missingTables.add(names.get(i).table());
       } else {
-        return Tables.fault(replies.get(i));
+        return tables.errorOf(replies.get(i));
       }
     }
     long size = 0;
@@ -313,11 +317,11 @@ final class KeyTransaction {
         first.principal(),
         new Call.Transact(parts, WriteTerms.within(leftNanos()).withIntent(intent)),
         reply -> {
-          if (Tables.isDone(reply)) {
+          if (isDone(reply)) {
             next.run();
           } else if (ForeignWatch.hasChanged(reply, own.size())) {
             fail(Resp.NIL_ARRAY);
-          } else if (Tables.isFailed(reply, Failure.Reason.UNAVAILABLE)) {
+          } else if (isFailed(reply, Failure.Reason.UNAVAILABLE)) {
             again();
           } else {
             written(List.of(reply));
@@ -375,8 +379,8 @@ final class KeyTransaction {
             confirmInLog(slots);
           } else if (isSame
               || (first.isDivisible()
-                  && System.nanoTime() - begunNanos
-                      > tables.withRoundTrips(SNAPSHOT_NANOS_MAX, 8))) {
+                  && tables.host().nanos() - begunNanos
+                      > tables.host().withRoundTrips(SNAPSHOT_NANOS_MAX, 8))) {
             checkVersions(slots);
           } else {
             again();
@@ -396,7 +400,7 @@ final class KeyTransaction {
         first.principal(),
         new Call.Transact(parts, WriteTerms.within(leftNanos()).withIntent(Intent.INTERNAL)),
         reply -> {
-          if (Tables.isDone(reply)) {
+          if (isDone(reply)) {
             checkVersions(slots);
           } else {
             again();
@@ -405,28 +409,28 @@ final class KeyTransaction {
   }
 
   private void written(List<Reply> replies) {
-    Reply failed = replies.stream().filter(reply -> !Tables.isDone(reply)).findFirst().orElse(null);
+    Reply failed = replies.stream().filter(reply -> !isDone(reply)).findFirst().orElse(null);
     if (failed == null) {
       answer();
-    } else if (Tables.isFailed(failed, Failure.Reason.NO_SUCH_TABLE) && !hasCreated) {
+    } else if (isFailed(failed, Failure.Reason.NO_SUCH_TABLE) && !hasCreated) {
       hasCreated = true;
       tables.create(first.principal(), first.table(), this::created);
-    } else if (replies.stream().anyMatch(Tables::isDone)) {
+    } else if (replies.stream().anyMatch(TableClient::isDone)) {
       fail(
           new Resp.Fault(
               "UNKNOWN some keys were written, and the outcome for the others is unknown"));
     } else if (isConflict(failed)) {
       again();
     } else if (isRefused(failed)) {
-      Resp fault = Tables.fault(failed);
+      Resp fault = tables.errorOf(failed);
       boolean isForTransaction =
-          first.names().size() > 1 && !Tables.isFailed(failed, Failure.Reason.FORBIDDEN);
+          first.names().size() > 1 && !isFailed(failed, Failure.Reason.FORBIDDEN);
       refuse(
           isForTransaction && fault instanceof Resp.Fault(String text)
               ? new Resp.Fault(text + "; for such batches, " + tables.restriction(first.table()))
               : fault);
     } else {
-      fail(Tables.fault(failed));
+      fail(tables.errorOf(failed));
     }
   }
 
@@ -437,9 +441,9 @@ final class KeyTransaction {
   }
 
   private static boolean isRefused(Reply reply) {
-    return Tables.isFailed(reply, Failure.Reason.LIMIT)
-        || Tables.isFailed(reply, Failure.Reason.BAD_REQUEST)
-        || Tables.isFailed(reply, Failure.Reason.FORBIDDEN)
+    return isFailed(reply, Failure.Reason.LIMIT)
+        || isFailed(reply, Failure.Reason.BAD_REQUEST)
+        || isFailed(reply, Failure.Reason.FORBIDDEN)
         || reply instanceof Reply.Written(Outcome.Impossible _, _);
   }
 

@@ -1,4 +1,4 @@
-package dev.gamut.server.redis;
+package dev.gamut.redis.optimistic;
 
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
@@ -11,8 +11,9 @@ import java.util.function.Consumer;
 ///
 /// @param names each once
 /// @param done receives the reply once
-record KeyJob(String principal, String table, Set<KeyName> names, Job job, Consumer<Resp> done) {
-  static KeyJob of(String principal, String table, Job job, Consumer<Resp> done) {
+public record KeyJob(
+    String principal, String table, Set<KeyName> names, Job job, Consumer<Resp> done) {
+  public static KeyJob of(String principal, String table, Job job, Consumer<Resp> done) {
     Set<KeyName> names = new LinkedHashSet<>();
     job.keys().forEach(key -> names.add(new KeyName(table, key)));
     job.foreign().forEach(watch -> names.add(KeyName.of(watch)));
@@ -20,21 +21,21 @@ record KeyJob(String principal, String table, Set<KeyName> names, Job job, Consu
   }
 
   /// Returns whether its keys are read before it runs; otherwise only if it asks for them.
-  boolean reads() {
+  public boolean reads() {
     return job instanceof Job.Command only
         ? !only.command().replaces()
         : job instanceof Job.Watch || !job.foreign().isEmpty();
   }
 
   /// See [RedisCommand#isDivisible].
-  boolean isDivisible() {
+  public boolean isDivisible() {
     return job instanceof Job.Command only
         ? only.command().isDivisible()
         : job instanceof Job.Watch;
   }
 
   /// Returns a copy that another thread can run, and that passes its result to `loop`.
-  KeyJob completingOn(Executor loop) {
+  public KeyJob completingOn(Executor loop) {
     return new KeyJob(
         principal, table, names, job, result -> loop.execute(() -> done.accept(result)));
   }

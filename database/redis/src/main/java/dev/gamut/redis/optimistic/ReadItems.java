@@ -1,4 +1,4 @@
-package dev.gamut.server.redis;
+package dev.gamut.redis.optimistic;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;

@@ -1,16 +1,16 @@
-package dev.gamut.server.redis;
+package dev.gamut.redis.optimistic;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Key;
 import dev.gamut.redis.command.ForeignWatch;
 
 /// A key of a database, which is a table.
-record KeyName(String table, Bytes bytes) {
+public record KeyName(String table, Bytes bytes) {
   static KeyName of(ForeignWatch watch) {
     return new KeyName(watch.table(), watch.key());
   }
 
-  Key key() {
+  public Key key() {
     return Key.of(bytes);
   }
 }

@@ -1,0 +1,95 @@
+package dev.gamut.redis.optimistic;
+
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Table;
+import dev.gamut.model.TransactionTables;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.protocol.Resp;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Gives a [KeyTransaction] access to the cluster. All calls and callbacks run on one event loop.
+public interface TableClient {
+  RedisHost host();
+
+  CommandTable commands();
+
+  /// Returns the keyspace for one attempt.
+  Keyspace keyspace(String name, ItemSource source);
+
+  /// Returns why a table has no executor, with the remedy.
+  String restriction(String name);
+
+  /// Returns the timeout of a command, which a Redis client cannot choose.
+  long timeoutNanos();
+
+  /// Reserves memory for values that were read, or releases it if `bytes` is negative. Returns
+  /// false if too little is left.
+  boolean holdRead(long bytes);
+
+  void ask(String principal, Call call, Consumer<Reply> done);
+
+  /// Creates a consensus table with the default options, unless it exists.
+  ///
+  /// @param done receives the error, or null
+  void create(String principal, String name, Consumer<@Nullable Resp> done);
+
+  /// Runs a task after a random pause that grows with the attempts, so that nodes take turns.
+  void afterPause(int attempts, Runnable again);
+
+  /// Returns the error for a call that has failed, or whose outcome is unknown.
+  Resp errorOf(Reply reply);
+
+  /// Returns a table of the local catalog, or null.
+  default @Nullable Table table(String name) {
+    return host().catalog().table(name);
+  }
+
+  default boolean hasTransactions(String name) {
+    Table table = table(name);
+    return table == null || TransactionTables.fault(table.spec()) == null;
+  }
+
+  /// Sends calls concurrently, and returns their replies in order.
+  default void askAll(String principal, List<Call> calls, Consumer<List<Reply>> done) {
+    askAll(principal, calls, reply -> reply, done);
+  }
+
+  /// @param kept what is kept of each reply until the last one has come
+  default void askAll(
+      String principal, List<Call> calls, UnaryOperator<Reply> kept, Consumer<List<Reply>> done) {
+    Reply[] replies = new Reply[calls.size()];
+    int[] left = {calls.size()};
+    if (calls.isEmpty()) {
+      done.accept(List.of());
+    }
+    for (int i = 0; i < calls.size(); i++) {
+      int place = i;
+      ask(
+          principal,
+          calls.get(i),
+          reply -> {
+            replies[place] = kept.apply(reply);
+            if (--left[0] == 0) {
+              done.accept(List.of(replies));
+            }
+          });
+    }
+  }
+
+  static boolean isDone(Reply write) {
+    return write instanceof Reply.Written(Outcome outcome, _) && outcome.written() != null;
+  }
+
+  static boolean isFailed(Reply reply, Failure.Reason reason) {
+    return reply instanceof Reply.Failed(Failure failure) && failure.reason() == reason;
+  }
+}
