@@ -1,5 +1,6 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.redis.executor.SessionId;
 import dev.gamut.redis.executor.Task;
 import dev.gamut.redis.protocol.Resp;
@@ -14,11 +15,12 @@ import java.util.Set;
 /// One gateway as an [Executor] sees it, with the flow control for its replies. The tasks of a
 /// connection wait while too many bytes of its replies, or of the gateway's, are unacknowledged.
 final class Attachment {
-  private static final long CONNECTION_BYTES_MAX = 2 << 20;
-  static final long TOTAL_BYTES_MAX = 16 << 20;
+  private static final Limit CONNECTION_BYTES_MAX =
+      new Limit("redis.connection-reply-bytes", 2 << 20, 1, 4_000);
+  static final Limit TOTAL_BYTES_MAX = new Limit("redis.gateway-reply-bytes", 16 << 20, 100, 8_000);
 
   /// Smaller replies are bounded by their number.
-  static final long COUNTED_BYTES_MIN = 4 << 10;
+  static final Limit COUNTED_BYTES_MIN = new Limit("redis.counted-reply-bytes", 4 << 10, 64, 500);
 
   final SessionId session;
   final long number;
@@ -54,9 +56,10 @@ final class Attachment {
 
   private boolean isThrottled(Task task) {
     return !unacknowledged.isEmpty()
-        && (totalBytes > TOTAL_BYTES_MAX
-            || (poppedBytes > TOTAL_BYTES_MAX && task.pops(Resp.array()))
-            || bytesByConnection.getOrDefault(task.connection, 0L) > CONNECTION_BYTES_MAX);
+        && (TOTAL_BYTES_MAX.isExceededBy(totalBytes)
+            || (TOTAL_BYTES_MAX.isExceededBy(poppedBytes) && task.pops(Resp.array()))
+            || CONNECTION_BYTES_MAX.isExceededBy(
+                bytesByConnection.getOrDefault(task.connection, 0L)));
   }
 
   /// Holds a task back if its connection is throttled, and returns whether it did.
@@ -78,7 +81,7 @@ final class Attachment {
       failed.put(task.connection, task.number);
     }
     long bytes = reply.weight();
-    if (bytes >= COUNTED_BYTES_MIN) {
+    if (COUNTED_BYTES_MIN.isReachedBy(bytes)) {
       Unacknowledged added = new Unacknowledged(task.connection, bytes, task.pops(reply));
       unacknowledged.put(task.number, added);
       count(added, bytes);

@@ -1,5 +1,6 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.Right;
 import dev.gamut.model.Table;
 import dev.gamut.redis.command.Job;
@@ -15,7 +16,7 @@ import java.util.Set;
 /// time to fail over, and stalls while the table accepts no writes, as a `sync` table does without
 /// one of its replicas. The executor keeps the reads too, and the first reply counts.
 final class DelayedReads extends FallbackReads {
-  private static final int BATCH_COUNT_MAX = 32;
+  private static final Limit BATCH_COUNT_MAX = new Limit("redis.delayed-read-count", 32, 1, 3);
 
   private boolean isBusy;
 
@@ -69,7 +70,7 @@ final class DelayedReads extends FallbackReads {
         heldBytes += held.weight();
         excluded.add(ticket.connection);
       } else if (ticket.awaitsReply()
-          && batch.size() < BATCH_COUNT_MAX
+          && !BATCH_COUNT_MAX.isReachedBy(batch.size())
           && !excluded.contains(ticket.connection)) {
         if (ticket.isRepeatableRead()
             && host.nanos() - ticket.nextReadNanos >= 0
@@ -80,7 +81,7 @@ final class DelayedReads extends FallbackReads {
         }
       }
     }
-    return heldBytes > Attachment.TOTAL_BYTES_MAX ? List.of() : batch;
+    return Attachment.TOTAL_BYTES_MAX.isExceededBy(heldBytes) ? List.of() : batch;
   }
 
   /// Returns the connections whose reads could see a later write of their own pipeline.

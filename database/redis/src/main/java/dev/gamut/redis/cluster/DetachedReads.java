@@ -1,5 +1,6 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.model.Right;
@@ -22,7 +23,7 @@ import java.util.Set;
 /// `WATCH`, a read-only `EXEC` after it, `XREAD BLOCK`, and scripts that turn out not to write.
 /// Each takes a [DirectRead] of its own, and a blocked one polls.
 final class DetachedReads extends FallbackReads {
-  private static final int RUNNING_COUNT_MAX = 8;
+  private static final Limit RUNNING_COUNT_MAX = new Limit("redis.detached-read-count", 8, 1, 1);
   private static final long GRACE_NANOS = 1_000_000_000L;
   private static final long WATCH_NANOS = 4_000_000_000L;
 
@@ -50,7 +51,7 @@ final class DetachedReads extends FallbackReads {
         ticket.graceNanos = now + host.withRoundTrips(GRACE_NANOS, 8);
       }
       if (now - ticket.nextReadNanos >= 0
-          && running.size() < RUNNING_COUNT_MAX
+          && !RUNNING_COUNT_MAX.isReachedBy(running.size())
           && running.add(ticket)) {
         run(ticket, current);
       }
@@ -72,7 +73,7 @@ final class DetachedReads extends FallbackReads {
         }
       }
     }
-    if (heldBytes > Attachment.TOTAL_BYTES_MAX) {
+    if (Attachment.TOTAL_BYTES_MAX.isExceededBy(heldBytes)) {
       return List.of();
     }
     long now = host.nanos();

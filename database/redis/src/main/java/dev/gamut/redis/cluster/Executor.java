@@ -1,5 +1,6 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Table;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// queues the jobs of all gateways, hands them to the [Engine] one group at a time, and sends the
 /// replies. Jobs that arrive during a commit form the next group.
 final class Executor {
-  private static final int GROUP_COUNT_MAX = 4_096;
+  private static final Limit GROUP_COUNT_MAX = new Limit("redis.group-count", 4_096, 1, 4);
   private static final long MAINTENANCE_NANOS = 200_000_000;
 
   /// While there are jobs, background work waits this long between its steps.
@@ -50,7 +51,7 @@ final class Executor {
   private boolean isScheduled;
   private boolean hasBacklog;
   private long maintainedNanos;
-  private int groupCount = GROUP_COUNT_MAX;
+  private int groupCount = GROUP_COUNT_MAX.getInt();
 
   /// Why it stops after the current group; null while it continues.
   private @Nullable String stopReason;
@@ -249,7 +250,9 @@ final class Executor {
     // A trial run fetches items for all tasks, which is wasted on those that do not fit the group.
     groupCount =
         Math.clamp(
-            2L * (result.count() < taken.size() ? result.count() : groupCount), 1, GROUP_COUNT_MAX);
+            2L * (result.count() < taken.size() ? result.count() : groupCount),
+            1,
+            GROUP_COUNT_MAX.getInt());
     result.published().forEach(owner.broker::publish);
     boolean hasFailures = false;
     List<Queued> woken = new ArrayList<>();

@@ -1,5 +1,7 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Table;
 import dev.gamut.redis.RedisHost;
@@ -23,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// The executors of a node. One starts when a gateway asks for a database whose partition this node
 /// leads, and stops when the node no longer does.
 final class Executors implements Shared {
-  private static final int DELIVERED_COUNT_MAX = 16_384;
+  private static final RarePath HANDOVER = new RarePath("redis.handover");
+  private static final Limit DELIVERED_COUNT_MAX = new Limit("redis.delivered-count", 16_384, 1, 4);
   private static final long RECOVERY_INTERVAL_NANOS = 1_000_000_000;
 
   final Broker broker;
@@ -150,7 +153,7 @@ final class Executors implements Shared {
       host.findLeader(
           executor.table.partitions().getFirst().id(),
           leader -> {
-            if (host.self().equals(leader)) {
+            if (host.self().equals(leader) && !HANDOVER.isTaken()) {
               executor.runSoon();
             } else {
               executor.stop("the partition has no leader", leader);
@@ -183,7 +186,7 @@ final class Executors implements Shared {
   void delivered(Message.Delivered pop) {
     synchronized (delivered) {
       delivered.add(pop);
-      if (delivered.size() > DELIVERED_COUNT_MAX) {
+      if (DELIVERED_COUNT_MAX.isExceededBy(delivered.size())) {
         delivered.removeFirst();
       }
     }

@@ -1,5 +1,6 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.Table;
 import dev.gamut.redis.RedisHost;
 import java.util.Collection;
@@ -8,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Serves reads of a [Forwarder] from its table when no executor responds in time.
 abstract sealed class FallbackReads permits DelayedReads, DetachedReads {
   static final long RETRY_NANOS = 500_000_000;
-  private static final long DELAY_NANOS = 2_000_000_000L;
+  private static final Limit DELAY_NANOS =
+      new Limit("redis.fallback-delay-nanos", 2_000_000_000L, 0, 50_000_000);
   private static final int DELAY_ROUND_TRIPS = 4;
 
   final RedisService service;
@@ -38,6 +40,6 @@ abstract sealed class FallbackReads permits DelayedReads, DetachedReads {
 
   /// Returns how long a read waits for an executor.
   final long executorWaitNanos() {
-    return host.withRoundTrips(DELAY_NANOS, DELAY_ROUND_TRIPS);
+    return host.withRoundTrips(DELAY_NANOS.get(), DELAY_ROUND_TRIPS);
   }
 }

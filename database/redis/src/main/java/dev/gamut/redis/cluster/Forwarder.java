@@ -2,6 +2,7 @@ package dev.gamut.redis.cluster;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Limits;
@@ -23,7 +24,8 @@ import java.util.Set;
 /// Sends the jobs of this node's connections for one database to its executor, in order, and sends
 /// those without a reply again after a failover. An executor recognizes them by their numbers.
 final class Forwarder implements Route.Listener {
-  private static final long WINDOW_BYTES = 8 << 20;
+  private static final Limit WINDOW_BYTES =
+      new Limit("redis.forwarder-window-bytes", 8 << 20, 1, 2_000);
 
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
@@ -33,7 +35,8 @@ final class Forwarder implements Route.Listener {
   private static final long DOUBT_NANOS_MAX = 20_000_000_000L;
 
   /// Acknowledgments travel with the next jobs, or after this time.
-  private static final long ACKNOWLEDGE_NANOS = 20_000_000;
+  private static final Limit ACKNOWLEDGE_NANOS =
+      new Limit("redis.acknowledge-nanos", 20_000_000, 0, 100_000_000);
 
   final Route route;
 
@@ -115,7 +118,7 @@ final class Forwarder implements Route.Listener {
       parked.clear();
     }
     if (route.executor() != null) {
-      while (!unsent.isEmpty() && sentBytes < WINDOW_BYTES) {
+      while (!unsent.isEmpty() && !WINDOW_BYTES.isReachedBy(sentBytes)) {
         send(unsent.removeFirst());
       }
     } else if (service.restriction(table) != null) {
@@ -340,7 +343,9 @@ final class Forwarder implements Route.Listener {
     if (BlockingCommands.Taken.by(ticket.job, reply) != BlockingCommands.Taken.NOTHING) {
       return Ticket.Hold.DELIVERY;
     }
-    return reply.weight() >= Attachment.COUNTED_BYTES_MIN ? Ticket.Hold.FLOW : Ticket.Hold.NONE;
+    return Attachment.COUNTED_BYTES_MIN.isReachedBy(reply.weight())
+        ? Ticket.Hold.FLOW
+        : Ticket.Hold.NONE;
   }
 
   private void blocked(Ticket ticket, Message.Blocked message) {
@@ -419,7 +424,7 @@ final class Forwarder implements Route.Listener {
         isAcknowledgmentScheduled = true;
         host.loop()
             .schedule(
-                host.nanos() + ACKNOWLEDGE_NANOS,
+                host.nanos() + ACKNOWLEDGE_NANOS.get(),
                 () -> {
                   isAcknowledgmentScheduled = false;
                   acknowledge();

@@ -1,5 +1,6 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -21,8 +22,10 @@ import java.util.ArrayDeque;
 /// The chunks form a sequence of `length i32 · message`.
 final class Link {
   private static final int FORMAT = 1;
-  private static final int CHUNK_BYTES = 64 << 10;
-  private static final int WINDOW_BYTES = 1 << 20;
+  private static final Limit CHUNK_BYTES =
+      new Limit("redis.link-chunk-bytes", 64 << 10, 100, 2_000);
+  private static final Limit WINDOW_BYTES =
+      new Limit("redis.link-window-bytes", 1 << 20, 1_000, 8_000);
   private static final int MESSAGE_BYTES_MAX = 64 << 20;
 
   /// In ticks of [Peers#TICK_NANOS]. Ticks rather than time, because this node may have been
@@ -94,9 +97,11 @@ final class Link {
   }
 
   void flush() {
-    while (isUp && unacknowledgedBytes < WINDOW_BYTES && !(unsent.isEmpty() && queued.isEmpty())) {
+    while (isUp
+        && !WINDOW_BYTES.isReachedBy(unacknowledgedBytes)
+        && !(unsent.isEmpty() && queued.isEmpty())) {
       unsent = unsent.isEmpty() ? encodeQueued() : unsent;
-      Bytes chunk = unsent.slice(0, Math.min(CHUNK_BYTES, unsent.length()));
+      Bytes chunk = unsent.slice(0, CHUNK_BYTES.cap(unsent.length()));
       unsent =
           chunk.length() == unsent.length()
               ? Bytes.EMPTY
@@ -105,14 +110,14 @@ final class Link {
       unacknowledged.add(chunk);
       unacknowledgedBytes += chunk.length();
     }
-    if (owedBytes > WINDOW_BYTES / 4) {
+    if (WINDOW_BYTES.isExceededBy(4 * owedBytes)) {
       transmit(0, Bytes.EMPTY);
     }
   }
 
   private Bytes encodeQueued() {
     ByteWriter out = new ByteWriter(256);
-    while (out.size() < CHUNK_BYTES && !queued.isEmpty()) {
+    while (!CHUNK_BYTES.isReachedBy(out.size()) && !queued.isEmpty()) {
       Message message = queued.remove();
       queuedBytes -= message.weight();
       int start = out.size();

@@ -1,5 +1,6 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.Scripts;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
 /// script that a peer has sent until that peer releases it, so no cache decides whether a job runs.
 final class PeerScripts {
   /// A gateway releases its scripts at a peer once they exceed this size.
-  private static final long BYTES_MAX = 2 << 20;
+  private static final Limit BYTES_MAX = new Limit("redis.pinned-script-bytes", 2 << 20, 1, 4_000);
 
   private final Peers peers;
 
@@ -34,7 +35,7 @@ final class PeerScripts {
   /// Sends the scripts of a job that a peer lacks. The job must follow immediately.
   void send(NodeId peer, Job job) {
     Sent earlier = sent.get(peer);
-    if (earlier != null && earlier.bytes > BYTES_MAX) {
+    if (earlier != null && BYTES_MAX.isExceededBy(earlier.bytes)) {
       release(peer);
     }
     Sent known = sent.computeIfAbsent(peer, _ -> new Sent());

@@ -2,6 +2,7 @@ package dev.gamut.redis.cluster;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Finds the executor of one database, and keeps this gateway attached to it.
 final class Route {
+  private static final RarePath REATTACH = new RarePath("redis.reattach");
   private static final long RETRY_NANOS = 10_000_000;
 
   /// How long a former leader may take to finish its group and say that it has stopped.
@@ -141,10 +143,11 @@ final class Route {
     confirmedNanos = isOpen && !isContradicted ? now : confirmedNanos;
     // The local executor does not store its replies, so only it can say what became of its jobs.
     if (!target.equals(host.self())
-        && now - confirmedNanos
-            > (isContradicted
-                ? host.withRoundTrips(HANDOVER_NANOS, 3)
-                : host.withRoundTrips(OPEN_NANOS_MAX, 12))) {
+        && (now - confirmedNanos
+                > (isContradicted
+                    ? host.withRoundTrips(HANDOVER_NANOS, 3)
+                    : host.withRoundTrips(OPEN_NANOS_MAX, 12))
+            || REATTACH.isTaken())) {
       send(new Message.Close(attachment));
       close(true, confirmedNanos);
     }

@@ -1,5 +1,6 @@
 package dev.gamut.redis.command;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.redis.command.RedisCommand.Keys;
 import dev.gamut.redis.data.Keyspace;
@@ -13,7 +14,7 @@ import java.util.List;
 /// The non-blocking commands for lists.
 final class ListCommands {
   /// A search reads this many positions at a time.
-  private static final int SEARCH_COUNT = 1_024;
+  private static final Limit SEARCH_COUNT = new Limit("redis.list-search-count", 1_024, 1, 4);
 
   private ListCommands() {}
 
@@ -171,8 +172,10 @@ final class ListCommands {
       ListValue list, Bytes value, boolean isFromEnd, long count, long length) {
     Ranks all = new Ranks(0, list.size()).limit(0, length, isFromEnd);
     List<Long> found = new ArrayList<>();
-    for (long offset = 0; offset < all.size() && found.size() < count; offset += SEARCH_COUNT) {
-      Ranks part = all.limit(offset, SEARCH_COUNT, isFromEnd);
+    for (long offset = 0;
+        offset < all.size() && found.size() < count;
+        offset += SEARCH_COUNT.getInt()) {
+      Ranks part = all.limit(offset, SEARCH_COUNT.getInt(), isFromEnd);
       List<Long> positions = list.indexesOf(value, part.from(), part.to());
       found.addAll(isFromEnd ? positions.reversed() : positions);
     }

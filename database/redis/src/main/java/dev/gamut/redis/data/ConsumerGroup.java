@@ -1,5 +1,6 @@
 package dev.gamut.redis.data;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -20,7 +21,7 @@ public final class ConsumerGroup {
   /// Stands for an unknown number of entries read.
   public static final long UNKNOWN = -1;
 
-  private static final int SCAN_COUNT = 256;
+  private static final Limit SCAN_COUNT = new Limit("redis.pending-scan-count", 256, 1, 3);
 
   private final Bytes name;
   private final Elements elements;
@@ -146,8 +147,9 @@ public final class ConsumerGroup {
     List<Delivery> found = new ArrayList<>();
     for (long rank = rank(from);
         rank < pending.size() && found.size() < count;
-        rank += SCAN_COUNT) {
-      for (Bytes entry : pending.range(rank, Math.min(pending.size(), rank + SCAN_COUNT))) {
+        rank += SCAN_COUNT.getInt()) {
+      for (Bytes entry :
+          pending.range(rank, Math.min(pending.size(), rank + SCAN_COUNT.getInt()))) {
         Delivery delivery = decode(entry);
         if (delivery.id().isAfter(to) || found.size() == count) {
           return found;

@@ -1,5 +1,6 @@
 package dev.gamut.redis.data;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Key;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Lists the keys of a database within an attempt, including the changes that it has made.
 public final class KeyListing {
-  private static final int PAGE_COUNT = 1_000;
+  private static final Limit PAGE_COUNT = new Limit("redis.key-page-count", 1_000, 4, 16);
 
   /// Consecutive keys.
   ///
@@ -23,7 +24,7 @@ public final class KeyListing {
   /// Returns about `count` keys from an encoded key on.
   public static Page page(Keyspace keys, Bytes from, int count) {
     PartitionBy order = keys.database().table().partitionBy();
-    ItemSource.Page stored = keys.source().scanKeys(from, Math.min(count, PAGE_COUNT));
+    ItemSource.Page stored = keys.source().scanKeys(from, PAGE_COUNT.cap(count));
     List<Bytes> found = new ArrayList<>();
     for (Reply.Row row : stored.rows()) {
       if (row.key().sortKey().isEmpty() && !keys.isChanged(row.key().partitionKey())) {
@@ -48,7 +49,7 @@ public final class KeyListing {
   public static void forEach(Keyspace keys, Consumer<Bytes> visitor) {
     for (Bytes from = Bytes.EMPTY; from != null; ) {
       keys.checkTime();
-      Page page = page(keys, from, PAGE_COUNT);
+      Page page = page(keys, from, Integer.MAX_VALUE);
       page.keys().forEach(visitor);
       from = page.next();
     }

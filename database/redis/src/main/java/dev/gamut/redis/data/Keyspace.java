@@ -1,5 +1,6 @@
 package dev.gamut.redis.data;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// have no other effects, so an attempt can be discarded and run again.
 public final class Keyspace {
   /// Beyond this, an attempt needs the node's reserve, see [ItemSource#reserveMemory].
-  public static final long UNRESERVED_BYTES_MAX = 4 << 20;
+  public static final Limit UNRESERVED_BYTES_MAX =
+      new Limit("redis.unreserved-bytes", 4 << 20, 1_000, 20_000);
 
   private static final long JOB_NANOS_MAX = 5_000_000_000L;
 
@@ -97,7 +99,7 @@ public final class Keyspace {
               "used more than %d MiB of memory: use fewer keys or elements",
               database.commandBytes() >> 20));
     }
-    if (chargedBytes > UNRESERVED_BYTES_MAX) {
+    if (UNRESERVED_BYTES_MAX.isExceededBy(chargedBytes)) {
       reserveMemory();
       checkTime();
     }

@@ -1,5 +1,6 @@
 package dev.gamut.redis.data;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -19,7 +20,7 @@ final class StoredDictionary implements Dictionary {
 
   private static final byte FIELD = 'f';
   private static final Bytes FIRST = Elements.name(FIELD, Bytes.EMPTY);
-  private static final int SAMPLE_COUNT_MIN = 16;
+  private static final Limit SAMPLE_COUNT_MIN = new Limit("redis.sample-count", 16, 1, 3);
 
   /// A cursor has as many bits as a JavaScript number holds.
   private static final int CURSOR_SHIFT = Long.SIZE - 53;
@@ -149,7 +150,8 @@ final class StoredDictionary implements Dictionary {
   /// Digests are pseudorandom, so neighbors in their order are a random selection.
   @Override
   public List<Map.Entry<Bytes, Bytes>> sample(long count, RandomSource random) {
-    int wanted = (int) Math.min(size, Math.clamp(count, SAMPLE_COUNT_MIN, Integer.MAX_VALUE));
+    int wanted =
+        (int) Math.min(size, Math.clamp(count, SAMPLE_COUNT_MIN.getInt(), Integer.MAX_VALUE));
     List<Map.Entry<Bytes, Bytes>> items =
         new ArrayList<>(elements.scan(Elements.name(FIELD, random.nextLong()), wanted));
     items.addAll(elements.scan(FIRST, wanted - items.size()));

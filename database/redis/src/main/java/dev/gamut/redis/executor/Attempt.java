@@ -1,5 +1,6 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.model.Right;
@@ -30,9 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// and the caller rolls the waiters back if it discards the attempt.
 final class Attempt {
   /// A group ends once it has this much, so that it commits soon and fits one log entry.
-  private static final long REPLY_BYTES_MAX = 1 << 20;
+  private static final Limit REPLY_BYTES_MAX =
+      new Limit("redis.group-reply-bytes", 1 << 20, 1, 300);
 
-  private static final long CHARGED_BYTES_MAX = 2 << 20;
+  private static final Limit CHARGED_BYTES_MAX =
+      new Limit("redis.group-memory-bytes", 2 << 20, 1, 4_000);
   private static final long NANOS_MAX = 20_000_000;
 
   private static final Resp STREAM_GONE =
@@ -89,8 +92,8 @@ final class Attempt {
     long endNanos = state.host.nanos() + NANOS_MAX;
     for (Task task : tasks) {
       boolean isFull =
-          replyBytes > REPLY_BYTES_MAX
-              || keys.chargedBytes() > CHARGED_BYTES_MAX
+          REPLY_BYTES_MAX.isExceededBy(replyBytes)
+              || CHARGED_BYTES_MAX.isExceededBy(keys.chargedBytes())
               || state.host.nanos() - endNanos > 0;
       if (count > 0
           && (isFull
@@ -230,7 +233,7 @@ final class Attempt {
       if (isOfGroup && !isReady) {
         finish(waiter.task(), STREAM_GONE, false);
         state.waiters.remove(waiter.task());
-      } else if (isReady && replyBytes > REPLY_BYTES_MAX) {
+      } else if (isReady && REPLY_BYTES_MAX.isExceededBy(replyBytes)) {
         // One write can serve any number of waiters, so the remaining replies need flow control.
         outputs.add(new Output.Woken(waiter.task(), waiter.job()));
         state.waiters.remove(waiter.task());

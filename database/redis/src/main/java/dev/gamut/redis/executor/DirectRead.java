@@ -1,5 +1,6 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 /// Runs read-only jobs on any node, by linearizable reads. Unlike an executor, it writes no fence,
 /// so it needs only the table's read quorum. It is work of several steps ([dev.gamut.world.Steps]).
 public final class DirectRead {
-  private static final long REPLY_BYTES_MAX = 1 << 20;
+  private static final Limit REPLY_BYTES_MAX =
+      new Limit("redis.direct-reply-bytes", 1 << 20, 1, 300);
   private static final int SINGLE_ATTEMPTS = 2;
 
   private final RedisHost host;
@@ -111,8 +113,8 @@ public final class DirectRead {
       prefetch(jobs, keys, source);
       for (long bytes = 0;
           replies.size() < jobs.size()
-              && bytes < REPLY_BYTES_MAX
-              && keys.chargedBytes() < Keyspace.UNRESERVED_BYTES_MAX;
+              && !REPLY_BYTES_MAX.isReachedBy(bytes)
+              && keys.chargedBytes() < Keyspace.UNRESERVED_BYTES_MAX.get();
           bytes += replies.getLast().weight()) {
         Execution execution =
             new Execution(keys, commands, Execution.Environment.NONE, writeDenial);

@@ -1,5 +1,6 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
@@ -27,8 +28,8 @@ final class ForeignWrites {
   static final Map<Key, Condition> IS_PENDING =
       Map.of(InternalKeys.PENDING, new Condition.Present());
 
-  private static final int READ_COUNT = 32;
-  private static final int AWAIT_COUNT = 128;
+  private static final Limit READ_COUNT = new Limit("redis.skip-read-count", 32, 1, 2);
+  private static final Limit AWAIT_COUNT = new Limit("redis.await-count", 128, 1, 2);
 
   private final TableAccess access;
 
@@ -70,7 +71,7 @@ final class ForeignWrites {
   /// Waits for the transactions that were prepared before [#lock]. Returns false if one remains.
   boolean awaitTransactions(List<ItemWrite> writes) {
     return clientKeys(writes)
-        .gather(Gatherers.windowFixed(AWAIT_COUNT))
+        .gather(Gatherers.windowFixed(AWAIT_COUNT.getInt()))
         .allMatch(access::awaitTransactions);
   }
 
@@ -122,8 +123,8 @@ final class ForeignWrites {
   private Map<Key, Version> read(List<Key> keys) {
     long position = access.lastCommit();
     Map<Key, Version> versions = new HashMap<>();
-    for (int from = 0; from < keys.size(); from += READ_COUNT) {
-      List<Key> some = keys.subList(from, Math.min(keys.size(), from + READ_COUNT));
+    for (int from = 0; from < keys.size(); from += READ_COUNT.getInt()) {
+      List<Key> some = keys.subList(from, Math.min(keys.size(), from + READ_COUNT.getInt()));
       List<TableAccess.Read> reads = access.read(some, Level.eventual(), Long.MAX_VALUE);
       if (reads.stream().anyMatch(read -> read.position() < position)) {
         reads = access.read(some, Level.linearizable(), Long.MAX_VALUE);

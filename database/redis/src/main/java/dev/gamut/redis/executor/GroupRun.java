@@ -2,6 +2,8 @@ package dev.gamut.redis.executor;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.ForeignWatch;
@@ -25,10 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// or confirms its reads. It tries again after a conflict with another interface, and with fewer
 /// tasks when one of them spoils the group.
 final class GroupRun {
+  private static final RarePath CONFLICT = new RarePath("redis.conflict");
+
   /// Trial runs discover the items to fetch together. They continue while each finds this many.
   private static final int TRIAL_MISSES_MIN = 4;
 
-  private static final int TRIALS_MAX = 6;
+  private static final Limit TRIALS_MAX = new Limit("redis.trial-count", 6, 1, 2);
   private static final long CONTENDED_NANOS_MAX = 2_000_000_000L;
   private static final long UNCHECKED_NANOS_MAX = 5_000_000_000L;
   private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000L;
@@ -131,7 +135,7 @@ final class GroupRun {
         used.beginTrial();
       }
       boolean isAborted = !runAborting(attempt);
-      isTrial = isTrial && used.endTrial() >= TRIAL_MISSES_MIN && trials < TRIALS_MAX;
+      isTrial = isTrial && used.endTrial() >= TRIAL_MISSES_MIN && !TRIALS_MAX.isReachedBy(trials);
       if (isAborted || !attempt.isIncomplete) {
         return isAborted ? null : attempt;
       }
@@ -178,6 +182,9 @@ final class GroupRun {
     }
     if (Defect.REPLY_BEFORE_REDIS_COMMIT.isPlanted() && state.random.below(20) == 0) {
       return true;
+    }
+    if (attempt.count > 1 && CONFLICT.isTaken()) {
+      return conflict(attempt);
     }
     // A pop can take what the same group has pushed, and then only its reply is written.
     if (attempt.keys.changeCount() == 0 && !attempt.needsFence && !tasks.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.gamut.redis.executor;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 /// The items of one group: from the executor's cache, or else from the local replica. Neither is
 /// known to be current. The commit's conditions establish that, or else [#confirm].
 final class GroupSource implements ItemSource {
+  private static final RarePath LOG_ADVANCED = new RarePath("redis.log-advanced");
+  private static final RarePath REPLICA_BEHIND = new RarePath("redis.replica-behind");
 
   private final TableAccess access;
   private final ItemCache cache;
@@ -68,7 +71,7 @@ final class GroupSource implements ItemSource {
   int endTrial() {
     List<Key> keys = List.copyOf(requireNonNull(missed));
     missed = null;
-    fetch(keys, Keyspace.UNRESERVED_BYTES_MAX - fetchedBytes);
+    fetch(keys, Keyspace.UNRESERVED_BYTES_MAX.get() - fetchedBytes);
     return keys.size();
   }
 
@@ -113,7 +116,7 @@ final class GroupSource implements ItemSource {
       missed.addAll(missing);
     }
     requireWaiting();
-    int count = fetch(missing, Keyspace.UNRESERVED_BYTES_MAX - fetchedBytes);
+    int count = fetch(missing, Keyspace.UNRESERVED_BYTES_MAX.get() - fetchedBytes);
     if (count < missing.size()) {
       reserve.run();
       fetch(missing.subList(count, missing.size()), fetchedBytesMax - fetchedBytes);
@@ -128,7 +131,7 @@ final class GroupSource implements ItemSource {
     List<TableAccess.Read> reads =
         access.read(keys, isStrict ? Level.linearizable() : Level.eventual(), bytesMax);
     boolean isBehind = reads.stream().anyMatch(read -> read.position() < cache.position());
-    if (isBehind) {
+    if (isBehind || REPLICA_BEHIND.isTaken()) {
       reads = access.read(keys, Level.linearizable(), bytesMax);
     }
     for (int i = 0; i < reads.size(); i++) {
@@ -191,7 +194,9 @@ final class GroupSource implements ItemSource {
       throw new Resignation("another node is applying a large commit", false);
     }
     long position = reads.stream().mapToLong(TableAccess.Read::position).max().orElseThrow();
-    if (position == cache.position() && reads.stream().allMatch(read -> read.item() == null)) {
+    if (position == cache.position()
+        && reads.stream().allMatch(read -> read.item() == null)
+        && !LOG_ADVANCED.isTaken()) {
       doubtful.forEach(key -> cache.put(key, new ItemCache.Entry(null, true)));
       return true;
     }

@@ -1,5 +1,6 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -21,7 +22,7 @@ import java.util.TreeMap;
 /// versions, so two consecutive reads of each must find the same log position.
 final class MissingKeys {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
-  private static final int READ_COUNT = 32;
+  private static final Limit READ_COUNT = new Limit("redis.missing-read-count", 32, 1, 4);
   private static final int PASSES_MAX = 3;
 
   private final RedisHost host;
@@ -54,8 +55,8 @@ final class MissingKeys {
     List<Long> positions = new ArrayList<>();
     for (Map.Entry<String, List<Key>> table : keysByTable.entrySet()) {
       List<Key> keys = table.getValue();
-      for (int from = 0; from < keys.size(); from += READ_COUNT) {
-        List<Key> slice = keys.subList(from, Math.min(keys.size(), from + READ_COUNT));
+      for (int from = 0; from < keys.size(); from += READ_COUNT.getInt()) {
+        List<Key> slice = keys.subList(from, Math.min(keys.size(), from + READ_COUNT.getInt()));
         for (Reply reply : read(table.getKey(), slice)) {
           if (reply instanceof Reply.Read(Item item, Receipt at) && item == null && at != null) {
             positions.add(at.position());

@@ -1,5 +1,6 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.base.Buggify;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class Sweeper {
   private static final int DELETE_COUNT = 1_000;
   private static final int CHECK_COUNT = 128;
-  private static final int QUEUE_COUNT_MAX = 10_000;
+  private static final Buggify.Limit QUEUE_COUNT_MAX =
+      new Buggify.Limit("redis.sweep-queue-count", 10_000, 1, 2);
   private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
   /// An import writes items in any order, so the key of a copied entry may be yet to come.
@@ -55,7 +57,7 @@ final class Sweeper {
   }
 
   void add(List<Long> dropped) {
-    if (garbage.size() < QUEUE_COUNT_MAX) {
+    if (!QUEUE_COUNT_MAX.isReachedBy(garbage.size())) {
       garbage.addAll(dropped);
     }
   }

@@ -2,6 +2,8 @@ package dev.gamut.redis.executor;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
@@ -47,6 +49,8 @@ import org.jspecify.annotations.Nullable;
 /// executor's fencing token, so it fails once a newer executor has started. Methods throw
 /// [Resignation] if the table is unavailable.
 final class TableAccess {
+  private static final RarePath COMMIT_IN_DOUBT = new RarePath("redis.commit-in-doubt");
+
   /// Deletes an item that never exists.
   static final ItemWrite NO_CHANGE = ItemWrite.delete(InternalKeys.of("fence"));
 
@@ -65,7 +69,7 @@ final class TableAccess {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
   /// Items that are read at once. Their sizes are unknown, and each can have 1 MiB.
-  private static final int READ_COUNT = 32;
+  private static final Limit READ_COUNT = new Limit("redis.read-count", 32, 1, 4);
 
   private static final long TOKEN_OFFSET_MIN = 1 << 20;
   private static final long TOKEN_OFFSET_MAX = 1L << 52;
@@ -217,7 +221,8 @@ final class TableAccess {
 
   /// Reads some keys of large collections, and declares that the table must keep its executor.
   List<Read> readOwners(List<Key> keys) {
-    return read(keys, Level.linearizable(), Keyspace.UNRESERVED_BYTES_MAX, Intent.ONE_PARTITION);
+    return read(
+        keys, Level.linearizable(), Keyspace.UNRESERVED_BYTES_MAX.get(), Intent.ONE_PARTITION);
   }
 
   private List<Read> read(List<Key> keys, Level level, long bytesMax, Intent declared) {
@@ -253,7 +258,7 @@ final class TableAccess {
       List<Reply> replies,
       Consumer<List<Reply>> done) {
     List<Key> slice =
-        keys.subList(replies.size(), Math.min(keys.size(), replies.size() + READ_COUNT));
+        keys.subList(replies.size(), replies.size() + READ_COUNT.cap(keys.size() - replies.size()));
     submit(
         new Call.GetMany(table.name(), slice, terms),
         reply -> {
@@ -262,7 +267,9 @@ final class TableAccess {
             replies.add(each);
             left =
                 each instanceof Reply.Read(Item item, _)
-                    ? left - READ_COUNT * Long.BYTES - (item == null ? 0 : item.sizeBytes())
+                    ? left
+                        - READ_COUNT.production() * Long.BYTES
+                        - (item == null ? 0 : item.sizeBytes())
                     : -1;
           }
           if (left < 0 || replies.size() == keys.size()) {
@@ -447,6 +454,9 @@ final class TableAccess {
   private Commit outcome(Reply reply, List<ItemWrite> writes) {
     Version version = written(reply);
     if (version != null) {
+      if (COMMIT_IN_DOUBT.isTaken()) {
+        throw new Resignation("the outcome of a commit is unknown", true);
+      }
       lastCommit = version.dot().sequence();
       cache.committed(writes, version);
       return new Commit.Applied();

@@ -1,5 +1,6 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.model.Token;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// 2. The last possible change in each bucket of keys.
 /// 3. The buckets of the previous executor, if it stopped in order ([WatchHandover]).
 final class WatchedKeys {
-  private static final int COUNT_MAX = 16_384;
+  private static final Limit COUNT_MAX = new Limit("redis.watched-count", 16_384, 1, 8);
   static final int BUCKET_COUNT = 8_192;
 
   /// By the hash of the key, least recently watched first.
@@ -47,7 +48,7 @@ final class WatchedKeys {
   long mark(Bytes key) {
     long hash = Token.of(key);
     recent.putLast(hash, recent.getOrDefault(hash, new History(now, 0)));
-    if (recent.size() > COUNT_MAX) {
+    if (COUNT_MAX.isExceededBy(recent.size())) {
       recent.pollFirstEntry();
     }
     return firstMark + now;

@@ -114,7 +114,7 @@ final class LuaBudget extends DebugLib {
       throw new AttemptAborted("ran for more than 20 million instructions");
     }
     long allocated = keys.meter().allocatedBytes() - baseBytes;
-    if (allocated > Keyspace.UNRESERVED_BYTES_MAX) {
+    if (Keyspace.UNRESERVED_BYTES_MAX.isExceededBy(allocated)) {
       keys.reserveMemory();
     }
     if (allocated > headroomBytes) {
