@@ -8,7 +8,6 @@ import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
-import dev.gamut.redis.RedisHost;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -63,6 +62,9 @@ final class Counters {
 
   /// Reads another connection's counters in the opposite order.
   void observe(RedisCaller caller) {
+    if (owners.isEmpty()) {
+      return;
+    }
     long owner = owners.get(caller.entropy.below(owners.size()));
     List<RedisCaller.Answer> answers =
         caller.pipeline(List.of("get ready:" + owner, "get data:" + owner));
@@ -87,7 +89,7 @@ final class Counters {
               Change.add(1),
               new Condition.Always(),
               WriteTerms.within(5_000_000_000L));
-      Reply reply = caller.host.steps().await(done -> caller.host.call(RedisHost.NODE, add, done));
+      Reply reply = caller.callNative(add);
       acknowledged +=
           reply instanceof Reply.Written(Outcome outcome, _) && outcome.written() != null ? 1 : 0;
       return;

@@ -3,12 +3,20 @@ package dev.gamut.simulation.redis;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
+import dev.gamut.base.Version;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.cluster.Ticket;
 import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.optimistic.KeyJob;
+import dev.gamut.redis.optimistic.KeyTransaction;
+import dev.gamut.redis.optimistic.TableClient;
 import dev.gamut.redis.protocol.Resp;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -24,13 +32,33 @@ final class RedisCaller {
   /// Unique in the run.
   final long id;
 
-  private final CommandTable commands;
+  final CommandTable commands;
+  final Progress progress;
+
+  private final TableClient tables;
 
   /// @param wasReceived false if the client left before it read the reply of a pop
   record Answer(Resp reply, boolean wasReceived) {
     /// Returns whether the command may have been executed although it has no result.
     boolean isUnknown() {
       return reply instanceof Resp.Fault(String text) && text.startsWith("UNKNOWN");
+    }
+
+    /// Returns whether the command has failed for a reason other than its arguments and keys.
+    boolean isFailure() {
+      return stopsPipeline() || errorContains("ran for more than");
+    }
+
+    boolean stopsPipeline() {
+      return isUnknown() || errorContains("TRYAGAIN");
+    }
+
+    boolean errorContains(String part) {
+      return reply instanceof Resp.Fault(String text) && text.contains(part);
+    }
+
+    List<Resp> parts() {
+      return reply instanceof Resp.Aggregate all ? all.parts() : List.of();
     }
 
     boolean isError() {
@@ -58,10 +86,12 @@ final class RedisCaller {
     }
   }
 
-  RedisCaller(SimulatedRedisHost host, RedisService service, CommandTable commands, long id) {
-    this.host = host;
-    this.service = service;
-    this.commands = commands;
+  RedisCaller(SimulatedTableClient node, Progress progress, long id) {
+    this.host = node.host();
+    this.service = node.service();
+    this.commands = node.commands();
+    this.tables = node;
+    this.progress = progress;
     this.id = id;
     this.entropy = RandomSource.seeded(host.entropy().nextLong());
   }
@@ -79,31 +109,95 @@ final class RedisCaller {
 
   /// Sends all commands before the first reply.
   List<Answer> pipeline(List<String> lines) {
-    List<Runnable> releases = new ArrayList<>();
-    List<Answer> answers =
-        host.steps().awaitAll(lines, (line, done) -> submit(line, releases, done));
-    releases.forEach(Runnable::run);
-    for (Answer each : answers) {
-      Invariant.check(
-          !(each.reply() instanceof Resp.Fault(String text))
-              || text.matches("(TRYAGAIN|UNKNOWN|NOSCRIPT).*|.*disk is full.*"),
-          "a valid command failed: %s %s",
-          lines,
-          each);
-    }
+    List<Answer> answers = submit(RedisRun.TABLE, lines.stream().<Job>map(this::command).toList());
+    Invariant.check(
+        answers.stream().allMatch(it -> !it.isError() || it.isFailure()),
+        "a valid command failed: %s %s",
+        lines,
+        answers);
     return answers;
   }
 
-  private void submit(String line, List<Runnable> releases, Consumer<Answer> done) {
-    Job job = commands.job(Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList());
+  Job.Command command(String line) {
+    return command(commands, List.of(line.split(" ", -1)));
+  }
+
+  /// @param words with one character per byte
+  static Job.Command command(CommandTable commands, List<String> words) {
+    return commands
+        .scripts()
+        .prepare(
+            commands.job(
+                words.stream()
+                    .map(it -> Bytes.wrap(it.getBytes(StandardCharsets.ISO_8859_1)))
+                    .toList()));
+  }
+
+  /// Returns the states of some keys, or nothing if `WATCH` fails.
+  List<Job.Watched> watch(String table, List<String> keys) {
+    Answer answer = submit(table, new Job.Watch(keys.stream().map(Bytes::utf8).toList()));
+    return answer.isFailure() ? List.of() : Job.Watch.result(((Resp.Bulk) answer.reply()).bytes());
+  }
+
+  /// Returns the watches of another database. Sometimes it adds missing keys, which can exceed a
+  /// log entry or belong to a missing table.
+  List<ForeignWatch> foreign(String table, List<Job.Watched> keys) {
+    List<ForeignWatch> all = new ArrayList<>();
+    keys.forEach(it -> all.add(new ForeignWatch(table, it.key(), it.version(), it.streamDigest())));
+    String other = entropy.chance(0.3) ? "unused" : table;
+    for (int left = entropy.chance(0.3) ? entropy.below(10) : 0; left > 0; left--) {
+      all.add(
+          entropy.below(all.size() + 1),
+          new ForeignWatch(
+              other, Bytes.utf8("missing".repeat(40) + left), Version.NONE, Bytes.EMPTY));
+    }
+    return all;
+  }
+
+  /// Returns a write whose size often makes its transaction a staged commit.
+  Job.Command padding() {
+    return command("set padding:" + id + " " + "x".repeat(entropy.below(3_000)));
+  }
+
+  Reply callNative(Call call) {
+    return host.steps().await(done -> host.call(RedisHost.NODE, call, done));
+  }
+
+  Answer submit(String table, Job job) {
+    return submit(table, List.of(job)).getFirst();
+  }
+
+  /// Sends jobs as a pipeline.
+  List<Answer> submit(String table, List<Job> jobs) {
+    List<Runnable> releases = new ArrayList<>();
+    List<Answer> answers =
+        host.steps().awaitAll(jobs, (job, done) -> send(table, job, releases, done));
+    releases.forEach(Runnable::run);
+    Invariant.check(
+        answers.stream().dropWhile(it -> !it.stopsPipeline()).allMatch(Answer::stopsPipeline),
+        "a pipeline stops at a failed command: %s",
+        answers);
+    Answer failure = answers.stream().filter(Answer::isFailure).findFirst().orElse(null);
+    Invariant.check(
+        failure == null
+            || progress.phase != Progress.Phase.CALM
+            || failure.errorContains("can no longer be checked"),
+        "a command succeeds without faults: %s",
+        answers);
+    progress.jobs += jobs.size();
+    progress.succeeded += answers.stream().filter(it -> !it.isFailure()).count();
+    return answers;
+  }
+
+  private void send(String table, Job job, List<Runnable> releases, Consumer<Answer> done) {
     Ticket[] ticket = new Ticket[1];
     ticket[0] =
         new Ticket(
-            RedisRun.TABLE,
+            table,
             id,
             RedisHost.NODE,
             job,
-            line.length(),
+            100L * (1 + job.commands().size()),
             new Ticket.Listener() {
               @Override
               public void replied(Resp reply, Ticket.Hold hold) {
@@ -122,7 +216,10 @@ final class RedisCaller {
                           });
                   return;
                 } else if (hold == Ticket.Hold.FLOW) {
-                  service.release(ticket[0], true);
+                  host.loop()
+                      .schedule(
+                          host.nanos() + entropy.below(20_000_000),
+                          () -> service.release(ticket[0], true));
                 }
                 done.accept(new Answer(reply, isReceived));
               }
@@ -132,7 +229,10 @@ final class RedisCaller {
 
               @Override
               public void rerouted() {
-                throw Invariant.unreachable("the table has one partition");
+                KeyJob own =
+                    KeyJob.of(
+                        RedisHost.NODE, table, job, reply -> done.accept(new Answer(reply, true)));
+                new KeyTransaction(tables, List.of(own), () -> {}).begin();
               }
             });
     service.submit(ticket[0]);

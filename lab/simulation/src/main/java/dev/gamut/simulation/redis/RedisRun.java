@@ -1,11 +1,10 @@
 package dev.gamut.simulation.redis;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.TestMode;
+import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.PageRequest;
@@ -20,33 +19,35 @@ import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.data.Database;
 import dev.gamut.simulation.cluster.ProgramClient;
+import dev.gamut.simulation.cluster.RunReport;
 import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.cluster.Simulation;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.nemesis.Nemesis;
+import dev.gamut.simulation.redis.Progress.Phase;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.world.BatonSteps;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the Redis services of a simulated cluster under network, process and clock faults, with
 /// clients on every node. Collections, caches and log entries are tiny, so that trees are deep and
 /// commits are staged. A seed determines the run.
-public final class RedisRun implements ServerCluster.Setup {
+public final class RedisRun implements Simulation, ServerCluster.Setup {
   static final String TABLE = "redis";
 
-  private static final long SECOND = 1_000_000_000L;
-  private static final Tuning TUNING =
-      new Tuning(new Database.Layout(4, 256, 4), 20 << 10, 2 << 10, Database.COMMAND_BYTES_MAX);
+  static final List<String> TABLES = List.of(TABLE, "other");
+  static final long SECOND = 1_000_000_000L;
 
   private static final Set<FaultKind> FAULTS =
       EnumSet.of(
@@ -72,190 +73,211 @@ public final class RedisRun implements ServerCluster.Setup {
           FaultKind.DISK_STALLED);
 
   private final SimulatedWorld world;
+  private final RandomSource random;
   private final ServerCluster cluster;
-  private final Counters counters = new Counters();
-  private final Queues queues = new Queues();
-  private final Channels channels = new Channels();
-  private final Map<NodeId, Supplier<RedisCaller>> connectors = new TreeMap<>();
-  private Phase phase = Phase.STARTING;
-  private long lastCaller;
-  private long steps;
+  private final Tuning tuning;
+  private final RedisLoad load;
 
-  private enum Phase {
-    STARTING,
-    WORKING,
-    DRAINING,
-    CLEANING
+  /// Of the first table; null if the first write creates it as a consensus table.
+  private final @Nullable Acknowledgement mode;
+
+  /// Of the second table.
+  private final int partitions;
+
+  /// Prepares a seed with the faults that it selects.
+  public RedisRun(long seed) {
+    this(seed, drawFaults(seed), 120);
   }
 
-  /// What a run has done.
-  ///
-  /// @param steps of all clients
-  /// @param redeliveries how many popped jobs reached a worker twice
-  /// @param traceHash the same whenever the seed is run
-  public record Report(long steps, int redeliveries, long traceHash) {}
-
-  private RedisRun(long seed, FaultMix mix) {
-    this.world = new SimulatedWorld(seed, mix);
-    this.cluster = new ServerCluster(world, 3 + (int) (seed % 3), this);
+  /// @param pauseMillis between the steps of a client, for each node
+  RedisRun(long seed, FaultMix mix, long pauseMillis) {
+    world = new SimulatedWorld(seed, mix);
+    random = world.entropy("redis");
+    int dice = random.below(10);
+    mode = dice < 3 ? Acknowledgement.SYNC : dice < 5 ? Acknowledgement.ASYNC : null;
+    partitions = random.chance(0.5) ? 1 : 2;
+    cluster =
+        new ServerCluster(
+            world,
+            Acknowledgement.SYNC.equals(mode) || random.chance(0.75) ? 3 : 4 + random.below(2),
+            this);
+    tuning =
+        new Tuning(
+            new Database.Layout(random.chance(0.7) ? 4 : 16, 256, 4),
+            (random.chance(0.5) ? 20 : 500) << 10,
+            (random.chance(0.5) ? 2 : 32) << 10,
+            Database.COMMAND_BYTES_MAX);
+    load = new RedisLoad(world, partitions > 1, pauseMillis * cluster.machines().size());
   }
 
-  /// Runs a seed with the faults that it selects.
-  ///
-  /// @throws AssertionError if a check fails
-  public static Report run(long seed) {
+  private static FaultMix drawFaults(long seed) {
     RandomSource draws = RandomSource.seeded(seed);
+    double share = draws.below(4) * 0.12;
     FaultMix mix = FaultMix.quiet();
     for (FaultKind kind : FAULTS) {
-      if (draws.chance(0.3)) {
+      if (draws.chance(share)) {
         mix =
             mix.with(
                 kind,
-                FaultMix.everything(kind.measure() == FaultKind.Measure.CHANCE ? 0.1 : 0.7)
+                FaultMix.everything(kind.measure() == FaultKind.Measure.CHANCE ? 0.1 : 1)
                     .rate(kind));
       }
     }
-    return run(seed, mix);
+    return mix;
   }
 
-  /// Runs a seed with the given faults.
-  public static Report run(long seed, FaultMix mix) {
+  @Override
+  public SimulatedWorld world() {
+    return world;
+  }
+
+  @Override
+  public RunReport run() {
     TestMode.require("a simulated run");
     return BatonSteps.onVirtualThread(
         () -> {
-          RedisRun run = new RedisRun(seed, mix);
+          String failure = null;
           try {
-            return run.phases();
-          } finally {
-            run.world.end();
+            phases();
+          } catch (RuntimeException | Error e) {
+            StringWriter text = new StringWriter();
+            e.printStackTrace(new PrintWriter(text));
+            failure = text.toString();
           }
+          String description =
+              Text.format(
+                  "Redis, %d nodes, %s, second database %s an executor, log entries of %d bytes",
+                  cluster.machines().size(),
+                  mode == null ? "consensus" : mode,
+                  partitions == 1 ? "with" : "without",
+                  tuning.entryBytes());
+          RunReport report =
+              RunReport.of(
+                  world, description, failure, load.progress.jobs, load.progress.succeeded);
+          world.end();
+          return report;
         });
-  }
-
-  private Report phases() {
-    world.takeChances(false);
-    cluster.start();
-    world.runFor(3 * SECOND);
-    ProgramClient admin =
-        new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
-    if (world.seed() % 4 == 0) {
-      TableSpec spec =
-          TableSpec.singleLeader(TABLE)
-              .with(Acknowledgement.ASYNC)
-              .withPartitions(1)
-              .withReplicas(3);
-      Invariant.check(
-          admin.await(new Call.CreateTable(spec, 10 * SECOND)) instanceof Reply.Changed,
-          "the table is created");
-    }
-    phase = Phase.WORKING;
-    world.runFor(SECOND);
-    Nemesis nemesis =
-        new Nemesis(
-            world,
-            new Nemesis.Targets(cluster.machines(), List.of(), this::executorMachine, _ -> false));
-    nemesis.start();
-    world.runFor(20 * SECOND);
-    nemesis.heal();
-    world.runFor(15 * SECOND);
-    phase = Phase.DRAINING;
-    world.runFor(15 * SECOND);
-    check(admin);
-    return new Report(steps, queues.redeliveries(), world.traceHash());
-  }
-
-  private @Nullable SimulatedMachine executorMachine() {
-    for (SimulatedMachine machine : cluster.machines()) {
-      Node node = cluster.node(requireNonNull(machine.id()));
-      if (node != null && machine.isRunning() && node.leading() >= 2) {
-        return machine;
-      }
-    }
-    return null;
   }
 
   @Override
   public void started(SimulatedProcess process, Node node) {
     SimulatedRedisHost host = new SimulatedRedisHost(process, node, cluster.addresses());
     CommandTable commands = new CommandTable();
-    RedisService service = new RedisService(host, commands, TUNING, 1, List.of(TABLE));
+    RedisService service = new RedisService(host, commands, tuning, 1, TABLES);
     host.start(service);
-    Supplier<RedisCaller> connect = () -> new RedisCaller(host, service, commands, ++lastCaller);
-    connectors.put(node.self(), connect);
-    List<Function<RedisCaller, Runnable>> workloads =
-        List.of(
-            counters::pipelined,
-            it -> () -> counters.observe(it),
-            it -> () -> counters.share(it),
-            it -> () -> counters.batch(it),
-            it -> () -> queues.produce(it),
-            it -> new SortedSetModel(it)::step,
-            it -> () -> channels.publish(it),
-            channels::subscriber);
-    for (Function<RedisCaller, Runnable> workload : workloads) {
-      RedisCaller caller = connect.get();
-      repeat(caller, workload.apply(caller), Phase.WORKING);
+    load.start(new SimulatedTableClient(host, service, commands));
+  }
+
+  private void phases() {
+    world.takeChances(false);
+    new MemoryDatabase(random, tuning.layout()).check(1_500);
+    cluster.start();
+    world.runFor(3 * SECOND);
+    ProgramClient admin =
+        new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    if (mode != null) {
+      create(admin, TableSpec.singleLeader(TABLE).with(mode).withPartitions(1));
     }
-
-    RedisCaller mover = connect.get();
-    RedisCaller popper = connect.get();
-    repeat(mover, () -> queues.move(mover, timeout(mover)), Phase.DRAINING);
-    repeat(popper, () -> queues.pop(popper, timeout(popper)), Phase.DRAINING);
+    if (partitions > 1) {
+      create(admin, TableSpec.consensus(TABLES.getLast()).withPartitions(partitions));
+    }
+    SharedScripts scripts = new SharedScripts(load.connect().getFirst());
+    scripts.change();
+    runPhase(Phase.CALM, 2);
+    Invariant.check(load.queues.redeliveries() == 0, "without faults, no job is delivered twice");
+    if (Acknowledgement.SYNC.equals(mode)) {
+      loseReplica();
+    }
+    Nemesis nemesis =
+        new Nemesis(
+            world,
+            new Nemesis.Targets(cluster.machines(), List.of(), this::executorMachine, _ -> false));
+    nemesis.start();
+    world.after(random.below(7 * SECOND), scripts::change);
+    for (int left = random.below(4); left > 0; left--) {
+      world.after(
+          random.below(7 * SECOND),
+          () ->
+              admin.submit(
+                  new Call.ChooseLeader(TABLE, new NodeId(1 + random.below(3)), SECOND), _ -> {}));
+    }
+    runPhase(Phase.FAULTS, 8);
+    nemesis.heal();
+    runPhase(Phase.DRAINING, 6);
+    Invariant.check(await(30, load::isIdle), "every command gets a reply");
+    check(admin);
+    load.connect().forEach(scripts::check);
   }
 
-  /// Workers often wait without a timeout, so that a missed wake-up leaves jobs behind.
-  private static String timeout(RedisCaller caller) {
-    return caller.entropy.chance(0.5) ? "0" : "0.05";
+  private static void create(ProgramClient admin, TableSpec spec) {
+    Reply reply = admin.await(new Call.CreateTable(spec.withReplicas(3), 10 * SECOND));
+    Invariant.check(reply instanceof Reply.Changed, "the table is created: %s", reply);
   }
 
-  private void repeat(RedisCaller caller, Runnable step, Phase last) {
-    caller
-        .host
-        .steps()
-        .start(
-            () -> {
-              while (phase.compareTo(last) <= 0) {
-                if (phase != Phase.STARTING) {
-                  step.run();
-                  steps++;
-                }
-                caller.sleep(
-                    caller.entropy.between(1, last == Phase.WORKING ? SECOND / 4 : SECOND / 50));
-              }
-              return true;
-            },
-            _ -> {});
+  private void runPhase(Phase phase, int seconds) {
+    load.progress.phase = phase;
+    world.runFor(seconds * SECOND);
   }
 
-  /// Runs a command through the first node, and lets the world run until it has its reply.
-  private RedisCaller.Answer call(String line) {
-    RedisCaller caller = connectors.values().iterator().next().get();
-    List<RedisCaller.Answer> answer = new ArrayList<>();
-    caller.host.loop().post(() -> caller.host.steps().start(() -> caller.call(line), answer::add));
-    world.runUntil(() -> !answer.isEmpty(), world.nowNanos() + 30 * SECOND);
+  private boolean await(int seconds, BooleanSupplier condition) {
+    for (int left = seconds; left > 0 && !condition.getAsBoolean(); left--) {
+      world.runFor(SECOND);
+    }
+    return condition.getAsBoolean();
+  }
+
+  private void loseReplica() {
+    SimulatedMachine victim = cluster.machines().get(random.below(3));
+    runPhase(Phase.STALLED, random.below(2));
+    victim.supervise(false);
+    victim.kill();
+    runPhase(Phase.STALLED, 12);
+    runPhase(Phase.DETACHED, 10);
+    victim.supervise(true);
+    victim.restart();
+  }
+
+  private @Nullable SimulatedMachine executorMachine() {
+    List<RedisCaller> alive = load.connect().stream().filter(it -> it.host.isAlive()).toList();
+    RedisService.Address master =
+        alive.isEmpty() ? null : alive.get(random.below(alive.size())).service.master(TABLE);
+    SimulatedMachine machine = master == null ? null : world.node(master.node());
+    return machine != null && machine.isRunning() ? machine : null;
+  }
+
+  /// Runs work on a connection to the first node, and lets the world run until it ends.
+  private <T> T onNode(Function<RedisCaller, T> work) {
+    RedisCaller caller = load.connect().getFirst();
+    List<T> result = new ArrayList<>();
+    caller.host.loop().post(() -> caller.host.steps().start(() -> work.apply(caller), result::add));
     Invariant.check(
-        !answer.isEmpty() && !answer.getFirst().isError(),
-        "a healed cluster answers: %s %s",
-        line,
-        answer);
-    return answer.getFirst();
+        world.runUntil(() -> !result.isEmpty(), world.nowNanos() + 30 * SECOND),
+        "a healed cluster responds");
+    return result.getFirst();
+  }
+
+  private RedisCaller.Answer call(String line) {
+    RedisCaller.Answer answer = onNode(caller -> caller.call(line));
+    Invariant.check(!answer.isError(), "a healed cluster responds: %s %s", line, answer);
+    return answer;
   }
 
   private void check(ProgramClient admin) {
-    queues.check(this::call);
-    channels.check(call("get published").number());
-    phase = Phase.CLEANING;
-    call("keys *").strings().forEach(key -> call("del " + key));
+    var _ = await(20, () -> load.queues.isDelivered() && load.queues.isDrained(this::call));
+    load.queues.check(this::call);
+    runPhase(Phase.CHECKING, 1);
+    load.channels.check(call("get published").number());
+    onNode(
+        caller -> {
+          load.checkModels(caller);
+          return true;
+        });
     Call scan =
         new Call.Scan(
             TABLE, new ScanRange.All(), PageRequest.first(10), ReadTerms.within(10 * SECOND));
-    for (int seconds = 0; ; seconds += 5) {
-      world.runFor(5 * SECOND);
-      Reply left = admin.await(scan);
-      if (left instanceof Reply.Page page && page.rows().isEmpty()) {
-        return;
-      }
-      Invariant.check(seconds < 120, "deleted keys leave no items behind: %s", left);
-    }
+    call(("del missing " + String.join(" ", call("keys *").strings())).strip());
+    boolean isEmpty =
+        await(120, () -> admin.await(scan) instanceof Reply.Page page && page.rows().isEmpty());
+    Invariant.check(isEmpty, "deleted keys leave no items behind: %s", admin.await(scan));
   }
 }

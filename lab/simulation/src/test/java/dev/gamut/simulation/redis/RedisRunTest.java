@@ -5,37 +5,29 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
+import dev.gamut.simulation.cluster.RunReport;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.NetworkPartition;
-import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/// The Redis executor under simulated faults. `-Dredis.seeds=FIRST-LAST` selects other seeds.
+/// The Redis executor under simulated faults.
 @Tag("slow")
 final class RedisRunTest {
-  static LongStream seeds() {
-    List<String> range = List.of(System.getProperty("redis.seeds", "1-12").split("-", -1));
-    return LongStream.rangeClosed(
-        Long.parseLong(range.getFirst()), Long.parseLong(range.getLast()));
-  }
-
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void theGuaranteesHoldUnderFaults(long seed) {
-    assertTrue(RedisRun.run(seed).steps() > 1_000, "the clients make progress");
-  }
-
   @Test
-  void withoutFaultsNoJobIsDeliveredTwiceAndASeedReplays() {
-    RedisRun.Report report = RedisRun.run(3, FaultMix.quiet());
-    assertEquals(0, report.redeliveries());
-    assertEquals(report, RedisRun.run(3, FaultMix.quiet()));
+  void aSeedReplays() {
+    RunReport report = run(3, FaultMix.quiet());
+    assertTrue(report.succeeded() > 200, "the clients make progress");
+    assertEquals(report.traceHash(), run(3, FaultMix.quiet()).traceHash());
+  }
+
+  private static RunReport run(long seed, FaultMix mix) {
+    RunReport report = new RedisRun(seed, mix, 60).run();
+    assertTrue(report.passed(), report.failure());
+    return report;
   }
 
   @ParameterizedTest
@@ -47,7 +39,7 @@ final class RedisRunTest {
     "ABANDON_REDIS_COMMIT, a large batch is atomic|a collection is damaged",
     "SKIP_REDIS_READ_CHECK, the shared counter is linearizable",
     "TRUST_REDIS_CACHE, the shared counter is linearizable",
-    "REORDER_REDIS_PIPELINE, in order|reordered|keeps its acknowledged"
+    "REORDER_REDIS_PIPELINE, in order|reordered|match the model"
   })
   void bugsAreDetected(Defect bug, String check) {
     FaultMix mix =
@@ -56,7 +48,7 @@ final class RedisRunTest {
             .with(FaultKind.POWER_LOST_BY_LEADER, 10)
             .with(FaultKind.LEADER_PAUSED, 8)
             .with(FaultKind.LINK_SLOW, 12);
-    assertDetected(bug, check, 40, seed -> RedisRun.run(seed, mix));
+    assertDetected(bug, check, 40, seed -> run(seed, mix));
   }
 
   /// Random faults rarely strike between the commit of a command and its reply.

@@ -1,0 +1,163 @@
+package dev.gamut.simulation.redis;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.RandomSource;
+import dev.gamut.redis.command.CommandTable;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.protocol.Resp;
+import dev.gamut.simulation.redis.RedisCaller.Answer;
+import dev.gamut.simulation.redis.model.CommandGenerator;
+import dev.gamut.simulation.redis.model.ModelDatabase;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Keys of one database that only one client uses, and their model. It outlives the client's node.
+final class OwnKeys {
+  /// A gateway sends the commands that list keys to an executor only within a transaction. A pop
+  /// outside of one may be undone later, which [Queues] checks.
+  private static final Pattern IN_TRANSACTION =
+      Pattern.compile("keys|scan|dbsize|randomkey|script|b.m?pop(min|max)?");
+
+  final String table;
+  final boolean hasExecutor;
+  final ModelDatabase model;
+  final CommandGenerator generator;
+
+  /// The jobs that may have been executed, in order.
+  private final List<Job> inDoubt = new ArrayList<>();
+
+  private final ArrayDeque<List<String>> history = new ArrayDeque<>();
+
+  OwnKeys(String table, boolean hasExecutor, String prefix, RandomSource random, long nowMillis) {
+    this.table = table;
+    this.hasExecutor = hasExecutor;
+    this.model = new ModelDatabase(nowMillis);
+    this.generator = new CommandGenerator(random, model, prefix, hasExecutor);
+  }
+
+  boolean isInDoubt() {
+    return !inDoubt.isEmpty();
+  }
+
+  List<Job.Command> nextCommands(CommandTable known, int count, boolean mayWrite) {
+    List<Job.Command> commands = new ArrayList<>();
+    while (commands.size() < count) {
+      List<String> words = generator.next(mayWrite);
+      String script = CommandGenerator.scriptOf(words);
+      if (script != null) {
+        var _ = known.scripts().load(Bytes.utf8(script));
+      }
+      commands.add(RedisCaller.command(known, words));
+    }
+    return commands;
+  }
+
+  static Job jobOf(List<Job.Command> commands) {
+    Job.Command first = commands.getFirst();
+    return commands.size() == 1 && !IN_TRANSACTION.matcher(first.command().name()).matches()
+        ? first
+        : new Job.Transaction(List.of(), commands);
+  }
+
+  /// Runs a pipeline, and compares its replies with the model.
+  List<Answer> run(RedisCaller caller, List<Job> jobs) {
+    inDoubt.addAll(jobs);
+    List<Answer> answers = caller.submit(table, jobs);
+    inDoubt.clear();
+    for (int i = 0; i < jobs.size(); i++) {
+      Job job = jobs.get(i);
+      Answer answer = answers.get(i);
+      boolean isAborted =
+          job instanceof Job.Transaction all
+              && !all.watched().isEmpty()
+              && answer.reply() instanceof Resp.Nil;
+      if (answer.isUnknown()) {
+        inDoubt.add(job);
+      } else if (!answer.isFailure() && !isAborted) {
+        compare(job, answer);
+      }
+    }
+    return answers;
+  }
+
+  void compare(Job job, Answer answer) {
+    job.commands().forEach(it -> history.add(words(it)));
+    requireNone(difference(job, answer));
+  }
+
+  Job dump(CommandTable known) {
+    return jobOf(
+        generator.keys().stream()
+            .flatMap(key -> generator.dump(key).stream())
+            .map(it -> RedisCaller.command(known, it))
+            .toList());
+  }
+
+  private @Nullable String difference(Job job, Answer answer) {
+    List<Resp> replies = job instanceof Job.Command ? List.of(answer.reply()) : answer.parts();
+    String difference = replies.size() == job.commands().size() ? null : "EXEC returned " + answer;
+    for (int i = 0; i < replies.size() && difference == null; i++) {
+      difference = model.apply(words(job.commands().get(i)), replies.get(i));
+    }
+    return difference;
+  }
+
+  void requireNone(@Nullable String difference) {
+    while (history.size() > 20) {
+      history.removeFirst();
+    }
+    Invariant.check(
+        difference == null,
+        "acknowledged commands match the model: in %s, %s; commands, last first: %s",
+        table,
+        String.valueOf(difference),
+        history.reversed());
+  }
+
+  private static List<String> words(Job.Command command) {
+    return command.words().stream()
+        .map(it -> new String(it.toByteArray(), StandardCharsets.ISO_8859_1))
+        .toList();
+  }
+
+  /// Reads all keys, which must reflect a prefix of the jobs in doubt. Returns false if the read
+  /// fails. If there are such jobs, the keys must not be used again, because they may still run.
+  boolean verify(RedisCaller caller) {
+    Job dump = dump(caller.commands);
+    Answer answer = caller.submit(table, dump);
+    if (answer.isFailure()) {
+      return false;
+    }
+    String difference = difference(dump, answer);
+    for (int i = 0; i < inDoubt.size() && difference != null; i++) {
+      inDoubt.get(i).commands().forEach(it -> model.applyUnobserved(words(it)));
+      difference = model.isUndetermined() ? null : difference(dump, answer);
+    }
+    requireNone(difference);
+    return true;
+  }
+
+  /// Follows the cursor of a scan, and checks all pages as one.
+  void scan(RedisCaller caller) {
+    List<String> first = generator.nextScan();
+    List<String> next = new ArrayList<>(first);
+    List<Resp> found = new ArrayList<>();
+    do {
+      Answer answer =
+          caller.submit(
+              table,
+              new Job.Transaction(List.of(), List.of(RedisCaller.command(caller.commands, next))));
+      if (answer.isFailure() || !(answer.parts().getFirst() instanceof Resp.Aggregate page)) {
+        return;
+      }
+      found.addAll(((Resp.Aggregate) page.parts().getLast()).parts());
+      next.set(first.indexOf("0"), answer.strings().getFirst());
+    } while (!next.equals(first));
+    requireNone(model.apply(first, Resp.array(Resp.text("0"), Resp.array(found))));
+  }
+}

@@ -1,0 +1,133 @@
+package dev.gamut.simulation.redis;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.base.RandomSource;
+import dev.gamut.simulation.redis.Progress.Phase;
+import dev.gamut.simulation.world.SimulatedWorld;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/// The clients of a [RedisRun]. Every node has a [ModelClient], and the seed selects the others.
+final class RedisLoad {
+  final Progress progress = new Progress();
+  final Queues queues;
+  final Channels channels = new Channels();
+
+  private final SimulatedWorld world;
+  private final RandomSource random;
+  private final boolean isPartitioned;
+  private final boolean hasQueues;
+  private final long pauseMillis;
+  private final List<Function<RedisCaller, Runnable>> workloads = new ArrayList<>();
+  private final Map<NodeId, SimulatedTableClient> nodes = new TreeMap<>();
+  private final Map<NodeId, ModelClient> models = new TreeMap<>();
+  private final List<RedisCaller> busy = new ArrayList<>();
+  private long lastId;
+
+  /// @param isPartitioned whether the second database has no executor
+  /// @param pauseMillis the longest pause of a model client; the others together are as active
+  RedisLoad(SimulatedWorld world, boolean isPartitioned, long pauseMillis) {
+    this.pauseMillis = pauseMillis;
+    this.world = world;
+    this.random = world.entropy("redis load");
+    this.isPartitioned = isPartitioned;
+    this.queues = new Queues(random.chance(0.4));
+    Counters counters = new Counters();
+    Claims claims = new Claims();
+    hasQueues = select(List.of(it -> () -> queues.produce(it)));
+    select(List.of(counters::pipelined, it -> () -> counters.observe(it)));
+    select(List.of(it -> () -> counters.share(it)));
+    select(List.of(it -> () -> counters.batch(it)));
+    select(List.of(it -> () -> channels.publish(it), channels::subscriber));
+    select(List.of(it -> () -> claims.compete(it)));
+    select(List.of(it -> () -> NativeWrites.race(it)));
+    select(List.of(it -> () -> Expirations.expire(it, () -> world.nowNanos() / 1_000_000)));
+  }
+
+  private boolean select(List<Function<RedisCaller, Runnable>> clients) {
+    return random.chance(0.4) && workloads.addAll(clients);
+  }
+
+  /// Starts the clients of a new process.
+  void start(SimulatedTableClient node) {
+    NodeId self = node.host().self();
+    nodes.put(self, node);
+    long now = node.host().wallMillis();
+    ModelClient model =
+        models.computeIfAbsent(
+            self,
+            _ ->
+                new ModelClient(
+                    random,
+                    table ->
+                        new OwnKeys(
+                            table,
+                            !isPartitioned || table.equals(RedisRun.TABLE),
+                            ++lastId + ":",
+                            random,
+                            now)));
+    repeat(node, it -> () -> model.step(it), Phase.FAULTS, pauseMillis);
+    workloads.forEach(
+        workload -> repeat(node, workload, Phase.FAULTS, pauseMillis * workloads.size()));
+    if (hasQueues) {
+      repeat(node, it -> () -> queues.move(it, timeout()), Phase.DRAINING, 200);
+      repeat(node, it -> () -> queues.pop(it, timeout()), Phase.DRAINING, 200);
+      repeat(node, it -> () -> queues.consume(it), Phase.DRAINING, 200);
+    }
+  }
+
+  /// Workers often wait without a timeout, so that a missed wake-up leaves jobs behind.
+  private String timeout() {
+    return random.chance(0.5) ? "0" : "0.05";
+  }
+
+  private void repeat(
+      SimulatedTableClient node,
+      Function<RedisCaller, Runnable> workload,
+      Phase last,
+      long maxMillis) {
+    RedisCaller caller = new RedisCaller(node, progress, ++lastId);
+    Runnable step = workload.apply(caller);
+    if (last == Phase.FAULTS) {
+      busy.add(caller);
+    }
+    caller
+        .host
+        .steps()
+        .start(
+            () -> {
+              while (progress.phase.compareTo(last) <= 0) {
+                if (progress.phase != Phase.STARTING) {
+                  step.run();
+                }
+                long millis =
+                    caller.entropy.between(1, maxMillis) * (progress.isReadOnly() ? 3 : 1);
+                // Clients often resume together, so that even a light load forms groups and races.
+                millis +=
+                    caller.entropy.chance(0.7)
+                        ? Math.floorMod(-world.nowNanos() / 1_000_000 - millis, pauseMillis / 2)
+                        : 0;
+                caller.sleep(millis * 1_000_000);
+              }
+              return caller;
+            },
+            busy::remove);
+  }
+
+  /// Returns whether all clients but the workers of the queues have stopped.
+  boolean isIdle() {
+    return busy.stream().noneMatch(it -> it.host.isAlive());
+  }
+
+  /// Opens a connection to each node.
+  List<RedisCaller> connect() {
+    return nodes.values().stream().map(node -> new RedisCaller(node, progress, ++lastId)).toList();
+  }
+
+  void checkModels(RedisCaller caller) {
+    models.values().forEach(it -> it.check(caller));
+  }
+}
