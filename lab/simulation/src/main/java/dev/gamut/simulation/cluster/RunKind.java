@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import dev.gamut.simulation.contract.ContractSimulation;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
+import dev.gamut.simulation.redis.RedisRun;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -13,7 +14,10 @@ public enum RunKind {
   /// Workloads and operators under every fault, with the protocol invariants.
   CLUSTER(8),
   /// The contract test, with renames, restores, upgrades and distant sites.
-  CONTRACT(8);
+  CONTRACT(8),
+
+  /// Every Redis command against a model, and concurrent Redis clients.
+  REDIS(2);
 
   private final int weight;
 
@@ -38,6 +42,7 @@ public enum RunKind {
     return switch (this) {
       case CLUSTER -> new ClusterRun(seed, strategies, faults);
       case CONTRACT -> new ContractSimulation(seed);
+      case REDIS -> new RedisRun(seed);
     };
   }
 }
