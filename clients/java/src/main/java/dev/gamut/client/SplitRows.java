@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ViewAddress;
@@ -13,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 /// Iterates over the rows of a [SnapshotSplit].
 final class SplitRows extends PagedItems<Row> {
   /// Nodes do not know where a split ends, so pages start small and grow.
-  private static final int FIRST_PAGE_COUNT = 16;
+  private static final Limit FIRST_PAGE_COUNT = new Limit("client.split-first-rows", 16, 1, 3);
 
   private final ClientSnapshotCalls client;
   private final SnapshotSplit split;
   private final Omissions omissions = new Omissions();
   private @Nullable RowPages pages;
-  private int pageCount = FIRST_PAGE_COUNT;
+  private int pageCount = FIRST_PAGE_COUNT.getInt();
   private boolean isAtEnd;
 
   SplitRows(ClientSnapshotCalls client, SnapshotSplit split) {

@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.base.Buggify.RarePath;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class TransactionLoop {
   /// What a try may need at the most: one that met a failing node says nothing of the next.
   private static final long TRY_NANOS_MAX = 500_000_000;
+  private static final RarePath RERUN = new RarePath("client.transaction-rerun");
 
   private final Gamut gamut;
   private final long endNanos;
@@ -47,7 +49,7 @@ final class TransactionLoop {
         try {
           T result = body.apply(transaction);
           // Those that run again come first.
-          boolean isLate = entry == null && transaction.writes() && queue.wants(transaction.keys());
+          boolean isLate = entry == null && transaction.writes() && (queue.wants(transaction.keys()) || RERUN.isTaken());
           if (!isLate && transaction.commit()) {
             return result;
           }

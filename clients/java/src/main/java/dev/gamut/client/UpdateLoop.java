@@ -1,5 +1,6 @@
 package dev.gamut.client;
 
+import dev.gamut.base.Buggify.RarePath;
 import com.google.errorprone.annotations.CheckReturnValue;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class UpdateLoop {
   /// The longest wait for replicas that an update can do without.
   private static final Duration OPTIONAL_WAIT_MAX = Duration.ofSeconds(4);
+  private static final RarePath CONFLICT = new RarePath("client.update-conflict");
 
   private final Table table;
   private final Key key;
@@ -143,7 +145,7 @@ final class UpdateLoop {
 
   private boolean isReplaced(TableAttempt attempt, ReadResult found, Value value) {
     WriteOptions unchanged = WriteOptions.ifVersion(found.version()).within(left());
-    return Replacement.putIf(attempt, key, value, unchanged);
+    return !CONFLICT.isTaken() && Replacement.putIf(attempt, key, value, unchanged);
   }
 
   /// Makes one value of siblings, and returns what is there then.

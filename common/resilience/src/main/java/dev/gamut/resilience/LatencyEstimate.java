@@ -1,5 +1,6 @@
 package dev.gamut.resilience;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Invariant;
 
 /// How long a call takes at a quantile, such as the 95th percentile, learned from one call after
@@ -9,7 +10,7 @@ import dev.gamut.base.Invariant;
 /// Not for two threads.
 public final class LatencyEstimate {
   private static final double STEP = 0.05;
-  private static final int CALLS_MIN = 20;
+  private static final Limit CALLS_MIN = new Limit("rpc.latency-samples", 20, 1, 3);
 
   private final double raise;
   private final double lower;
@@ -24,7 +25,7 @@ public final class LatencyEstimate {
   }
 
   public void add(long tookNanos) {
-    if (calls < CALLS_MIN) {
+    if (!isKnown()) {
       calls++;
       nanos = Math.max(nanos, (double) tookNanos);
     } else {
@@ -34,7 +35,7 @@ public final class LatencyEstimate {
 
   /// Whether enough calls were made to say anything.
   public boolean isKnown() {
-    return calls == CALLS_MIN;
+    return CALLS_MIN.isReachedBy(calls);
   }
 
   public long nanos() {

@@ -1,5 +1,6 @@
 package dev.gamut.resilience;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Invariant;
 import java.util.HashMap;
 import java.util.Map;
@@ -15,7 +16,7 @@ public final class SharedCapacity<K> {
   private static final long TIMES_FREE = 4;
 
   /// Those who hold nothing are forgotten when there are so many.
-  private static final int SHARES_MAX = 1_024;
+  private static final Limit SHARES_MAX = new Limit("rpc.capacity-shares", 1_024, 1, 3);
 
   private final long capacity;
 
@@ -59,7 +60,7 @@ public final class SharedCapacity<K> {
     used += size;
     Share share = shares.get(who);
     if (share == null) {
-      if (shares.size() >= SHARES_MAX) {
+      if (SHARES_MAX.isReachedBy(shares.size())) {
         shares.values().removeIf(each -> each.used == 0);
       }
       share = new Share();

@@ -1,5 +1,6 @@
 package dev.gamut.channel;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.resilience.CircuitBreaker;
 
 /// How a node is, seen from the end of a channel: whether it can be connected to, whether anything
@@ -7,6 +8,7 @@ import dev.gamut.resilience.CircuitBreaker;
 final class NodeHealth {
   private static final long HEARD = Long.MAX_VALUE;
   private static final int SMOOTHING = 8;
+  private static final RarePath BREAKER_OPENS = new RarePath("rpc.breaker-opens");
 
   private final RequestChannels channels;
   private final ChannelConfig config;
@@ -137,6 +139,7 @@ final class NodeHealth {
     if (request.isQuick()) {
       roundTrip.add(nowNanos - request.sentAtNanos(), nowNanos);
       breaker.answered(request.sentAtNanos(), nowNanos);
+if (toldState == CircuitBreaker.State.CLOSED && BREAKER_OPENS.isTaken()) {breaker.open(nowNanos);}
       long latency = nowNanos - request.sentAtNanos();
       if (latencyNanos == 0) {
         latencyNanos = latency;

@@ -1,5 +1,6 @@
 package dev.gamut.channel;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// See `docs/internals/formats/frames.md` and `docs/internals/decisions/0041-circuit-breakers.md`.
 public final class RequestChannel {
   /// A frame is sent when it has grown to this, so that neither side needs larger buffers.
-  private static final int FRAME_SIZE_MAX = 256 << 10;
+  private static final Limit FRAME_SIZE_MAX = new Limit("rpc.frame-bytes", 256 << 10, 1, 300);
 
   private final RequestChannels channels;
   private final ChannelConfig config;
@@ -292,7 +293,7 @@ public final class RequestChannel {
       SendTime.write(batch, current.clock.at(nowNanos));
     }
     request.write(batch, request.id(), nowNanos);
-    if (batch.sizeBytes() >= FRAME_SIZE_MAX) {
+    if (FRAME_SIZE_MAX.isReachedBy(batch.sizeBytes())) {
       connection.send(batch.take());
     }
     return true;

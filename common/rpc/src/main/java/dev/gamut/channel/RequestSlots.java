@@ -1,5 +1,6 @@
 package dev.gamut.channel;
 
+import dev.gamut.base.Buggify.Limit;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -10,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// its slot. Ids rise, and one whose slot is still taken by a slow request is skipped, so finding
 /// an answer's request needs no hashing and no boxing.
 final class RequestSlots {
-  private @Nullable ChannelRequest[] slots = new ChannelRequest[64];
+  private static final Limit INITIAL_BITS = new Limit("rpc.slot-bits", 6, 0, 2);
+
+  private @Nullable ChannelRequest[] slots = new ChannelRequest[1 << INITIAL_BITS.getInt()];
   private int count;
   private long nextId = 1;
 

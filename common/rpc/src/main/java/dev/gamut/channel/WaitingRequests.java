@@ -1,5 +1,7 @@
 package dev.gamut.channel;
 
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.TableId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,7 +16,8 @@ import java.util.Map;
 /// came and there are no lines.
 final class WaitingRequests {
   /// Bytes that leave a line before it is the next one's turn.
-  private static final long TURN_SIZE = 16 << 10;
+  private static final Limit TURN_SIZE = new Limit("rpc.turn-bytes", 16 << 10, 1, 200);
+  private static final RarePath NO_ROOM = new RarePath("rpc.no-room");
 
   private final ArrayDeque<ChannelRequest> arrived = new ArrayDeque<>();
   private final Map<TableId, ArrayDeque<ChannelRequest>> lines = new LinkedHashMap<>();
@@ -43,7 +46,7 @@ final class WaitingRequests {
   /// Sends as many as there is room for.
   void send(Sender sender) {
     for (ChannelRequest next = arrived.poll(); next != null; next = arrived.poll()) {
-      if (next.isWaiting() && !sender.trySend(next)) {
+      if (next.isWaiting() && (NO_ROOM.isTaken() || !sender.trySend(next))) {
         line(next);
         arrived.forEach(this::line);
         arrived.clear();
@@ -67,7 +70,7 @@ final class WaitingRequests {
     long sent = 0;
     boolean moved = false;
     for (ChannelRequest next = line.poll(); next != null; next = line.poll()) {
-      if (next.isWaiting() && (sent >= TURN_SIZE || !sender.trySend(next))) {
+      if (next.isWaiting() && (TURN_SIZE.isReachedBy(sent) || !sender.trySend(next))) {
         line.addFirst(next);
         return moved;
       }

@@ -1,5 +1,6 @@
 package dev.gamut.client.core;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionGaps;
@@ -13,8 +14,8 @@ final class CausalPastCodec {
   /// the session's own past.
   private static final long ALL_MARKS = SessionMarks.FIRST_GAPS_ORIGIN + SessionGaps.WORDS;
 
-  private static final int OWN_DOTS_MAX = 8;
-  private static final int INHERITED_DOTS_MAX = 16;
+  private static final Limit OWN_DOTS_MAX = new Limit("client.causal-own-dots", 8, 0, 2);
+  private static final Limit INHERITED_DOTS_MAX = new Limit("client.causal-inherited-dots", 16, 0, 2);
 
   private CausalPastCodec() {}
 
@@ -23,7 +24,7 @@ final class CausalPastCodec {
       return SessionMark.NONE;
     }
     SessionMark own = past.own();
-    boolean usesMarks = own.dots().size() > OWN_DOTS_MAX;
+    boolean usesMarks = OWN_DOTS_MAX.isExceededBy(own.dots().size());
     if (usesMarks) {
       SessionMark marked = join(marks);
       own = own.filter(dot -> dot.sequence() > marked.sequenceOf(dot.origin()));
@@ -42,8 +43,8 @@ final class CausalPastCodec {
             new CausalPast(hasOverflowed ? CausalPast.UNKNOWN : join(marks), SessionMark.NONE));
   }
 
-  private static SessionMark limit(SessionMark mark, int dotsMax) {
-    return mark.dots().size() > dotsMax ? CausalPast.UNKNOWN : mark;
+  private static SessionMark limit(SessionMark mark, Limit dotsMax) {
+    return dotsMax.isExceededBy(mark.dots().size()) ? CausalPast.UNKNOWN : mark;
   }
 
   private static SessionMark join(Map<PartitionId, SessionMark> marks) {

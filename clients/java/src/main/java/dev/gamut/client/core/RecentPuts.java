@@ -1,5 +1,6 @@
 package dev.gamut.client.core;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -20,7 +21,7 @@ final class RecentPuts {
   /// Follows the origins of [CausalPastCodec].
   static final long FIRST_ORIGIN = 3L << 61;
 
-  private static final int COUNT_MAX = 16;
+  private static final Limit COUNT_MAX = new Limit("client.session-puts", 16, 1, 4);
   private static final int CLIENT_BITS = 56;
   private static final int HASH_BITS = 10;
   private static final int DOT_BYTES_MAX = 18;
@@ -34,7 +35,7 @@ final class RecentPuts {
   void add(TableId table, Bytes encodedKey, WriteName name) {
     if (!NameDots.of(name).isEmpty() && name.sequence() <= Long.MAX_VALUE >> HASH_BITS) {
       puts.addFirst(new Put(name, hash(table, encodedKey)));
-      if (puts.size() > COUNT_MAX) {
+      if (COUNT_MAX.isExceededBy(puts.size())) {
         puts.removeLast();
       }
     }
@@ -79,7 +80,7 @@ final class RecentPuts {
   void load(SessionMark ofCatalog) {
     puts.clear();
     for (Dot dot : ofCatalog.dots()) {
-      if (dot.origin() >= FIRST_ORIGIN && puts.size() < COUNT_MAX) {
+      if (dot.origin() >= FIRST_ORIGIN && !COUNT_MAX.isReachedBy(puts.size())) {
         WriteName name =
             new WriteName(lowBits(dot.origin(), CLIENT_BITS), dot.sequence() >> HASH_BITS);
         puts.addLast(new Put(name, lowBits(dot.sequence(), HASH_BITS)));

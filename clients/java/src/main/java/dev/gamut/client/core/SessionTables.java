@@ -1,5 +1,6 @@
 package dev.gamut.client.core;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Dot;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.SessionMark;
@@ -22,7 +23,7 @@ public record SessionTables(SessionMark generations, long unlisted, boolean isCo
   static final SessionTables NONE = new SessionTables(SessionMark.NONE, 0, true);
   static final SessionTables UNKNOWN = NONE.incomplete();
 
-  private static final int COUNT_MAX = 8;
+  private static final Limit COUNT_MAX = new Limit("client.session-tables", 8, 0, 1);
 
   /// These origins follow those that [SessionMarks] uses in the mark of the catalog.
   private static final long UNLISTED_ORIGIN = 3;
@@ -49,7 +50,7 @@ public record SessionTables(SessionMark generations, long unlisted, boolean isCo
   /// Adds a table. A full list drops the oldest generation, which most catalogs already contain.
   SessionTables with(Table table) {
     SessionMark all = generations.and(new Dot(origin(table.name()), generation(table)));
-    if (all.dots().size() <= COUNT_MAX) {
+    if (!COUNT_MAX.isExceededBy(all.dots().size())) {
       return new SessionTables(all, unlisted, isComplete);
     }
     List<Dot> listed = new ArrayList<>(all.dots());
@@ -73,7 +74,7 @@ public record SessionTables(SessionMark generations, long unlisted, boolean isCo
         ofCatalog.dots().stream()
             .filter(
                 dot -> dot.origin() >= FIRST_NAME_ORIGIN && dot.origin() < OriginFilter.FIRST_WORD)
-            .limit(COUNT_MAX)
+            .limit(COUNT_MAX.production())
             .toList();
     return new SessionTables(new SessionMark(listed), state / 2, state % 2 == 1);
   }

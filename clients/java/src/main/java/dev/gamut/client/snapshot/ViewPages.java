@@ -1,5 +1,6 @@
 package dev.gamut.client.snapshot;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.BackupCall;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a partition of a consensus, single-leader or local table from an open view.
 public final class ViewPages implements RowPages {
+  private static final RarePath SHORT_PAGE = new RarePath("client.view-short-page");
+
   private final SnapshotCalls client;
   private final Omissions omissions;
   private final String table;
@@ -38,9 +41,10 @@ public final class ViewPages implements RowPages {
   @Override
   public Reply.@Nullable Page next(int countMax) throws ViewLostException, InterruptedException {
     for (int failures = 1; from != null; failures++) {
-      Reply reply =
+      int bytes = SHORT_PAGE.isTaken() ? 1 : PAGE_BYTES;
+Reply reply =
           client.ask(
-              new BackupCall.ReadViewAt(view, from, countMax, PAGE_BYTES, client.timeoutNanos()));
+              new BackupCall.ReadViewAt(view, from, countMax, bytes, client.timeoutNanos()));
       ClusterSnapshot.checkReplaced(client, reply, table, tableId);
       if (reply instanceof Reply.Page page) {
         from = page.resume();

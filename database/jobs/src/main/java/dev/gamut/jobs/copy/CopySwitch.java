@@ -1,5 +1,6 @@
 package dev.gamut.jobs.copy;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
@@ -39,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// budget of the [Cutover] is used up, and the table continues to serve.
 final class CopySwitch {
   private static final long PAUSE_NANOS = 5_000_000;
+  private static final RarePath ABORT = new RarePath("jobs.cutover-abort");
+  private static final RarePath RESTART = new RarePath("jobs.copy-restart");
 
   private final CopyTurn copying;
   private final Surroundings surroundings;
@@ -305,7 +308,7 @@ final class CopySwitch {
         answers -> {
           HybridTime earliest =
               Collections.min(answers.stream().map(each -> each.state().at().time()).toList());
-          if (haveOtherItems(answers)) {
+          if (haveOtherItems(answers) || RESTART.isTaken()) {
             copying.restart();
           } else if (!hasAnnounced && !copying.keysToAnnounce().isEmpty()) {
             // Opening again is a later step, after which delayed announcements are rejected.
@@ -323,7 +326,7 @@ final class CopySwitch {
   /// The look at the catalog ends the turn if the copy has taken over.
   private void replace() {
     enter(Step.REPLACE);
-    if (Defect.NEVER_COMMIT_CUTOVER.isPlanted()) {
+    if (Defect.NEVER_COMMIT_CUTOVER.isPlanted() || ABORT.isTaken()) {
       requests.abort();
       return;
     }

@@ -1,5 +1,6 @@
 package dev.gamut.jobs.copy;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
@@ -66,7 +67,7 @@ final class CopyTurn implements Backfill.Target {
   /// Short: a question that a node still holds when the keys are locked keeps callers waiting.
   private static final long WAIT_NANOS = 80_000_000;
 
-  private static final long NOTE_NANOS = 1_000_000_000;
+  private static final Limit NOTE_NANOS = new Limit("jobs.checkpoint-nanos", 1_000_000_000, 0, 100_000_000);
 
   /// After an attempt that failed; twice as long after each further one, up to the greatest.
   private static final long RETRY_NANOS = 500_000_000;
@@ -120,7 +121,7 @@ final class CopyTurn implements Backfill.Target {
     this.leftOver = new LeftOverValues(turn, writer, worker.leftOver);
     this.conversion = new ItemConversion(worker.original.spec(), worker.copy.spec());
     this.notBeforeNanos = turn.surroundings().nowNanos();
-    this.notedNanos = notBeforeNanos - NOTE_NANOS;
+    this.notedNanos = notBeforeNanos - NOTE_NANOS.production();
   }
 
   void begin() {
@@ -293,7 +294,7 @@ final class CopyTurn implements Backfill.Target {
   @Override
   public void note(BuildProgress next, Runnable then) {
     progress = next;
-    if (turn.surroundings().nowNanos() - notedNanos < NOTE_NANOS) {
+    if (!NOTE_NANOS.isReachedBy(turn.surroundings().nowNanos() - notedNanos)) {
       then.run();
     } else {
       noteNow(then);

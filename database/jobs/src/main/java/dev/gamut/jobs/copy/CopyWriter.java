@@ -1,5 +1,6 @@
 package dev.gamut.jobs.copy;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyWriter {
   /// A replica has the items of one announcement in memory together.
   private static final int ANNOUNCED_COUNT_MAX = 64;
+  private static final RarePath SHORT_ENTRY = new RarePath("jobs.short-entry");
 
   private final Turn turn;
   private long step;
@@ -113,7 +115,7 @@ final class CopyWriter {
     long size = 0;
     for (T each : all) {
       size += sizeOf.applyAsInt(each);
-      if (entries.isEmpty() || size > turn.surroundings().entryBytes()) {
+      if (entries.isEmpty() || size > turn.surroundings().entryBytes() || SHORT_ENTRY.isTaken()) {
         entries.add(new ArrayList<>());
         size = sizeOf.applyAsInt(each);
       }

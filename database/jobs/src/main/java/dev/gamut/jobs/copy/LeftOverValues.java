@@ -1,5 +1,6 @@
 package dev.gamut.jobs.copy;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.client.core.Call;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// Keeps the values that a copy has no place for ([ItemConversion]) in the table for them, for as
 /// long as their keys hold them.
 final class LeftOverValues {
-  private static final int PAGE_COUNT = 1_000;
+  private static final Limit PAGE_COUNT = new Limit("jobs.left-over-rows", 1_000, 2, 8);
   private static final int PAGE_SIZE = 256 << 10;
 
   private final Turn turn;
@@ -57,7 +58,7 @@ final class LeftOverValues {
 
   private void load(Table of, Bytes from, Runnable then) {
     Call.OfTable scan =
-        new CopyCall.ScanStored(of.name(), from, 0, PAGE_COUNT, PAGE_SIZE, Turn.TIMEOUT_NANOS);
+        new CopyCall.ScanStored(of.name(), from, 0, PAGE_COUNT.getInt(), PAGE_SIZE, Turn.TIMEOUT_NANOS);
     turn.ask(
         turn.surroundings().client(),
         new TableBoundCall(of.id(), scan),

@@ -1,5 +1,7 @@
 package dev.gamut.jobs.index;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.client.core.Call;
@@ -32,6 +34,8 @@ final class IndexBuild implements Backfill.Target {
   private static final int PAGE_COUNT = 250;
 
   private static final int PAGE_SIZE = 256 << 10;
+  private static final RarePath REBUILD = new RarePath("jobs.index-rebuild");
+  private static final Limit FIRST_CLEARED_ROWS = new Limit("jobs.index-cleared-rows", PAGE_COUNT, 1, 3);
 
   private final IndexTurn turn;
   private final Backfill backfill;
@@ -118,7 +122,7 @@ final class IndexBuild implements Backfill.Target {
         new Call.Scan(
             turn.worker.rows.name(),
             new ScanRange.All(),
-            new PageRequest(PAGE_COUNT, PAGE_SIZE, resume),
+            new PageRequest(resume == null ? FIRST_CLEARED_ROWS.getInt() : PAGE_COUNT, PAGE_SIZE, resume),
             ReadTerms.within(Turn.TIMEOUT_NANOS));
     turn.askRows(
         scan,
@@ -184,8 +188,7 @@ final class IndexBuild implements Backfill.Target {
   @Override
   public void finished(BuildProgress progress) {
     if (end.kind() != ChangePosition.Kind.OF_TABLE) {
-      turn.turn.pause(() -> findEnd(() -> finished(progress)));
-    } else {
+      turn.turn.pause(() -> findEnd(() -> finished(progress))); } else if (REBUILD.isTaken()) {begin();} else {
       turn.recordBuild(progress.build(), end, () -> publish(progress));
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.jobs.index;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
@@ -46,7 +47,7 @@ final class IndexTurn {
   private static final long WAIT_NANOS = 500 * MILLI;
 
   /// While nothing changes the time up to which that is known is noted so often.
-  private static final long QUIET_NANOS = 5_000 * MILLI;
+  private static final Limit QUIET_NANOS = new Limit("jobs.index-quiet-nanos", 5_000 * MILLI, 0, 1_000_000_000);
 
   final IndexWorker worker;
   final Turn turn;
@@ -220,7 +221,7 @@ final class IndexTurn {
           // A session may wait for a position to which nothing has changed.
           boolean isDue =
               !changes.position().equals(noted)
-                  || surroundings().nowNanos() - notedNanos >= QUIET_NANOS;
+                  || QUIET_NANOS.isReachedBy(surroundings().nowNanos() - notedNanos);
           IndexState state = new IndexState(changes.position(), knownMillis);
           if (Defect.NOTE_INDEX_BEFORE_WRITTEN.isPlanted()) {
             note(state, () -> write(writes, this::follow));

@@ -1,5 +1,7 @@
 package dev.gamut.jobs.turn;
 
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
@@ -14,7 +16,8 @@ import java.util.function.BiConsumer;
 /// written again with those. How far it is gets noted, and another node goes on from there.
 public final class Backfill {
   /// A table that is written without a pause always has some more.
-  private static final int CHANGE_PAGES_MAX = 8;
+  private static final Limit CHANGE_PAGES_MAX = new Limit("jobs.change-pages", 8, 1, 2);
+  private static final RarePath HANDOVER = new RarePath("jobs.backfill-handover");
 
   private final Turn turn;
   private final TableReader reader;
@@ -118,8 +121,8 @@ public final class Backfill {
           target.follow(
               changes,
               () -> {
-                if (changes.isEmpty() || pages + 1 >= CHANGE_PAGES_MAX) {
-                  target.note(next, () -> copy(next));
+                if (changes.isEmpty() || CHANGE_PAGES_MAX.isReachedBy(pages + 1)) {
+                  target.note(next, HANDOVER.isTaken() ? turn::end : () -> copy(next));
                 } else {
                   follow(next, pages + 1);
                 }

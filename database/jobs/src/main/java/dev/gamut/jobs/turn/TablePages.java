@@ -1,5 +1,6 @@
 package dev.gamut.jobs.turn;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.PartitionBy;
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class TablePages {
   /// Partitions that are read at a time. It bounds the memory of a round, and its share of the
   /// cluster's capacity.
-  private static final int PARALLELISM = 4;
+  private static final Limit PARALLELISM = new Limit("jobs.parallel-partitions", 4, 1, 2);
 
   /// 1,000 means that the backfill is complete.
   private static final int PERMILLE_MAX = 999;
@@ -57,7 +58,7 @@ public final class TablePages {
     return (from, done) -> {
       List<Bytes> starts = new ArrayList<>(from.started());
       Bytes rest = from.isPartway() ? from.resume() : Bytes.EMPTY;
-      while (rest != null && starts.size() < PARALLELISM) {
+      while (rest != null && !PARALLELISM.isReachedBy(starts.size())) {
         starts.add(rest);
         rest = table.locate(rest).to();
       }

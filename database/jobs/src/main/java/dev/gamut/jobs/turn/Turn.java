@@ -1,5 +1,6 @@
 package dev.gamut.jobs.turn;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -20,6 +21,7 @@ public final class Turn {
   private static final long MILLI = 1_000_000;
   public static final long TIMEOUT_NANOS = 5_000 * MILLI;
   private static final long PAUSE_NANOS = 100 * MILLI;
+  private static final RarePath REPEATED_WRITE = new RarePath("jobs.repeated-write");
 
   private final Work work;
   private final Surroundings surroundings;
@@ -112,7 +114,8 @@ public final class Turn {
           }
           switch (reply) {
             case Reply.Written(Outcome.Unknown _, _) -> pause(() -> ask(client, call, done));
-            case Reply.Failed(Failure failure) ->
+            case Reply.Written _ when REPEATED_WRITE.isTaken() -> ask(client, call, done);
+case Reply.Failed(Failure failure) ->
                 fail(failure, () -> pause(() -> ask(client, call, done)));
             default -> done.accept(reply);
           }

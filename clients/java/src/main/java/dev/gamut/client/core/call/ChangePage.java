@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
@@ -28,6 +29,7 @@ final class ChangePage {
 
   /// What comes with each change, beside its values and its position.
   private static final int FIELDS_SIZE = 256;
+  private static final RarePath EARLY_END = new RarePath("client.feed-short-page");
 
   private final PartitionBy partitionBy;
   private final List<TableChange> changes = new ArrayList<>();
@@ -37,7 +39,7 @@ final class ChangePage {
 
   /// @param position before the first change
   ChangePage(PartitionBy partitionBy, ChangePosition position, int sizeMax) {
-    this.left = sizeMax;
+    this.left = EARLY_END.isTaken() ? 1 : sizeMax;
     this.partitionBy = partitionBy;
     this.position = position;
     this.positionSize = position.toString().length();

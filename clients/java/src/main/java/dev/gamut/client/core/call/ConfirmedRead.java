@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
@@ -50,7 +51,7 @@ final class ConfirmedRead {
   static final int WAIT = -1;
 
   private static final long POLL_NANOS = 50_000_000;
-  private static final long CATCH_UP_NANOS = 1_000_000_000;
+  private static final Limit CATCH_UP_NANOS = new Limit("client.feed-catch-up-nanos", 1_000_000_000, 0, 100_000_000);
   private static final String MOVED = "its replicas have changed";
 
   private final OperationDispatcher dispatcher;
@@ -210,7 +211,7 @@ final class ConfirmedRead {
       inEpoch(position.seen(), this::finishEmpty);
       return;
     }
-    boolean maySwitch = dispatcher.now() - startNanos >= CATCH_UP_NANOS;
+    boolean maySwitch = CATCH_UP_NANOS.isReachedBy(dispatcher.now() - startNanos);
     Optional<Map.Entry<NodeId, Frontier>> current =
         latest.entrySet().stream()
             .filter(

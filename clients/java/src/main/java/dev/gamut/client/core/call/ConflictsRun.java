@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
@@ -54,6 +55,7 @@ final class ConflictsRun {
 
   /// A node that is silent takes no more than this part of the time left.
   private static final int PATIENCE_PARTS = 4;
+  private static final RarePath SHORT_PAGE = new RarePath("client.conflicts-short-page");
 
   private final OperationDispatcher dispatcher;
   private final Catalog catalog;
@@ -224,7 +226,7 @@ final class ConflictsRun {
             found.size() < countMax
                 ? Math.min(countMax, Limits.PAGE_COUNT_MAX)
                 : Limits.PAGE_COUNT_MAX,
-            Math.clamp(room, PAGE_BYTES_MIN, PAGE_BYTES_MAX));
+            SHORT_PAGE.isTaken() ? 1 : Math.clamp(room, PAGE_BYTES_MIN, PAGE_BYTES_MAX));
     askNode(source.node, question, answer);
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
@@ -62,6 +63,7 @@ final class CutRun {
 
   private static final String CHANGED =
       "the table was created, dropped or replaced while the snapshot was taken";
+  private static final RarePath SLOW_LEADER = new RarePath("client.snapshot-slow-leader");
 
   private final OperationDispatcher dispatcher;
   private final Loop loop;
@@ -179,7 +181,7 @@ final class CutRun {
 
     @Nullable Reply run(boolean isLast) {
       awaitsHomes |= isLast;
-      if (!areNeededLed()) {
+      if (!areNeededLed() || SLOW_LEADER.isTaken()) {
         Reply statuses = noteStatuses(new BackupCall.ProbeMembers(timeLeft() / 4 + 1));
         if (needed().stream().anyMatch(each -> plan.outage(each.descriptor()) != null)) {
           // An outage ends the call, so slow nodes get more time.

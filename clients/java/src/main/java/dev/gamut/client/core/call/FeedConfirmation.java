@@ -1,12 +1,13 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.wire.Operation;
 
 /// Tracks whether a [ChangeReader] has confirmed the end of one partition's feed. The nearest
 /// replica serves most reads, and its empty page can also mean that it lags or is partitioned.
 final class FeedConfirmation {
   /// A partition that has had no changes for this long is confirmed even if others have some.
-  private static final long INTERVAL_NANOS = 5_000_000_000L;
+  private static final Limit INTERVAL_NANOS = new Limit("client.feed-confirmation-nanos", 5_000_000_000L, 500_000_000, 2_000_000_000);
 
   private long dueNanos = Long.MAX_VALUE;
   private boolean isConfirmed;
@@ -53,7 +54,7 @@ final class FeedConfirmation {
     boolean isCurrent = isConfirming || isFromNow;
     hasFoundChanges = isConfirming && !partition.isIdle;
     if (isCurrent || !partition.page.isEmpty() || dueNanos == Long.MAX_VALUE) {
-      dueNanos = nowNanos + INTERVAL_NANOS;
+      dueNanos = nowNanos + INTERVAL_NANOS.get();
     }
     if (isCurrent) {
       failure = "";

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
@@ -19,6 +20,7 @@ final class FollowedPartitions {
   private static final int PAGES_SIZE_MAX = 8 << 20;
   private static final int PAGE_SIZE_MIN = 16 << 10;
   private static final int PAGE_SIZE_MAX = 256 << 10;
+  private static final RarePath SHORT_READ = new RarePath("client.feed-short-read");
 
   private final List<FollowedPartition> partitions = new ArrayList<>();
 
@@ -54,7 +56,7 @@ final class FollowedPartitions {
 
   /// Returns how many bytes each partition may read ahead.
   int pageSizeMax() {
-    return Math.clamp(PAGES_SIZE_MAX / partitions.size(), PAGE_SIZE_MIN, PAGE_SIZE_MAX);
+    return SHORT_READ.isTaken() ? 1 : Math.clamp(PAGES_SIZE_MAX / partitions.size(), PAGE_SIZE_MIN, PAGE_SIZE_MAX);
   }
 
   void clear() {

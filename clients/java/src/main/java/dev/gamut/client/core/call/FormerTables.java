@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.ClusterVersion;
@@ -39,7 +40,7 @@ import java.util.List;
 final class FormerTables {
   static final Reply EXPIRED = new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null);
 
-  private static final int CACHED_COUNT_MAX = 1_024;
+  private static final Limit CACHED_COUNT_MAX = new Limit("client.former-table-cache", 1_024, 0, 2);
 
   /// With [#REPORT_ROUND_TRIPS], the time in which connected nodes report their numbers.
   private static final long REPORT_NANOS = 1_000_000_000;
@@ -158,7 +159,7 @@ final class FormerTables {
 
   private void remember(Writer writer, long sequence) {
     unusedFrom.merge(writer, sequence, Math::min);
-    if (unusedFrom.size() > CACHED_COUNT_MAX) {
+    if (CACHED_COUNT_MAX.isExceededBy(unusedFrom.size())) {
       unusedFrom.pollFirstEntry();
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
@@ -50,9 +51,9 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private static final long LEADER_WAIT_NANOS = 3_000_000_000L;
 
   /// Documents are read so many at once.
-  private static final int COUNT = 64;
+  private static final Limit COUNT = new Limit("client.index-rows", 64, 2, 4);
 
-  private static final int FIRST_COUNT = 16;
+  private static final Limit FIRST_COUNT = new Limit("client.index-first-documents", 16, 1, 2);
 
   private static final int ROWS_SIZE = 64 << 10;
 
@@ -319,7 +320,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   }
 
   private void scan(@Nullable Bytes resume) {
-    int count = Math.min(COUNT, query.page().countMax() - found.size());
+    int count = COUNT.cap(query.page().countMax() - found.size());
     PageRequest request = new PageRequest(count, ROWS_SIZE, resume);
     scanRows(
         range,
@@ -411,7 +412,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private int documentCount() {
     long used = query.page().sizeMax() - sizeLeft;
-    return used == 0 ? FIRST_COUNT : Math.clamp(sizeLeft * found.size() / used, 1, COUNT);
+    return used == 0 ? FIRST_COUNT.getInt() : Math.clamp(sizeLeft * found.size() / used, 1, COUNT.getInt());
   }
 
   private void take(Reply.Page page, int from, List<Reply.Row> documents) {

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
@@ -33,12 +35,13 @@ import org.jspecify.annotations.Nullable;
 /// Another node replaces a failed index worker only when its lease has expired. If the index stalls
 /// or is slow to catch up, the query therefore reads the missing changes from the table's feed.
 final class IndexBacklog {
-  private static final long STALL_NANOS = 500_000_000;
+  private static final Limit STALL_NANOS = new Limit("client.index-stall-nanos", 500_000_000, 0, 10_000_000);
   private static final int WAIT_MILLIS = 500;
   private static final int PAGE_BYTES = 256 << 10;
 
   /// How long the query waits for an advancing index, and then reads before it checks it again.
   private static final long ROUND_NANOS = 2_000_000_000;
+  private static final RarePath SHORT_PAGE = new RarePath("client.index-short-backlog");
 
   private final BiConsumer<Call.OfTable, Consumer<Reply>> client;
   private final Table table;
@@ -113,7 +116,7 @@ final class IndexBacklog {
     ChangePosition position = requireNonNull(state.position());
     if (!position.equals(indexed)) {
       // A distant query has no time to read the state twice.
-      readAtNanos = Math.min(ROUND_NANOS, (indexed == null ? 0 : waitedNanos) + STALL_NANOS);
+      readAtNanos = Math.min(ROUND_NANOS, (indexed == null ? 0 : waitedNanos) + STALL_NANOS.get());
       indexed = position;
     }
     boolean isIncluded = state.includes(needed);
@@ -145,7 +148,7 @@ final class IndexBacklog {
       return;
     }
     client.accept(
-        page(partition, after, PAGE_BYTES, WAIT_MILLIS),
+        page(partition, after, SHORT_PAGE.isTaken() ? 1 : PAGE_BYTES, WAIT_MILLIS),
         reply -> {
           try {
             if (reply instanceof Reply.PartitionChanges page && !page.isGone()) {

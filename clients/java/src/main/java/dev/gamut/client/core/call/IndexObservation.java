@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.ClusterVersion;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Relates what a session has observed of a table to what its global index reflects.
 final class IndexObservation {
   /// More partitions would overflow the session's token.
-  private static final int PARTITIONS_MAX = 64;
+  private static final Limit PARTITIONS_MAX = new Limit("client.index-session-partitions", 64, 0, 2);
 
   private IndexObservation() {}
 
@@ -35,7 +36,7 @@ final class IndexObservation {
     return session != null
         && session.isSession()
         && !terms.level().equals(Level.eventual())
-        && table.partitions().size() <= PARTITIONS_MAX
+        && !PARTITIONS_MAX.isExceededBy(table.partitions().size())
         && view != null
         && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -24,12 +26,13 @@ import org.jspecify.annotations.Nullable;
 /// Gathers one page of a query: any partition may have some of the items, so all are asked, some at
 /// once, and what they find is merged in the order of the index.
 final class QueryRun {
-  private static final int WIDTH = 16;
+  private static final Limit WIDTH = new Limit("client.query-width", 16, 1, 3);
 
   /// What a partition is asked for at least: most pages need a little of each.
   private static final int SIZE_MIN = 4 << 10;
 
-  private static final int COUNT_MIN = 16;
+  private static final Limit COUNT_MIN = new Limit("client.query-rows-min", 16, 1, 2);
+  private static final RarePath SHORT_READ = new RarePath("client.query-short-read");
 
   private final OperationDispatcher dispatcher;
   private final QueryPlan plan;
@@ -140,7 +143,7 @@ final class QueryRun {
     for (Part part : parts) {
       if (part.isWanted() && !isFull()) {
         isAnyWanted = true;
-        if (part.pending == null && asking < WIDTH && !isDone) {
+        if (part.pending == null && !WIDTH.isReachedBy(asking) && !isDone) {
           ask(part);
         }
       }
@@ -150,8 +153,8 @@ final class QueryRun {
 
   private void ask(Part part) {
     int left = Math.min(countMax - rows.size(), Limits.PAGE_COUNT_MAX);
-    int size = Math.max(SIZE_MIN, 2 * sizeMax / parts.size());
-    int count = Math.min(left, Math.max(COUNT_MIN, 2 * left / parts.size()));
+    int size = SHORT_READ.isTaken() ? 1 : Math.max(SIZE_MIN, 2 * sizeMax / parts.size());
+    int count = Math.min(left, Math.max(COUNT_MIN.getInt(), 2 * left / parts.size()));
     Operation.Query query =
         new Operation.Query(
             plan.index().id(),

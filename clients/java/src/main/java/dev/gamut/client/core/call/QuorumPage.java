@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
@@ -46,7 +48,8 @@ import org.jspecify.annotations.Nullable;
 /// is read by itself, by a quorum, which repairs it too.
 final class QuorumPage {
   /// Keys read at a time on which the replicas do not agree.
-  private static final int WIDTH = 64;
+  private static final Limit WIDTH = new Limit("client.scan-repair-width", 64, 1, 4);
+  private static final RarePath DISAGREEMENT = new RarePath("client.scan-disagreement");
 
   private final OperationDispatcher dispatcher;
   private final ScanPlan plan;
@@ -327,7 +330,7 @@ final class QuorumPage {
     found.forEach(
         (key, held) -> {
           if (held.size() == pages.size()
-              && held.stream().map(this::versions).distinct().count() == 1) {
+              && held.stream().map(this::versions).distinct().count() == 1 && !DISAGREEMENT.isTaken()) {
             items.put(key, held.getFirst());
           } else {
             doubtful.add(key);
@@ -348,7 +351,7 @@ final class QuorumPage {
   }
 
   private void readDoubtful() {
-    while (!isDone && waiting < WIDTH && !doubtful.isEmpty()) {
+    while (!isDone && !doubtful.isEmpty() && !WIDTH.isReachedBy(waiting)) {
       Bytes key = doubtful.remove();
       boolean isDecided = plan.table().table().spec().quorums().conditionalOnly();
       ReadTerms terms = isDecided ? terms(Level.linearizable(), 0) : terms(levelOfKeys(), readers);

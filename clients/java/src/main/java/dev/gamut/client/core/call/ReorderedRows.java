@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A small range keeps its original order, for which each page reads all of it. A large one would
 /// take quadratic time, so its remaining items are returned in the table's new order.
 final class ReorderedRows {
-  private static final int EXAMINED_MAX = 100_000;
+  private static final Limit EXAMINED_MAX = new Limit("client.scan-reordered-rows", 100_000, 2, 10);
   private static final long EXAMINED_BYTES_MAX = 32 << 20;
 
   private final ScanPlan plan;
@@ -70,7 +71,7 @@ final class ReorderedRows {
 
   /// Considers a row for the page. Returns false if the page ends before that row.
   boolean offer(Bytes encodedKey, Reply.Row row) {
-    if (++examined > EXAMINED_MAX || examinedBytes > EXAMINED_BYTES_MAX) {
+    if (EXAMINED_MAX.isExceededBy(++examined) || examinedBytes > EXAMINED_BYTES_MAX) {
       return false;
     }
     examinedBytes += row.item().sizeBytes();

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
@@ -40,6 +41,8 @@ import org.jspecify.annotations.Nullable;
 /// pages by the rules that the replicas use among themselves. The result is what they will converge
 /// to, even while sites are partitioned or hints are not yet delivered.
 final class ReplicaMerge {
+  private static final RarePath SHORT_PAGE = new RarePath("client.replica-short-page");
+
   private final OperationDispatcher dispatcher;
   private final Steps steps;
   private final BackupCall.ScanReplicas call;
@@ -240,7 +243,7 @@ final class ReplicaMerge {
     return new Operation.ScanReplica(
         call.from(),
         call.countMax(),
-        call.sizeMax(),
+        SHORT_PAGE.isTaken() ? 1 : call.sizeMax(),
         !settled.contains(node),
         call.keys(),
         withMarkers);

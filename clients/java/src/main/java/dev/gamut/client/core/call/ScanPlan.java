@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -38,7 +39,7 @@ public record ScanPlan(
     TableView table, ScanRange range, Bytes from, @Nullable Bytes to, Bytes filter, int width) {
   private static final int PLAIN = 1;
   static final int SEARCHED = 2;
-  private static final int FILTERED_WIDTH = 8;
+  private static final Limit FILTERED_WIDTH = new Limit("client.scan-filtered-width", 8, 2, 3);
 
   /// The plan, or a reply that says why there can be none.
   sealed interface Made {
@@ -65,7 +66,7 @@ public record ScanPlan(
             bounds.from(),
             bounds.to(),
             bounds.filter(),
-            isFiltered ? FILTERED_WIDTH : 1));
+            isFiltered ? FILTERED_WIDTH.getInt() : 1));
   }
 
   /// Returns the part of this plan that lies in a slice.

@@ -1,5 +1,7 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -34,8 +36,9 @@ final class ScanRun {
   /// The rows per request when those from before a reordering are skipped.
   private static final int FILTERED_COUNT_MIN = 1_000;
 
-  private static final long SLOW_PAGE_NANOS = 1_000_000_000;
+  private static final Limit SLOW_PAGE_NANOS = new Limit("client.scan-slow-nanos", 1_000_000_000, 0, 2_000_000);
   private static final int WIDTH_MAX = 32;
+  private static final RarePath SHORT_READ = new RarePath("client.scan-short-read");
 
   private final OperationDispatcher dispatcher;
   private final ScanPlan plan;
@@ -158,7 +161,7 @@ final class ScanRun {
   /// A slow page reads ahead as many partitions as it has exhausted. Otherwise a sparse table would
   /// cost it a round trip for each partition.
   private int width() {
-    boolean isSlow = dispatcher.now() - startNanos > SLOW_PAGE_NANOS;
+    boolean isSlow = SLOW_PAGE_NANOS.isExceededBy(dispatcher.now() - startNanos);
     return Math.max(plan.width(), isSlow ? Math.min(completedSteps, WIDTH_MAX) : 1);
   }
 
@@ -189,9 +192,9 @@ final class ScanRun {
     }
   }
 
-  private void read(Step step) {
+  private void read(Step step) {int size = SHORT_READ.isTaken() ? 1 : (int) sizeLeft;
     Operation.Scan scan =
-        new Operation.Scan(step.from, step.to, plan.filter(), countLeft, (int) sizeLeft, keysOnly);
+        new Operation.Scan(step.from, step.to, plan.filter(), countLeft, size, keysOnly);
     PendingOperation.Where where =
         new PendingOperation.Where(
             plan.table().table().name(),

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.PageRequest;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 /// Reads a small table for a query whose global index is not built. Even a short build takes many
 /// round trips, and a whole lease more if its worker fails.
 final class SmallTableScan {
-  private static final long DELAY_NANOS = 500_000_000;
+  private static final Limit DELAY_NANOS = new Limit("client.index-build-wait-nanos", 500_000_000, 0, 20_000_000);
   private static final int PARTITION_ROWS_MAX = 1_000;
 
   private final BiConsumer<Call.OfTable, Consumer<Reply>> client;
@@ -32,7 +33,7 @@ final class SmallTableScan {
   }
 
   boolean isDue(long waitedNanos) {
-    return !isAbandoned && waitedNanos >= DELAY_NANOS;
+    return !isAbandoned && DELAY_NANOS.isReachedBy(waitedNanos);
   }
 
   /// Reads all partitions in parallel from their leaders, as the build does.

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.NodeId;
@@ -33,6 +34,7 @@ import java.util.stream.Stream;
 /// therefore lost only if it is still missing after a leader has applied all committed entries.
 final class ViewRead extends TimedTask {
   private static final long HEDGE_NANOS = 1_000_000_000;
+  private static final RarePath EARLY_HEDGE = new RarePath("client.view-early-hedge");
 
   private final OperationDispatcher dispatcher;
   private final ViewAddress view;
@@ -67,7 +69,8 @@ final class ViewRead extends TimedTask {
 
   void start() {
     RequestChannel opener = ViewCalls.node(dispatcher, view.node());
-    hedgeAfter(opener != null && opener.isInReach(dispatcher.now()) ? hedgeNanos() : 0);
+    boolean isReachable = opener != null && opener.isInReach(dispatcher.now());
+hedgeAfter(isReachable && !EARLY_HEDGE.isTaken() ? hedgeNanos() : 0);
     ask(List.of(view.node()));
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.HybridTime;
 import dev.gamut.channel.TimedTask;
 import dev.gamut.client.core.Reply;
@@ -23,7 +24,7 @@ public final class ClientIds extends TimedTask {
   /// Half of what a partition remembers of one client.
   private static final long SPREAD_MAX = 32_768;
 
-  private static final long SPREAD_RENEWED = SPREAD_MAX / 2;
+  private static final Limit SPREAD_RENEWED = new Limit("client.id-renewal-spread", SPREAD_MAX / 2, 2, 16);
 
   private final OperationDispatcher dispatcher;
   private final long lifetimeNanos;
@@ -61,7 +62,7 @@ public final class ClientIds extends TimedTask {
 
   private void nameAlone(PendingOperation write) {
     ClientId id = own;
-    if (id == null || id.spread() >= SPREAD_RENEWED) {
+    if (id == null || SPREAD_RENEWED.isReachedBy(id.spread())) {
       id = selfMade();
       own = id;
     }
@@ -93,7 +94,7 @@ public final class ClientIds extends TimedTask {
   }
 
   private boolean isWorn(ClientId id, long nowNanos) {
-    return nowNanos >= grantAskedAtNanos + lifetimeNanos / 2 || id.spread() >= SPREAD_RENEWED;
+    return nowNanos >= grantAskedAtNanos + lifetimeNanos / 2 || SPREAD_RENEWED.isReachedBy(id.spread());
   }
 
   /// The time to try again after a failure.

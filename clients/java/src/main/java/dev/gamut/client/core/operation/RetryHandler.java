@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// newer catalog first, or nothing because a later attempt is what counts.
 final class RetryHandler {
   /// Leaders followed one after the other before an operation rests.
-  private static final int HINTS_MAX = 3;
+  private static final Limit HINTS_MAX = new Limit("client.leader-hints", 3, 1, 2);
 
   /// A scout's pause doubles so often, and then no more.
   private static final int SCOUT_BACKOFFS_MAX = 3;
@@ -301,7 +302,7 @@ final class RetryHandler {
     }
     if (route != null && hinted != null && hinted != attempt.peer) {
       route.leads(pending, hinted);
-      if (!attempt.passOn && !hinted.isInReach(nowNanos) && pending.hintsFollowed < HINTS_MAX) {
+      if (!attempt.passOn && !hinted.isInReach(nowNanos) && !HINTS_MAX.isReachedBy(pending.hintsFollowed)) {
         // Who named it can pass the request on to it.
         pending.hintsFollowed++;
         route.served(attempt.peer);
@@ -311,7 +312,7 @@ final class RetryHandler {
     }
     if (route != null && hinted != null && hinted != attempt.peer && hinted.isUsable(nowNanos)) {
       route.prefer(hinted);
-      if (pending.hintsFollowed < HINTS_MAX) {
+      if (!HINTS_MAX.isReachedBy(pending.hintsFollowed)) {
         pending.hintsFollowed++;
         dispatcher.route(pending, nowNanos);
         return;

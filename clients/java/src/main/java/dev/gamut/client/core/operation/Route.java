@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -15,17 +16,18 @@ import org.jspecify.annotations.Nullable;
 /// The way to one partition: its replicas, and which of them is thought to lead it. All operations
 /// for the partition share the guess, so that one answer corrects it for all.
 public final class Route {
-  private static final int SEARCHING_MAX = 1_024;
-  private static final int SCOUTS = 4;
+  private static final Limit SEARCHING_MAX = new Limit("client.searching-operations", 1_024, 1, 4);
+  private static final Limit SCOUTS = new Limit("client.scouts", 4, 1, 2);
 
   /// So long after it was turned from, the first replica of a leaderless partition gets its work
   /// back: otherwise a node that was away once would be idle for ever.
-  private static final long RETURN_NANOS = 10_000_000_000L;
+  private static final Limit RETURN_NANOS = new Limit("client.route-return-nanos", 10_000_000_000L, 2_000_000_000, 5_000_000_000L);
 
   /// Replicas whose answers differ by less are equally near.
   private static final long EQUAL_NANOS = 500_000;
 
-  private static final int ANY_ONE_IN = 101;
+  private static final Limit ANY_ONE_IN = new Limit("client.any-replica-period", 101, 2, 7);
+  private static final Limit FIRST_TURN = new Limit("client.first-read-number", 0, Integer.MAX_VALUE - 10, Integer.MAX_VALUE);
 
   private final @Nullable PartitionDescriptor descriptor;
   private final List<RequestChannel> replicas;
@@ -64,10 +66,10 @@ public final class Route {
   private int relay;
 
   /// Counts the reads that any replica can answer.
-  private int turn;
+  private int turn = FIRST_TURN.getInt();
 
   private List<PendingOperation> searching = new ArrayList<>();
-  private int searchingMax = SEARCHING_MAX;
+  private int searchingMax = SEARCHING_MAX.getInt();
 
   /// The distance between the client's site and the replicas of a partition.
   ///
@@ -261,7 +263,7 @@ public final class Route {
       RequestChannel first = home.getFirst();
       if (isLeaderless()
           && preferred != first
-          && nowNanos - turnedAtNanos >= RETURN_NANOS
+          && RETURN_NANOS.isReachedBy(nowNanos - turnedAtNanos)
           && first.isFit(nowNanos)) {
         preferred = first;
         return first;
@@ -290,7 +292,7 @@ public final class Route {
         soonest = Math.min(soonest, replica.latencyNanos());
       }
     }
-    long most = turn % ANY_ONE_IN == 0 ? Long.MAX_VALUE : soonest + soonest / 2 + EQUAL_NANOS;
+    long most = turn % ANY_ONE_IN.getInt() == 0 ? Long.MAX_VALUE : soonest + soonest / 2 + EQUAL_NANOS;
     for (int i = 0; i < among.size(); i++) {
       RequestChannel replica = among.get((turn + i) % among.size());
       if (replica.latencyNanos() <= most && replica.isFit(nowNanos)) {
@@ -384,7 +386,7 @@ public final class Route {
     }
     if (searching.size() >= searchingMax) {
       searching.removeIf(PendingOperation::isDone);
-      searchingMax = Math.max(SEARCHING_MAX, 2 * searching.size());
+      searchingMax = Math.max(SEARCHING_MAX.getInt(), 2 * searching.size());
     }
     pending.searching = this;
     searching.add(pending);
@@ -395,7 +397,7 @@ public final class Route {
     while (!searching.isEmpty() && searching.getFirst().isDone()) {
       searching.removeFirst();
     }
-    return searching.subList(0, Math.min(SCOUTS, searching.size())).contains(pending);
+    return searching.subList(0, SCOUTS.cap(searching.size())).contains(pending);
   }
 
   /// Who was searching, now that somebody has been found.

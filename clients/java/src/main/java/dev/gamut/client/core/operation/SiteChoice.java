@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
@@ -20,7 +21,7 @@ import java.util.TreeMap;
 /// again and again: a client that starts while its own site is down is not to stay elsewhere.
 final class SiteChoice {
   private static final long PROBE_NANOS_MAX = 1_000_000_000L;
-  private static final long PAUSE_NANOS = 30_000_000_000L;
+  private static final Limit PAUSE_NANOS = new Limit("client.site-probe-nanos", 30_000_000_000L, 2_000_000_000, 10_000_000_000L);
 
   /// How often in a row another site must be found nearer.
   private static final int ROUNDS = 3;
@@ -91,7 +92,7 @@ final class SiteChoice {
   ///
   /// @param done called once the site is known, or none answers
   void find(Catalog catalog, Runnable done) {
-    againAtNanos = dispatcher.now() + PAUSE_NANOS;
+    againAtNanos = dispatcher.now() + PAUSE_NANOS.get();
     SortedMap<String, List<RequestChannel>> sites = sites(catalog);
     if (isIn(catalog, named(catalog)) || sites.size() < 2) {
       return;

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.channel.ChannelConfig;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.model.Level;
@@ -23,6 +24,7 @@ final class TimeoutPolicy {
 
   /// The number of attempt timeouts for which a retry that could do harm is postponed.
   private static final int PATIENT_TIMEOUTS = 2;
+  private static final RarePath EARLY_HEDGE = new RarePath("client.early-hedge");
 
   private final OperationDispatcher dispatcher;
   private final RetryBudget budget;
@@ -245,6 +247,7 @@ final class TimeoutPolicy {
         return 0;
       }
       budget.earn();
+if (EARLY_HEDGE.isTaken()) {return DELAY_NANOS_MIN;}
       LatencyEstimate usual = route.latency();
       return usual.isKnown() ? Math.max(DELAY_NANOS_MIN, usual.nanos()) : 0;
     }
