@@ -92,7 +92,7 @@ public final class ClientListener {
 
   /// Takes over a connection for which [#enter] gave a place.
   void accept(FrameSocket socket, Hello hello, String address) {
-    int index = next++ % loops.size();
+    int index = Math.floorMod(next++, loops.size());
     Line line = new Line(address, handlers.apply(index), List.of(socket));
     line.unchecked = hello;
     accept(socket, hello.payloadSizeMax(), line, index);

@@ -159,7 +159,7 @@ final class CatalogWatch extends TimedTask {
             ? dispatcher.config().seeds().stream().map(dispatcher.channels()::at).toList()
             : view.members();
     for (int i = 0; i < nodes.size(); i++) {
-      RequestChannel node = nodes.get(turn++ % nodes.size());
+      RequestChannel node = nodes.get(Math.floorMod(turn++, nodes.size()));
       if (node.isUsable(nowNanos)) {
         poll(node, nowNanos);
         break;

@@ -65,8 +65,8 @@ public final class Route {
   /// Of the members, the one that passes on while no replica can be reached.
   private int relay;
 
-  /// Counts the reads that any replica can answer.
-  private int turn = FIRST_TURN.getInt();
+  /// Counts the reads that any replica can answer. It overflows in a long-lived client.
+ private int turn = FIRST_TURN.getInt();
 
   private List<PendingOperation> searching = new ArrayList<>();
   private int searchingMax = SEARCHING_MAX.getInt();
@@ -294,7 +294,7 @@ public final class Route {
     }
     long most = turn % ANY_ONE_IN.getInt() == 0 ? Long.MAX_VALUE : soonest + soonest / 2 + EQUAL_NANOS;
     for (int i = 0; i < among.size(); i++) {
-      RequestChannel replica = among.get((turn + i) % among.size());
+      RequestChannel replica = among.get(Math.floorMod(turn + i, among.size()));
       if (replica.latencyNanos() <= most && replica.isFit(nowNanos)) {
         return replica;
       }
