@@ -1,6 +1,5 @@
 package dev.gamut.channel;
 
-import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.TableId;
 import java.util.ArrayDeque;
@@ -17,7 +16,6 @@ import java.util.Map;
 final class WaitingRequests {
   /// Bytes that leave a line before it is the next one's turn.
   private static final Limit TURN_SIZE = new Limit("rpc.turn-bytes", 16 << 10, 1, 200);
-  private static final RarePath NO_ROOM = new RarePath("rpc.no-room");
 
   private final ArrayDeque<ChannelRequest> arrived = new ArrayDeque<>();
   private final Map<TableId, ArrayDeque<ChannelRequest>> lines = new LinkedHashMap<>();
@@ -46,7 +44,7 @@ final class WaitingRequests {
   /// Sends as many as there is room for.
   void send(Sender sender) {
     for (ChannelRequest next = arrived.poll(); next != null; next = arrived.poll()) {
-      if (next.isWaiting() && (NO_ROOM.isTaken() || !sender.trySend(next))) {
+      if (next.isWaiting() && !sender.trySend(next)) {
         line(next);
         arrived.forEach(this::line);
         arrived.clear();

@@ -22,6 +22,7 @@ public final class Turn {
   public static final long TIMEOUT_NANOS = 5_000 * MILLI;
   private static final long PAUSE_NANOS = 100 * MILLI;
   private static final RarePath REPEATED_WRITE = new RarePath("jobs.repeated-write");
+  private static final RarePath LOST_LEASE = new RarePath("jobs.lost-lease");
 
   private final Work work;
   private final Surroundings surroundings;
@@ -91,7 +92,7 @@ public final class Turn {
             new LockCall.Renew(claim, leaseNanos / 3),
             reply -> {
               if (reply instanceof Reply.LockIs(LockAnswer answer, long askedNanos)) {
-                if (answer.state() != LockAnswer.State.HELD) {
+                if (answer.state() != LockAnswer.State.HELD || LOST_LEASE.isTaken()) {
                   end();
                   return;
                 }

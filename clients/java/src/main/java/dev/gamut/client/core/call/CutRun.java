@@ -64,6 +64,7 @@ final class CutRun {
   private static final String CHANGED =
       "the table was created, dropped or replaced while the snapshot was taken";
   private static final RarePath SLOW_LEADER = new RarePath("client.snapshot-slow-leader");
+  private static final RarePath RETRY = new RarePath("client.snapshot-retry");
 
   private final OperationDispatcher dispatcher;
   private final Loop loop;
@@ -210,7 +211,7 @@ final class CutRun {
               : null;
       verify(after == null ? null : new CutPlan(after, call.tables()));
       awaitsHomes |= isInDoubt;
-      if (rejection == null && (isLast || !mayImprove)) {
+      if (rejection == null && (isLast || !(mayImprove || RETRY.isTaken()))) {
         return new Reply.Views(plan.catalog, views, gaps);
       }
       Boolean unused =

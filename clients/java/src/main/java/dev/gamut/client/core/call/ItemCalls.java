@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Buggify.RarePath;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
@@ -50,6 +51,8 @@ import org.jspecify.annotations.Nullable;
 /// dropped, the call is for whatever has the name now: it begins again with the newest catalog. The
 /// same holds for an index.
 final class ItemCalls {
+  private static final RarePath RESTART = new RarePath("client.write-restart");
+
   private final OperationDispatcher dispatcher;
   private final GlobalQuery.Calls globalQueries;
   private final Consumer<Asked> beginAgain;
@@ -194,7 +197,7 @@ final class ItemCalls {
         asked,
         named,
         () -> {
-          if (dispatcher.catalog().view() == checked) {
+          if (dispatcher.catalog().view() == checked && !RESTART.isTaken()) {
             write(asked, named.write(), table, named);
           } else {
             beginAgain.accept(asked);

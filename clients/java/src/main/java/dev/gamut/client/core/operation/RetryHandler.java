@@ -1,5 +1,6 @@
 package dev.gamut.client.core.operation;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
@@ -29,6 +30,7 @@ final class RetryHandler {
       new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED));
 
   private static final int FORBIDDEN_COUNT_MAX = 4;
+  private static final RarePath LOST_RESPONSE = new RarePath("client.lost-response");
 
   private final OperationDispatcher dispatcher;
   private final CatalogCache catalog;
@@ -43,7 +45,8 @@ final class RetryHandler {
     if (pending.isDone()) {
       return;
     }
-    Result result = CoordinatorFailover.record(attempt, answer.result());
+    if (attempt.route != null && attempt.earlier == null && LOST_RESPONSE.isTaken()) {lost(attempt, "the response was lost"); return;}
+Result result = CoordinatorFailover.record(attempt, answer.result());
     ClientId client = pending.client;
     if (client != null && EXPIRED.equals(result)) {
       dispatcher.clientIds().expired(client);
