@@ -1,8 +1,8 @@
 package dev.gamut.client;
 
-import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNullElse;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Key;
 import java.util.LinkedHashMap;
@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// How far a consumer has handled the changes of one partition, and how much of that is saved. The
 /// partition's thread advances it; any thread may save it.
 final class PartitionProgress {
-  private static final Limit SAVE_INTERVAL_NANOS = new Limit("client.consumer-save-nanos", 500_000_000L, 20_000_000, 100_000_000);
+  private static final Limit SAVE_INTERVAL_NANOS =
+      new Limit("client.consumer-save-nanos", 500_000_000L, 20_000_000, 100_000_000);
   private static final int DEFERRED_COUNT_MAX = 10_000;
 
   private final Scheduler scheduler;

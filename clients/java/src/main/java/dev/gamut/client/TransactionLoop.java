@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class TransactionLoop {
   /// What a try may need at the most: one that met a failing node says nothing of the next.
   private static final long TRY_NANOS_MAX = 500_000_000;
+
   private static final RarePath RERUN = new RarePath("client.transaction-rerun");
 
   private final Gamut gamut;
@@ -49,7 +50,10 @@ final class TransactionLoop {
         try {
           T result = body.apply(transaction);
           // Those that run again come first.
-          boolean isLate = entry == null && transaction.writes() && (queue.wants(transaction.keys()) || RERUN.isTaken());
+          boolean isLate =
+              entry == null
+                  && transaction.writes()
+                  && (queue.wants(transaction.keys()) || RERUN.isTaken());
           if (!isLate && transaction.commit()) {
             return result;
           }

@@ -1,7 +1,7 @@
 package dev.gamut.client;
 
-import dev.gamut.base.Buggify.RarePath;
 import com.google.errorprone.annotations.CheckReturnValue;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class UpdateLoop {
   /// The longest wait for replicas that an update can do without.
   private static final Duration OPTIONAL_WAIT_MAX = Duration.ofSeconds(4);
+
   private static final RarePath CONFLICT = new RarePath("client.update-conflict");
 
   private final Table table;

@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// Decides how a channel connects to its node: directly, or also through a relay.
 final class ChannelRoute {
   /// The JVM caches DNS answers for this long by default, which is the usual reason for a detour.
-  private static final Limit DETOUR_NANOS_MAX = new Limit("rpc.detour-nanos", 30_000_000_000L, 5_000_000_000L, 10_000_000_000L);
+  private static final Limit DETOUR_NANOS_MAX =
+      new Limit("rpc.detour-nanos", 30_000_000_000L, 5_000_000_000L, 10_000_000_000L);
 
   private final String address;
   private final MemberRoutes routes;

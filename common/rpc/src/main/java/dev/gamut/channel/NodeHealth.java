@@ -139,7 +139,9 @@ final class NodeHealth {
     if (request.isQuick()) {
       roundTrip.add(nowNanos - request.sentAtNanos(), nowNanos);
       breaker.answered(request.sentAtNanos(), nowNanos);
-if (toldState == CircuitBreaker.State.CLOSED && BREAKER_OPENS.isTaken()) {breaker.open(nowNanos);}
+      if (toldState == CircuitBreaker.State.CLOSED && BREAKER_OPENS.isTaken()) {
+        breaker.open(nowNanos);
+      }
       long latency = nowNanos - request.sentAtNanos();
       if (latencyNanos == 0) {
         latencyNanos = latency;

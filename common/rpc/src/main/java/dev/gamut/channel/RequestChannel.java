@@ -1,7 +1,7 @@
 package dev.gamut.channel;
 
-import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestChannel {
   /// A frame is sent when it has grown to this, so that neither side needs larger buffers.
   private static final Limit FRAME_SIZE_MAX = new Limit("rpc.frame-bytes", 256 << 10, 1, 300);
+
   private static final RarePath BULKHEAD_FULL = new RarePath("rpc.bulkhead-full");
 
   private final RequestChannels channels;
@@ -285,7 +286,8 @@ public final class RequestChannel {
     if (isAlone) {
       inFlight.take(request.table(), size);
     } else if (connection.queuedBytes() + size > config.inFlightSizeMax()
-        || (inFlight.used() > 0 && BULKHEAD_FULL.isTaken()) || !inFlight.tryTake(request.table(), size)) {
+        || (inFlight.used() > 0 && BULKHEAD_FULL.isTaken())
+        || !inFlight.tryTake(request.table(), size)) {
       return false;
     }
     slots.add(request);

@@ -15,7 +15,8 @@ final class CausalPastCodec {
   private static final long ALL_MARKS = SessionMarks.FIRST_GAPS_ORIGIN + SessionGaps.WORDS;
 
   private static final Limit OWN_DOTS_MAX = new Limit("client.causal-own-dots", 8, 0, 2);
-  private static final Limit INHERITED_DOTS_MAX = new Limit("client.causal-inherited-dots", 16, 0, 2);
+  private static final Limit INHERITED_DOTS_MAX =
+      new Limit("client.causal-inherited-dots", 16, 0, 2);
 
   private CausalPastCodec() {}
 

@@ -42,9 +42,8 @@ public final class ViewPages implements RowPages {
   public Reply.@Nullable Page next(int countMax) throws ViewLostException, InterruptedException {
     for (int failures = 1; from != null; failures++) {
       int bytes = SHORT_PAGE.isTaken() ? 1 : PAGE_BYTES;
-Reply reply =
-          client.ask(
-              new BackupCall.ReadViewAt(view, from, countMax, bytes, client.timeoutNanos()));
+      Reply reply =
+          client.ask(new BackupCall.ReadViewAt(view, from, countMax, bytes, client.timeoutNanos()));
       ClusterSnapshot.checkReplaced(client, reply, table, tableId);
       if (reply instanceof Reply.Page page) {
         from = page.resume();

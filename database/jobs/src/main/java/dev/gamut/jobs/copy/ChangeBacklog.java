@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// remains after a round was written during it, so rounds continue until one is short or they stop
 /// getting shorter.
 final class ChangeBacklog {
-  private static final Limit SHORT_ROUND_NANOS = new Limit("jobs.short-round-nanos", 50_000_000, 0, 5_000_000);
+  private static final Limit SHORT_ROUND_NANOS =
+      new Limit("jobs.short-round-nanos", 50_000_000, 0, 5_000_000);
 
   /// A round then starts again, because a replica that reported its end may have been lost.
   private static final long ROUND_NANOS_MAX = 30_000_000_000L;
@@ -44,7 +45,8 @@ final class ChangeBacklog {
     } else if (!reader.hasRead(target)) {
       end = roundNanos < ROUND_NANOS_MAX ? target : null;
       behind.run();
-    } else if (SHORT_ROUND_NANOS.isExceededBy(roundNanos) && roundNanos < previousRoundNanos / 4 * 3) {
+    } else if (SHORT_ROUND_NANOS.isExceededBy(roundNanos)
+        && roundNanos < previousRoundNanos / 4 * 3) {
       previousRoundNanos = roundNanos;
       beginRound(close, behind);
     } else {

@@ -67,7 +67,8 @@ final class CopyTurn implements Backfill.Target {
   /// Short: a question that a node still holds when the keys are locked keeps callers waiting.
   private static final long WAIT_NANOS = 80_000_000;
 
-  private static final Limit NOTE_NANOS = new Limit("jobs.checkpoint-nanos", 1_000_000_000, 0, 100_000_000);
+  private static final Limit NOTE_NANOS =
+      new Limit("jobs.checkpoint-nanos", 1_000_000_000, 0, 100_000_000);
 
   /// After an attempt that failed; twice as long after each further one, up to the greatest.
   private static final long RETRY_NANOS = 500_000_000;

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class CopyWriter {
   /// A replica has the items of one announcement in memory together.
   private static final int ANNOUNCED_COUNT_MAX = 64;
+
   private static final RarePath SHORT_ENTRY = new RarePath("jobs.short-entry");
 
   private final Turn turn;

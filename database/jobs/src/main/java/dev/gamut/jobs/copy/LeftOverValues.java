@@ -58,7 +58,8 @@ final class LeftOverValues {
 
   private void load(Table of, Bytes from, Runnable then) {
     Call.OfTable scan =
-        new CopyCall.ScanStored(of.name(), from, 0, PAGE_COUNT.getInt(), PAGE_SIZE, Turn.TIMEOUT_NANOS);
+        new CopyCall.ScanStored(
+            of.name(), from, 0, PAGE_COUNT.getInt(), PAGE_SIZE, Turn.TIMEOUT_NANOS);
     turn.ask(
         turn.surroundings().client(),
         new TableBoundCall(of.id(), scan),

@@ -35,7 +35,8 @@ final class IndexBuild implements Backfill.Target {
 
   private static final int PAGE_SIZE = 256 << 10;
   private static final RarePath REBUILD = new RarePath("jobs.index-rebuild");
-  private static final Limit FIRST_CLEARED_ROWS = new Limit("jobs.index-cleared-rows", PAGE_COUNT, 1, 3);
+  private static final Limit FIRST_CLEARED_ROWS =
+      new Limit("jobs.index-cleared-rows", PAGE_COUNT, 1, 3);
 
   private final IndexTurn turn;
   private final Backfill backfill;
@@ -122,7 +123,8 @@ final class IndexBuild implements Backfill.Target {
         new Call.Scan(
             turn.worker.rows.name(),
             new ScanRange.All(),
-            new PageRequest(resume == null ? FIRST_CLEARED_ROWS.getInt() : PAGE_COUNT, PAGE_SIZE, resume),
+            new PageRequest(
+                resume == null ? FIRST_CLEARED_ROWS.getInt() : PAGE_COUNT, PAGE_SIZE, resume),
             ReadTerms.within(Turn.TIMEOUT_NANOS));
     turn.askRows(
         scan,
@@ -188,7 +190,10 @@ final class IndexBuild implements Backfill.Target {
   @Override
   public void finished(BuildProgress progress) {
     if (end.kind() != ChangePosition.Kind.OF_TABLE) {
-      turn.turn.pause(() -> findEnd(() -> finished(progress))); } else if (REBUILD.isTaken()) {begin();} else {
+      turn.turn.pause(() -> findEnd(() -> finished(progress)));
+    } else if (REBUILD.isTaken()) {
+      begin();
+    } else {
       turn.recordBuild(progress.build(), end, () -> publish(progress));
     }
   }

@@ -47,7 +47,8 @@ final class IndexTurn {
   private static final long WAIT_NANOS = 500 * MILLI;
 
   /// While nothing changes the time up to which that is known is noted so often.
-  private static final Limit QUIET_NANOS = new Limit("jobs.index-quiet-nanos", 5_000 * MILLI, 0, 1_000_000_000);
+  private static final Limit QUIET_NANOS =
+      new Limit("jobs.index-quiet-nanos", 5_000 * MILLI, 0, 1_000_000_000);
 
   final IndexWorker worker;
   final Turn turn;

@@ -1,7 +1,7 @@
 package dev.gamut.jobs.turn;
 
-import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
@@ -17,6 +17,7 @@ import java.util.function.BiConsumer;
 public final class Backfill {
   /// A table that is written without a pause always has some more.
   private static final Limit CHANGE_PAGES_MAX = new Limit("jobs.change-pages", 8, 1, 2);
+
   private static final RarePath HANDOVER = new RarePath("jobs.backfill-handover");
 
   private final Turn turn;

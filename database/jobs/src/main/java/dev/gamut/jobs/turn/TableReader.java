@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a table in a [Turn]: its items page by page, and its changes behind a position.
 public final class TableReader {
-  private static final Limit FIRST_PAGE_ROWS = new Limit("jobs.first-page-rows", Integer.MAX_VALUE, 1, 4);
+  private static final Limit FIRST_PAGE_ROWS =
+      new Limit("jobs.first-page-rows", Integer.MAX_VALUE, 1, 4);
 
   private final Turn turn;
   private final BiConsumer<Call, Consumer<Reply>> client;
@@ -135,7 +136,8 @@ public final class TableReader {
         new Call.Scan(
             table.name(),
             new ScanRange.All(),
-            new PageRequest(resume == null ? FIRST_PAGE_ROWS.cap(countMax) : countMax, sizeMax, resume),
+            new PageRequest(
+                resume == null ? FIRST_PAGE_ROWS.cap(countMax) : countMax, sizeMax, resume),
             new ReadTerms(level, false, Turn.TIMEOUT_NANOS));
     turn.ask(client, scan, turn.inPage(done));
   }
@@ -146,7 +148,7 @@ public final class TableReader {
   /// the page is empty and ends where it began: the next changes come from another one.
   public void storedPage(int countMax, int sizeMax, Bytes from, Consumer<Reply.Page> done) {
     PartitionDescriptor partition = table.locate(from);
-int count = from.equals(partition.from()) ? FIRST_PAGE_ROWS.cap(countMax) : countMax;
+    int count = from.equals(partition.from()) ? FIRST_PAGE_ROWS.cap(countMax) : countMax;
     Call scan =
         new CopyCall.ScanStored(
             table.name(), from, origin(partition), count, sizeMax, Turn.TIMEOUT_NANOS);

@@ -116,7 +116,7 @@ public final class Turn {
           switch (reply) {
             case Reply.Written(Outcome.Unknown _, _) -> pause(() -> ask(client, call, done));
             case Reply.Written _ when REPEATED_WRITE.isTaken() -> ask(client, call, done);
-case Reply.Failed(Failure failure) ->
+            case Reply.Failed(Failure failure) ->
                 fail(failure, () -> pause(() -> ask(client, call, done)));
             default -> done.accept(reply);
           }

@@ -29,6 +29,7 @@ final class ChangePage {
 
   /// What comes with each change, beside its values and its position.
   private static final int FIELDS_SIZE = 256;
+
   private static final RarePath EARLY_END = new RarePath("client.feed-short-page");
 
   private final PartitionBy partitionBy;

@@ -55,6 +55,7 @@ final class ChangesRun {
 
   /// Longer than a node waits for a change, the one that was read before may take.
   private static final long LAST_READ_NANOS = 1_500_000_000L;
+
   private static final RarePath OTHER_REPLICA = new RarePath("client.feed-other-replica");
 
   /// Whether only the replica is asked that was read before.
@@ -137,7 +138,9 @@ final class ChangesRun {
   }
 
   private void begin() {
-    NodeId last = lastRead(); isAtLastRead = last != null && !OTHER_REPLICA.isTaken(); if (last == null || !isAtLastRead) {
+    NodeId last = lastRead();
+    isAtLastRead = last != null && !OTHER_REPLICA.isTaken();
+    if (last == null || !isAtLastRead) {
       ask(spec(asked.deadlineNanos()));
     } else {
       long until =

@@ -51,7 +51,8 @@ final class ConfirmedRead {
   static final int WAIT = -1;
 
   private static final long POLL_NANOS = 50_000_000;
-  private static final Limit CATCH_UP_NANOS = new Limit("client.feed-catch-up-nanos", 1_000_000_000, 0, 100_000_000);
+  private static final Limit CATCH_UP_NANOS =
+      new Limit("client.feed-catch-up-nanos", 1_000_000_000, 0, 100_000_000);
   private static final String MOVED = "its replicas have changed";
 
   private final OperationDispatcher dispatcher;

@@ -1,8 +1,8 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.RarePath;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Dot;
@@ -55,6 +55,7 @@ final class ConflictsRun {
 
   /// A node that is silent takes no more than this part of the time left.
   private static final int PATIENCE_PARTS = 4;
+
   private static final RarePath SHORT_PAGE = new RarePath("client.conflicts-short-page");
 
   private final OperationDispatcher dispatcher;

@@ -7,7 +7,8 @@ import dev.gamut.wire.Operation;
 /// replica serves most reads, and its empty page can also mean that it lags or is partitioned.
 final class FeedConfirmation {
   /// A partition that has had no changes for this long is confirmed even if others have some.
-  private static final Limit INTERVAL_NANOS = new Limit("client.feed-confirmation-nanos", 5_000_000_000L, 500_000_000, 2_000_000_000);
+  private static final Limit INTERVAL_NANOS =
+      new Limit("client.feed-confirmation-nanos", 5_000_000_000L, 500_000_000, 2_000_000_000);
 
   private long dueNanos = Long.MAX_VALUE;
   private boolean isConfirmed;

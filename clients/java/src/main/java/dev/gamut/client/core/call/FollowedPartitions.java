@@ -56,7 +56,9 @@ final class FollowedPartitions {
 
   /// Returns how many bytes each partition may read ahead.
   int pageSizeMax() {
-    return SHORT_READ.isTaken() ? 1 : Math.clamp(PAGES_SIZE_MAX / partitions.size(), PAGE_SIZE_MIN, PAGE_SIZE_MAX);
+    return SHORT_READ.isTaken()
+        ? 1
+        : Math.clamp(PAGES_SIZE_MAX / partitions.size(), PAGE_SIZE_MIN, PAGE_SIZE_MAX);
   }
 
   void clear() {

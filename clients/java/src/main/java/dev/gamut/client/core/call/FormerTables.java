@@ -1,8 +1,8 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;

@@ -1,9 +1,9 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -412,7 +412,9 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   private int documentCount() {
     long used = query.page().sizeMax() - sizeLeft;
-    return used == 0 ? FIRST_COUNT.getInt() : Math.clamp(sizeLeft * found.size() / used, 1, COUNT.getInt());
+    return used == 0
+        ? FIRST_COUNT.getInt()
+        : Math.clamp(sizeLeft * found.size() / used, 1, COUNT.getInt());
   }
 
   private void take(Reply.Page page, int from, List<Reply.Row> documents) {

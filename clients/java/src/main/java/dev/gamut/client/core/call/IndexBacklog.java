@@ -1,9 +1,9 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.RarePath;
-import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -35,12 +35,14 @@ import org.jspecify.annotations.Nullable;
 /// Another node replaces a failed index worker only when its lease has expired. If the index stalls
 /// or is slow to catch up, the query therefore reads the missing changes from the table's feed.
 final class IndexBacklog {
-  private static final Limit STALL_NANOS = new Limit("client.index-stall-nanos", 500_000_000, 0, 10_000_000);
+  private static final Limit STALL_NANOS =
+      new Limit("client.index-stall-nanos", 500_000_000, 0, 10_000_000);
   private static final int WAIT_MILLIS = 500;
   private static final int PAGE_BYTES = 256 << 10;
 
   /// How long the query waits for an advancing index, and then reads before it checks it again.
   private static final long ROUND_NANOS = 2_000_000_000;
+
   private static final RarePath SHORT_PAGE = new RarePath("client.index-short-backlog");
 
   private final BiConsumer<Call.OfTable, Consumer<Reply>> client;

@@ -1,8 +1,8 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Relates what a session has observed of a table to what its global index reflects.
 final class IndexObservation {
   /// More partitions would overflow the session's token.
-  private static final Limit PARTITIONS_MAX = new Limit("client.index-session-partitions", 64, 0, 2);
+  private static final Limit PARTITIONS_MAX =
+      new Limit("client.index-session-partitions", 64, 0, 2);
 
   private IndexObservation() {}
 

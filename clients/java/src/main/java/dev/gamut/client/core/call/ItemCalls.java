@@ -1,8 +1,8 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.RarePath;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;

@@ -1,7 +1,7 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;

@@ -1,9 +1,9 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.RarePath;
-import dev.gamut.base.Buggify.Limit;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
@@ -49,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class QuorumPage {
   /// Keys read at a time on which the replicas do not agree.
   private static final Limit WIDTH = new Limit("client.scan-repair-width", 64, 1, 4);
+
   private static final RarePath DISAGREEMENT = new RarePath("client.scan-disagreement");
 
   private final OperationDispatcher dispatcher;
@@ -330,7 +331,8 @@ final class QuorumPage {
     found.forEach(
         (key, held) -> {
           if (held.size() == pages.size()
-              && held.stream().map(this::versions).distinct().count() == 1 && !DISAGREEMENT.isTaken()) {
+              && held.stream().map(this::versions).distinct().count() == 1
+              && !DISAGREEMENT.isTaken()) {
             items.put(key, held.getFirst());
           } else {
             doubtful.add(key);

@@ -1,7 +1,7 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -36,7 +36,8 @@ final class ScanRun {
   /// The rows per request when those from before a reordering are skipped.
   private static final int FILTERED_COUNT_MIN = 1_000;
 
-  private static final Limit SLOW_PAGE_NANOS = new Limit("client.scan-slow-nanos", 1_000_000_000, 0, 2_000_000);
+  private static final Limit SLOW_PAGE_NANOS =
+      new Limit("client.scan-slow-nanos", 1_000_000_000, 0, 2_000_000);
   private static final int WIDTH_MAX = 32;
   private static final RarePath SHORT_READ = new RarePath("client.scan-short-read");
 
@@ -192,7 +193,8 @@ final class ScanRun {
     }
   }
 
-  private void read(Step step) {int size = SHORT_READ.isTaken() ? 1 : (int) sizeLeft;
+  private void read(Step step) {
+    int size = SHORT_READ.isTaken() ? 1 : (int) sizeLeft;
     Operation.Scan scan =
         new Operation.Scan(step.from, step.to, plan.filter(), countLeft, size, keysOnly);
     PendingOperation.Where where =

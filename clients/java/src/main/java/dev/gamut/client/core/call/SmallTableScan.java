@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 /// Reads a small table for a query whose global index is not built. Even a short build takes many
 /// round trips, and a whole lease more if its worker fails.
 final class SmallTableScan {
-  private static final Limit DELAY_NANOS = new Limit("client.index-build-wait-nanos", 500_000_000, 0, 20_000_000);
+  private static final Limit DELAY_NANOS =
+      new Limit("client.index-build-wait-nanos", 500_000_000, 0, 20_000_000);
   private static final int PARTITION_ROWS_MAX = 1_000;
 
   private final BiConsumer<Call.OfTable, Consumer<Reply>> client;

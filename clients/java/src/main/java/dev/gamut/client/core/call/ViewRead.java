@@ -1,8 +1,8 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Buggify.RarePath;
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.channel.TimedTask;
@@ -70,7 +70,7 @@ final class ViewRead extends TimedTask {
   void start() {
     RequestChannel opener = ViewCalls.node(dispatcher, view.node());
     boolean isReachable = opener != null && opener.isInReach(dispatcher.now());
-hedgeAfter(isReachable && !EARLY_HEDGE.isTaken() ? hedgeNanos() : 0);
+    hedgeAfter(isReachable && !EARLY_HEDGE.isTaken() ? hedgeNanos() : 0);
     ask(List.of(view.node()));
   }
 

@@ -24,7 +24,8 @@ public final class ClientIds extends TimedTask {
   /// Half of what a partition remembers of one client.
   private static final long SPREAD_MAX = 32_768;
 
-  private static final Limit SPREAD_RENEWED = new Limit("client.id-renewal-spread", SPREAD_MAX / 2, 2, 16);
+  private static final Limit SPREAD_RENEWED =
+      new Limit("client.id-renewal-spread", SPREAD_MAX / 2, 2, 16);
 
   private final OperationDispatcher dispatcher;
   private final long lifetimeNanos;
@@ -94,7 +95,8 @@ public final class ClientIds extends TimedTask {
   }
 
   private boolean isWorn(ClientId id, long nowNanos) {
-    return nowNanos >= grantAskedAtNanos + lifetimeNanos / 2 || SPREAD_RENEWED.isReachedBy(id.spread());
+    return nowNanos >= grantAskedAtNanos + lifetimeNanos / 2
+        || SPREAD_RENEWED.isReachedBy(id.spread());
   }
 
   /// The time to try again after a failure.

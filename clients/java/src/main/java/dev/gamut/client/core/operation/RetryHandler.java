@@ -1,7 +1,7 @@
 package dev.gamut.client.core.operation;
 
-import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
@@ -45,8 +45,11 @@ final class RetryHandler {
     if (pending.isDone()) {
       return;
     }
-    if (attempt.route != null && attempt.earlier == null && LOST_RESPONSE.isTaken()) {lost(attempt, "the response was lost"); return;}
-Result result = CoordinatorFailover.record(attempt, answer.result());
+    if (attempt.route != null && attempt.earlier == null && LOST_RESPONSE.isTaken()) {
+      lost(attempt, "the response was lost");
+      return;
+    }
+    Result result = CoordinatorFailover.record(attempt, answer.result());
     ClientId client = pending.client;
     if (client != null && EXPIRED.equals(result)) {
       dispatcher.clientIds().expired(client);
@@ -305,7 +308,9 @@ Result result = CoordinatorFailover.record(attempt, answer.result());
     }
     if (route != null && hinted != null && hinted != attempt.peer) {
       route.leads(pending, hinted);
-      if (!attempt.passOn && !hinted.isInReach(nowNanos) && !HINTS_MAX.isReachedBy(pending.hintsFollowed)) {
+      if (!attempt.passOn
+          && !hinted.isInReach(nowNanos)
+          && !HINTS_MAX.isReachedBy(pending.hintsFollowed)) {
         // Who named it can pass the request on to it.
         pending.hintsFollowed++;
         route.served(attempt.peer);

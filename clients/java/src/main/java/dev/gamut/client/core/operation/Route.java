@@ -21,13 +21,15 @@ public final class Route {
 
   /// So long after it was turned from, the first replica of a leaderless partition gets its work
   /// back: otherwise a node that was away once would be idle for ever.
-  private static final Limit RETURN_NANOS = new Limit("client.route-return-nanos", 10_000_000_000L, 2_000_000_000, 5_000_000_000L);
+  private static final Limit RETURN_NANOS =
+      new Limit("client.route-return-nanos", 10_000_000_000L, 2_000_000_000, 5_000_000_000L);
 
   /// Replicas whose answers differ by less are equally near.
   private static final long EQUAL_NANOS = 500_000;
 
   private static final Limit ANY_ONE_IN = new Limit("client.any-replica-period", 101, 2, 7);
-  private static final Limit FIRST_TURN = new Limit("client.first-read-number", 0, Integer.MAX_VALUE - 10, Integer.MAX_VALUE);
+  private static final Limit FIRST_TURN =
+      new Limit("client.first-read-number", 0, Integer.MAX_VALUE - 10, Integer.MAX_VALUE);
 
   private final @Nullable PartitionDescriptor descriptor;
   private final List<RequestChannel> replicas;
@@ -66,7 +68,7 @@ public final class Route {
   private int relay;
 
   /// Counts the reads that any replica can answer. It overflows in a long-lived client.
- private int turn = FIRST_TURN.getInt();
+  private int turn = FIRST_TURN.getInt();
 
   private List<PendingOperation> searching = new ArrayList<>();
   private int searchingMax = SEARCHING_MAX.getInt();
@@ -292,7 +294,8 @@ public final class Route {
         soonest = Math.min(soonest, replica.latencyNanos());
       }
     }
-    long most = turn % ANY_ONE_IN.getInt() == 0 ? Long.MAX_VALUE : soonest + soonest / 2 + EQUAL_NANOS;
+    long most =
+        turn % ANY_ONE_IN.getInt() == 0 ? Long.MAX_VALUE : soonest + soonest / 2 + EQUAL_NANOS;
     for (int i = 0; i < among.size(); i++) {
       RequestChannel replica = among.get(Math.floorMod(turn + i, among.size()));
       if (replica.latencyNanos() <= most && replica.isFit(nowNanos)) {

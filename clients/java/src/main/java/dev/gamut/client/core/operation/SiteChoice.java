@@ -21,7 +21,8 @@ import java.util.TreeMap;
 /// again and again: a client that starts while its own site is down is not to stay elsewhere.
 final class SiteChoice {
   private static final long PROBE_NANOS_MAX = 1_000_000_000L;
-  private static final Limit PAUSE_NANOS = new Limit("client.site-probe-nanos", 30_000_000_000L, 2_000_000_000, 10_000_000_000L);
+  private static final Limit PAUSE_NANOS =
+      new Limit("client.site-probe-nanos", 30_000_000_000L, 2_000_000_000, 10_000_000_000L);
 
   /// How often in a row another site must be found nearer.
   private static final int ROUNDS = 3;

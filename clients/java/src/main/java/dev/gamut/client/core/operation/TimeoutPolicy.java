@@ -24,6 +24,7 @@ final class TimeoutPolicy {
 
   /// The number of attempt timeouts for which a retry that could do harm is postponed.
   private static final int PATIENT_TIMEOUTS = 2;
+
   private static final RarePath EARLY_HEDGE = new RarePath("client.early-hedge");
 
   private final OperationDispatcher dispatcher;
@@ -247,7 +248,9 @@ final class TimeoutPolicy {
         return 0;
       }
       budget.earn();
-if (EARLY_HEDGE.isTaken()) {return DELAY_NANOS_MIN;}
+      if (EARLY_HEDGE.isTaken()) {
+        return DELAY_NANOS_MIN;
+      }
       LatencyEstimate usual = route.latency();
       return usual.isKnown() ? Math.max(DELAY_NANOS_MIN, usual.nanos()) : 0;
     }
