@@ -1,6 +1,5 @@
 package dev.gamut.channel;
 
-import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.world.Connection;
 import org.jspecify.annotations.Nullable;
@@ -8,8 +7,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides how a channel connects to its node: directly, or also through a relay.
 final class ChannelRoute {
   /// The JVM caches DNS answers for this long by default, which is the usual reason for a detour.
-  private static final Limit DETOUR_NANOS_MAX =
-      new Limit("rpc.detour-nanos", 30_000_000_000L, 5_000_000_000L, 10_000_000_000L);
+  private static final long DETOUR_NANOS_MAX = 30_000_000_000L;
 
   private final String address;
   private final MemberRoutes routes;
@@ -78,6 +76,6 @@ final class ChannelRoute {
   boolean isStaleDetour(Connection connection, long nowNanos) {
     return hasConnectedDirectly
         && connection.isRelayed()
-        && DETOUR_NANOS_MAX.isExceededBy(nowNanos - openedNanos);
+        && nowNanos - openedNanos > DETOUR_NANOS_MAX;
   }
 }
