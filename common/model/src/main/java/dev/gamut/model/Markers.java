@@ -1,5 +1,6 @@
 package dev.gamut.model;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
@@ -23,11 +24,11 @@ public final class Markers {
       Comparator.comparing(Item.Sibling::version).thenComparing(each -> each.value().bytes());
 
   /// The number of markers of replaced puts at which a write combines them.
-  private static final int COMBINED_COUNT = 8;
+  private static final Limit COMBINED_COUNT = new Limit("marker.combined-count", 8, 2, 4);
 
   /// A [Marker.Replaced] of this size is not combined further, so that it can be collected even if
   /// its key is written continuously.
-  private static final int SEALED_BYTES = 512;
+  private static final Limit SEALED_BYTES = new Limit("marker.sealed-bytes", 512, 10, 60);
 
   private Markers() {}
 
@@ -100,7 +101,7 @@ public final class Markers {
   ///
   /// @param item with its full context
   public static @Nullable Marker combined(Item item) {
-    if (item.siblings().size() < COMBINED_COUNT) {
+    if (!COMBINED_COUNT.isReachedBy(item.siblings().size())) {
       return null;
     }
     List<Frontier> parts = new ArrayList<>();
@@ -114,13 +115,13 @@ public final class Markers {
         parts.add(NameDots.of(attempt.name()));
       }
     }
-    return parts.size() < COMBINED_COUNT
+    return !COMBINED_COUNT.isReachedBy(parts.size())
         ? null
         : new Marker.Replaced(parts.stream().reduce(Frontier.EMPTY, Frontier::join));
   }
 
   private static boolean isSealed(Item.Sibling marker) {
-    return marker.value().bytes().length() >= SEALED_BYTES;
+    return SEALED_BYTES.isReachedBy(marker.value().bytes().length());
   }
 
   /// Returns the marker to which a value loses by its timestamp, or null.

@@ -1,5 +1,6 @@
 package dev.gamut.model;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 
@@ -13,7 +14,7 @@ public final class NameDots {
   private static final long FIRST_ORIGIN = 1L << 56;
 
   /// Limits the markers that a context repeats, because it must fit into an HTTP header.
-  private static final int MARKER_BYTES_MAX = 256;
+  private static final Limit MARKER_BYTES_MAX = new Limit("marker.context-bytes", 256, 0, 60);
 
   /// Shows that a context omits some replaced puts. No client has the ID 0.
   static final Dot OMITTED = new Dot(FIRST_ORIGIN, 1);
@@ -40,7 +41,7 @@ public final class NameDots {
       } else if (Marker.isMarker(sibling)) {
         markerBytes += sibling.value().bytes().length();
         names =
-            markerBytes > MARKER_BYTES_MAX
+            MARKER_BYTES_MAX.isExceededBy(markerBytes)
                 ? names.with(OMITTED)
                 : names.join(replacedBy(sibling, item));
       }

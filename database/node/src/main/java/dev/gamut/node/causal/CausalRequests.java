@@ -2,6 +2,7 @@ package dev.gamut.node.causal;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
@@ -29,6 +30,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.world.Loop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -44,7 +46,9 @@ import org.jspecify.annotations.Nullable;
 /// See `docs/internals/protocols/causality.md`. Except for [#route], it runs on the first loop.
 public final class CausalRequests {
   /// Suffices within a site. Recording a dependency is faster than waiting for a distant replica.
-  private static final long WAIT_NANOS_MAX = 20_000_000;
+  private static final Limit WAIT_NANOS_MAX =
+      new Limit(
+          "causal.confirmation-wait", Duration.ofMillis(20), Duration.ZERO, Duration.ofMillis(5));
 
   private static final long POLL_NANOS = 5_000_000;
   private static final int RELAYED_ATTEMPTS_MAX = 8;
@@ -240,7 +244,7 @@ public final class CausalRequests {
     List<Waiting> writes = waiting;
     waiting = new ArrayList<>();
     for (Waiting write : writes) {
-      if (first.monotonicNanos() - write.sinceNanos() >= WAIT_NANOS_MAX
+      if (WAIT_NANOS_MAX.isReachedBy(first.monotonicNanos() - write.sinceNanos())
           || awaited(write).isEmpty()) {
         proceed(write);
       } else {

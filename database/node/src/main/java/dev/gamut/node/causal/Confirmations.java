@@ -1,5 +1,6 @@
 package dev.gamut.node.causal;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
@@ -12,6 +13,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.StoredDots;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -29,7 +31,12 @@ import org.jspecify.annotations.Nullable;
 /// all earlier dots of its origin, except those that no replica has any more. Runs on the first
 /// loop.
 final class Confirmations {
-  private static final long POLL_LIFETIME_NANOS = 10_000_000_000L;
+  private static final Limit POLL_LIFETIME_NANOS =
+      new Limit(
+          "causal.poll-lifetime",
+          Duration.ofSeconds(10),
+          Duration.ofSeconds(2),
+          Duration.ofSeconds(4));
   private static final int LOST_DOTS_MAX = 1024;
 
   /// Covers the clock skew, and the rounding of a wildcard's time.
@@ -231,7 +238,7 @@ final class Confirmations {
   }
 
   void runMaintenance() {
-    long oldestNanos = first.monotonicNanos() - POLL_LIFETIME_NANOS;
+    long oldestNanos = first.monotonicNanos() - POLL_LIFETIME_NANOS.get();
     polls.values().removeIf(poll -> poll.startNanos() < oldestNanos);
     if (sweep != null) {
       advance(sweep);

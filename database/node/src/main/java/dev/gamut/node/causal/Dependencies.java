@@ -1,5 +1,6 @@
 package dev.gamut.node.causal;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Dot;
@@ -20,7 +21,7 @@ record Dependencies(List<Entry> entries) {
   static final Dependencies NONE = new Dependencies(List.of());
 
   /// Limits what is added to each peer frame, and to the journal, to about 3 kB.
-  static final int ENTRIES_MAX = 96;
+  static final Limit ENTRIES_MAX = new Limit("causal.dependencies", 96, 1, 6);
 
   /// One key, all keys of a table, or everything.
   record Scope(int table, int keyHash) {
@@ -67,7 +68,7 @@ record Dependencies(List<Entry> entries) {
     List<Entry> all = new ArrayList<>(entries);
     all.addAll(added);
     all = distinct(all, entry -> entry);
-    if (all.size() > ENTRIES_MAX) {
+    if (ENTRIES_MAX.isExceededBy(all.size())) {
       all.removeIf(Entry::isWithdrawn);
     }
     List<UnaryOperator<Entry>> precisions =
@@ -76,7 +77,7 @@ record Dependencies(List<Entry> entries) {
             entry -> new Entry(entry.scope().wholeTable(), entry.dot()),
             entry -> new Entry(entry.scope().wholeTable(), wildcard),
             _ -> new Entry(Scope.EVERYTHING, wildcard));
-    for (int i = 0; all.size() > ENTRIES_MAX; i++) {
+    for (int i = 0; ENTRIES_MAX.isExceededBy(all.size()); i++) {
       all = distinct(all, precisions.get(i));
     }
     return new Dependencies(all);

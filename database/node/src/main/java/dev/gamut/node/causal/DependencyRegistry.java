@@ -1,5 +1,7 @@
 package dev.gamut.node.causal;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
@@ -22,7 +24,9 @@ import java.util.SequencedSet;
 /// A node's [Dependencies], which it stores and sends to its peers until they are confirmed. There
 /// usually are none. Runs on the first loop.
 final class DependencyRegistry {
-  private static final int ATTEMPTS_MAX = 4_096;
+  private static final Limit ATTEMPTS_MAX = new Limit("causal.withdrawn-attempts", 4_096, 0, 2);
+
+  private static final RarePath CACHE_MISS = new RarePath("causal.frame-cache-miss");
 
   private final NodeContext node;
   private final DependencyNetwork network;
@@ -87,10 +91,10 @@ final class DependencyRegistry {
   /// @param attempt 0 if the write has already been applied
   void add(List<Dependencies.Scope> scopes, SessionMark remainder, long attempt, WriteName write) {
     List<Dot> dots =
-        remainder.dots().size() > Dependencies.ENTRIES_MAX
+        Dependencies.ENTRIES_MAX.isExceededBy(remainder.dots().size())
             ? List.of(confirmations.wildcard())
             : remainder.dots();
-    boolean fits = scopes.size() * dots.size() <= Dependencies.ENTRIES_MAX;
+    boolean fits = !Dependencies.ENTRIES_MAX.isExceededBy((long) scopes.size() * dots.size());
     boolean isWithdrawn = withdrawn.contains(attempt);
     List<Dependencies.Entry> added =
         scopes.stream()
@@ -144,7 +148,7 @@ final class DependencyRegistry {
         withdrawn.add(each.attempt());
       }
     }
-    while (withdrawn.size() > ATTEMPTS_MAX) {
+    while (ATTEMPTS_MAX.isExceededBy(withdrawn.size())) {
       withdrawn.removeFirst();
     }
   }
@@ -160,7 +164,7 @@ final class DependencyRegistry {
   }
 
   void receive(NodeId from, Bytes encoded) throws MalformedException {
-    if (isRecovered && !encoded.equals(lastReceived.get(from))) {
+    if (isRecovered && (!encoded.equals(lastReceived.get(from)) || CACHE_MISS.isTaken())) {
       Dependencies received = Dependencies.read(new ByteReader(encoded));
       ofPeers.put(from, received);
       lastReceived.put(from, Bytes.wrap(encoded.toByteArray()));

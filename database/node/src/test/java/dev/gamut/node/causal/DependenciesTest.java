@@ -30,7 +30,9 @@ final class DependenciesTest {
   private static List<Entry> overflow(IntFunction<Entry> entry) {
     return Dependencies.NONE
         .and(
-            IntStream.rangeClosed(2, Dependencies.ENTRIES_MAX + 2).mapToObj(entry).toList(),
+            IntStream.rangeClosed(2, Dependencies.ENTRIES_MAX.getInt() + 2)
+                .mapToObj(entry)
+                .toList(),
             WILDCARD)
         .entries();
   }

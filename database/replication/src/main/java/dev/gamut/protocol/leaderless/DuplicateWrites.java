@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
@@ -42,10 +43,10 @@ import org.jspecify.annotations.Nullable;
 /// Where the last writer wins nothing comes back: the later stamp has won everywhere. What is added
 /// up is not carried out twice in the first place: a sum cannot be mended like that.
 final class DuplicateWrites {
-  private static final int DOUBTS_MAX = 1_024;
+  private static final Limit DOUBTS_MAX = new Limit("leaderless.duplicate-checks", 1_024, 1, 3);
 
   /// Rounds of questions, one with each idle exchange, after which nobody remembers anyway.
-  private static final int ROUNDS_MAX = 12;
+  private static final Limit ROUNDS_MAX = new Limit("leaderless.duplicate-rounds", 12, 1, 3);
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
@@ -139,7 +140,7 @@ final class DuplicateWrites {
         return doubt;
       }
     }
-    if (doubts.size() >= DOUBTS_MAX) {
+    if (DOUBTS_MAX.isReachedBy(doubts.size())) {
       return null;
     }
     Doubt added = new Doubt(state.nextId(), encodedKey, name, version, value);
@@ -154,7 +155,7 @@ final class DuplicateWrites {
   /// A while has passed: asks those that have not answered, and looks again at what waits for a
   /// twin to be seen.
   void proceed() {
-    doubts.removeIf(doubt -> doubt.rounds++ >= ROUNDS_MAX);
+    doubts.removeIf(doubt -> ROUNDS_MAX.isReachedBy(doubt.rounds++));
     for (Doubt doubt : doubts) {
       if (doubt.twin != null || isUnconfirmed(doubt)) {
         look(doubt);

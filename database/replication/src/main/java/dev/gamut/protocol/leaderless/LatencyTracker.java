@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.state.UnresponsiveReplicas;
 import java.util.ArrayList;
@@ -22,6 +23,8 @@ final class LatencyTracker {
   /// Limits the effect of a past outage on the estimates. A retry only adds requests, so a more
   /// distant replica still counts when it responds.
   private static final double RETRY_NANOS_MAX = 2e9;
+
+  private static final RarePath EARLY_RETRY = new RarePath("leaderless.speculative-read");
 
   private final Map<NodeId, Double> nanos = new TreeMap<>();
   private final long patienceNanosMin;
@@ -64,6 +67,9 @@ final class LatencyTracker {
   }
 
   long speculativeRetryNanos() {
+    if (EARLY_RETRY.isTaken()) {
+      return 1;
+    }
     double quickest = Double.MAX_VALUE;
     for (double each : nanos.values()) {
       quickest = Math.min(quickest, each);

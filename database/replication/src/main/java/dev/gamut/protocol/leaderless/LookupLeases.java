@@ -19,8 +19,6 @@ import java.util.function.LongSupplier;
 /// meanwhile, the holder's could replace the client's next write. A replica that has the write
 /// grants no more leases, so an acknowledgment waits for at most one lease duration.
 final class LookupLeases {
-  private static final int COUNT_MAX = 8_192;
-
   private final LeaderlessState state;
   private final LongSupplier durationNanos;
   private final LinkedHashMap<WriteName, Grants> writes = new LinkedHashMap<>();
@@ -59,16 +57,20 @@ final class LookupLeases {
   }
 
   private Grants recordLookup(WriteName name, Lease requested) {
-    while (!writes.isEmpty()
-        && (writes.size() >= COUNT_MAX || hasExpired(writes.firstEntry().getValue()))) {
-      writes.pollFirstEntry();
-    }
+    removeExpired();
     Grants grants = writes.get(name);
     if (grants == null || !isValid(grants.first())) {
       grants = new Grants(requested, grants == null ? new TreeMap<>() : grants.held());
       writes.putLast(name, grants);
     }
     return grants;
+  }
+
+  /// Only time limits the number of leases, because the holder of a valid one relies on it.
+  private void removeExpired() {
+    while (!writes.isEmpty() && hasExpired(writes.firstEntry().getValue())) {
+      writes.pollFirstEntry();
+    }
   }
 
   private boolean hasExpired(Grants grants) {
@@ -81,6 +83,7 @@ final class LookupLeases {
 
   /// Ends the lease of a node that has executed the write, or has yielded (see [RivalLookups]).
   void release(WriteName name, NodeId holder) {
+    removeExpired();
     Grants grants = writes.get(name);
     if (grants != null) {
       grants.held().remove(holder);

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// A quorum is counted of replicas. Where quorums are sloppy, handoff nodes are asked, and count,
 /// for a read that has waited for replicas, or would.
 final class ReadCoordinator {
+  private static final RarePath FETCH_ITEM = new RarePath("leaderless.digest-mismatch");
+
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
   private final LeaderlessConfig config;
@@ -148,7 +151,7 @@ final class ReadCoordinator {
     if (one.own == null || one.same.contains(from) || one.different.containsKey(from)) {
       return;
     }
-    if (LeaderlessMessage.DigestResponse.of(one.own).equals(dots)) {
+    if (LeaderlessMessage.DigestResponse.of(one.own).equals(dots) && !FETCH_ITEM.isTaken()) {
       one.same.add(from);
     } else {
       state.send(from, new LeaderlessMessage.ItemRequest(id, one.of.encodedKey()));

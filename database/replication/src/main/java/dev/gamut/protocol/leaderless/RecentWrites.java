@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The names of the writes that came to this replica of late, so that one that is sent again can be
@@ -32,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// looks here, in memory that the processor has not seen for a while: that a name is not known
 /// costs a look at its bucket, mostly.
 final class RecentWrites {
-  private static final int FIRST_CAPACITY = 256;
+  private static final Limit FIRST_CAPACITY =
+      new Limit("leaderless.recent-ids-initial", 256, 1, 32);
   private static final int FIELDS = 6;
 
   /// Of a value that is not known: its write is then taken for any with its name.
@@ -41,17 +44,19 @@ final class RecentWrites {
   /// The client of an entry that is none any more.
   private static final long FORGOTTEN = 0;
 
-  /// Callers of whom it is known how far their names are overwritten.
-  private static final int CALLER_COUNT_MAX = 16_384;
+  /// The number of clients above which the expired ones leave [#overwritten].
+  private static final Limit CALLER_COUNT_MAX =
+      new Limit("leaderless.forgotten-clients", 16_384, 1, 2);
 
   private static final int FOUND_COUNT_MAX = 1_000;
-  private static final int REPLACED_COUNT_MAX = 256;
+  private static final Limit REPLACED_COUNT_MAX = new Limit("leaderless.recent-markers", 256, 1, 3);
 
   /// Names of a partition: 2 MiB.
-  static final int CAPACITY_MAX = 32_768;
+  static final Limit CAPACITY_MAX = new Limit("leaderless.recent-ids", 32_768, 32, 128);
 
   private final int capacityMax;
   private final long keptNanos;
+  private final Predicate<WriteName> mayBeRetried;
 
   /// Client and sequence; of its version time, origin and sequence; when it came.
   private long[] entries = new long[0];
@@ -85,9 +90,11 @@ final class RecentWrites {
   /// The latest markers that list puts without their versions.
   private final LinkedHashSet<Marker.Replaced> replaced = new LinkedHashSet<>();
 
-  /// @param capacityMax names at most, a power of two
+  /// @param capacityMax the number of names at which the ring stops growing
   /// @param keptNanos as long as the oldest is younger, more room is taken
-  RecentWrites(int capacityMax, long keptNanos) {
+  /// @param mayBeRetried false for a used ID once its client has expired
+  RecentWrites(int capacityMax, long keptNanos, Predicate<WriteName> mayBeRetried) {
+    this.mayBeRetried = mayBeRetried;
     this.capacityMax = capacityMax;
     this.keptNanos = keptNanos;
   }
@@ -138,7 +145,7 @@ final class RecentWrites {
 
   void noteReplaced(Marker.Replaced puts) {
     replaced.addLast(puts);
-    if (replaced.size() > REPLACED_COUNT_MAX) {
+    if (REPLACED_COUNT_MAX.isExceededBy(replaced.size())) {
       replaced.removeFirst();
     }
   }
@@ -154,7 +161,11 @@ final class RecentWrites {
       Long before = overwritten.remove(name.client());
       long last = before == null ? name.sequence() : Math.max(before, name.sequence());
       overwritten.putLast(name.client(), last);
-      if (overwritten.size() > CALLER_COUNT_MAX) {
+      while (CALLER_COUNT_MAX.isExceededBy(overwritten.size())) {
+        var oldest = overwritten.firstEntry();
+        if (mayBeRetried.test(new WriteName(oldest.getKey(), oldest.getValue()))) {
+          return;
+        }
         overwritten.pollFirstEntry();
       }
     }
@@ -331,7 +342,7 @@ final class RecentWrites {
     int[] keptPlaces = encodedKeys;
     int[] keptValues = values;
     int first = before == 0 ? 0 : slot(count);
-    capacity = before == 0 ? Math.min(FIRST_CAPACITY, capacityMax) : 2 * before;
+    capacity = before == 0 ? Integer.highestOneBit(FIRST_CAPACITY.cap(capacityMax)) : 2 * before;
     entries = new long[capacity * FIELDS];
     encodedKeys = new int[capacity];
     values = new int[capacity];

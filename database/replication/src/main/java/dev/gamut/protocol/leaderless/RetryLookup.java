@@ -2,6 +2,7 @@ package dev.gamut.protocol.leaderless;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
@@ -52,7 +53,8 @@ final class RetryLookup {
 
   /// Each multiple of this many pending lookups adds one resend interval, so that a backlog does
   /// not multiply the load on the replica that causes it.
-  private static final int LOOKUPS_PER_INTERVAL = 256;
+  private static final Limit LOOKUPS_PER_INTERVAL =
+      new Limit("leaderless.lookups-per-interval", 256, 1, 4);
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
@@ -160,7 +162,7 @@ final class RetryLookup {
   }
 
   private void ask(Pending one, Frontier seen) {
-    long intervals = 1L + pending.size() / LOOKUPS_PER_INTERVAL;
+    long intervals = 1L + pending.size() / LOOKUPS_PER_INTERVAL.getInt();
     one.resendNanos =
         state.nowNanos() + Math.min(intervals * config.resendNanos(), RESEND_NANOS_MAX);
     // The receiver allows only for the margin, so the age includes any longer transit.

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.model.WriteName;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// In memory, and bounded: [#mayLack] says which attempts are too old for it.
 final class RetryPromises {
-  static final int COUNT_MAX = 8_192;
+  static final Limit COUNT_MAX = new Limit("leaderless.retry-promises", 8_192, 1, 4);
 
   private final Map<Write, Promise> promises = new LinkedHashMap<>();
   private long completeSinceNanos;
@@ -47,7 +48,7 @@ final class RetryPromises {
   private void note(Write write, Promise promise) {
     promises.remove(write);
     promises.put(write, promise);
-    if (promises.size() > COUNT_MAX) {
+    if (COUNT_MAX.isExceededBy(promises.size())) {
       Map.Entry<Write, Promise> first = promises.entrySet().iterator().next();
       completeSinceNanos = Math.max(completeSinceNanos, first.getValue().givenNanos() + 1);
       promises.remove(first.getKey());

@@ -1,5 +1,7 @@
 package dev.gamut.protocol.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
@@ -30,7 +32,9 @@ import java.util.Map;
 /// lengthen that queue. As in TCP (RFC 8985), a write therefore counts as lost when the replica has
 /// acknowledged a later one. The newest writes have no later ones, and are retransmitted as probes.
 final class WriteCoordinator {
-  private static final int PROBE_WRITES = 32;
+  private static final Limit PROBE_WRITES = new Limit("leaderless.probe-writes", 32, 1, 2);
+
+  private static final RarePath EARLY_RESEND = new RarePath("leaderless.write-resend");
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
@@ -85,7 +89,8 @@ final class WriteCoordinator {
       return;
     }
     boolean patient = begun.handoffNodes || !replicaSet.canHandOff();
-    begun.resendNanos = state.nowNanos() + (patient ? config.resendNanos() : config.standInNanos());
+    long waitNanos = patient ? config.resendNanos() : config.standInNanos();
+    begun.resendNanos = state.nowNanos() + (EARLY_RESEND.isTaken() ? 1 : waitNanos);
     pending.put(id, begun);
     state.ensure(LeaderlessTimer.WRITES, Math.min(begun.resendNanos, of.deadlineNanos()));
   }
@@ -155,7 +160,7 @@ final class WriteCoordinator {
   }
 
   void timerFired() {
-    checkPending(PROBE_WRITES);
+    checkPending(PROBE_WRITES.getInt());
   }
 
   /// @param probes how many of the newest writes are retransmitted even if they do not seem lost

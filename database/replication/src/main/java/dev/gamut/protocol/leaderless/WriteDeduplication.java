@@ -52,7 +52,10 @@ final class WriteDeduplication {
     this.rules = state.start().rules();
     this.promises = rules.counts() ? new RetryPromises() : null;
     this.recentWrites =
-        new RecentWrites(RecentWrites.CAPACITY_MAX, state.start().config().namesKeptNanos());
+        new RecentWrites(
+            RecentWrites.CAPACITY_MAX.getInt(),
+            state.start().config().namesKeptNanos(),
+            name -> state.isUpgraded() && mayBeUsed.test(name));
     this.duplicates = new DuplicateWrites(state, recentWrites);
     this.retryLookup =
         new RetryLookup(

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.paxos;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
@@ -25,10 +26,10 @@ public final class AcceptorGarbageCollection {
   private static final long NEVER = Long.MIN_VALUE;
 
   /// Keys that are finished at a time.
-  private static final int FINISHING_MAX = 16;
+  private static final Limit FINISHING_MAX = new Limit("paxos.finishing-keys", 16, 1, 2);
 
   /// Keys in one record of a log.
-  private static final int DROP_COUNT_MAX = 512;
+  private static final Limit DROP_COUNT_MAX = new Limit("paxos.dropped-keys", 512, 1, 2);
 
   private final GarbageCollectionConfig config;
   private List<NodeId> others = List.of();
@@ -198,14 +199,14 @@ public final class AcceptorGarbageCollection {
         continue;
       }
       under.keep(held.state());
-      if (under.isDoubtful(held.state()) && finishing.size() < FINISHING_MAX) {
+      if (under.isDoubtful(held.state()) && !FINISHING_MAX.isReachedBy(finishing.size())) {
         if (finishing.add(held.key())) {
           effects.add(new GarbageCollectionEffect.Finish(held.key()));
         }
       }
     }
-    for (int i = 0; i < dropped.size(); i += DROP_COUNT_MAX) {
-      List<Bytes> some = dropped.subList(i, Math.min(dropped.size(), i + DROP_COUNT_MAX));
+    for (int i = 0; i < dropped.size(); i += DROP_COUNT_MAX.getInt()) {
+      List<Bytes> some = dropped.subList(i, Math.min(dropped.size(), i + DROP_COUNT_MAX.getInt()));
       effects.add(new GarbageCollectionEffect.Log(new PaxosMessage.Drop(some, settledBelow)));
     }
   }

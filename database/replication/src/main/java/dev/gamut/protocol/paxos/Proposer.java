@@ -1,5 +1,7 @@
 package dev.gamut.protocol.paxos;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
@@ -28,11 +30,14 @@ import java.util.Map;
 /// See `docs/internals/protocols/paxos.md`.
 public final class Proposer {
   /// Keys whose last ballot is remembered, so that the next operation needs one round trip.
-  private static final int KEYS_MAX = 10_000;
+  private static final Limit KEYS_MAX = new Limit("paxos.cached-keys", 10_000, 0, 3);
 
   /// The backoff can grow to this many round trips. A competing proposer needs up to three without
   /// interruption: to prepare, to finish a proposal that is in doubt, and to decide its own.
   private static final int BACKOFF_ROUND_TRIPS = 4;
+
+  private static final RarePath PREPARE_AGAIN = new RarePath("paxos.prepare-again");
+  private static final RarePath PREEMPTED = new RarePath("paxos.preempted");
 
   private final NodeId self;
   private Acceptors acceptors;
@@ -40,8 +45,11 @@ public final class Proposer {
   private final PaxosConfig config;
   private final RandomSource entropy;
 
-  /// Only looked up: the order of its values is nobody's.
-  private final Map<Bytes, KeyRound> keys = new HashMap<>();
+  /// The idle keys are in the order of their last use.
+  private final LinkedHashMap<Bytes, KeyRound> keys = new LinkedHashMap<>();
+
+  /// Exceeds the rounds of all evicted keys, so that no ballot is used for two proposals.
+  private long unusedRound;
 
   private final Map<Long, KeyRound> byRound = new LinkedHashMap<>();
   private final Map<Long, KeyRound> byOperation = new HashMap<>();
@@ -125,7 +133,7 @@ public final class Proposer {
   private void next(KeyRound key) {
     Ballot held = key.held;
     Ballot following = held == null || BallotFloor.isBelow(held, floor) ? null : held.following();
-    if (held == null || following == null || key.needsPromises()) {
+    if (held == null || following == null || key.needsPromises() || PREPARE_AGAIN.isTaken()) {
       prepare(key);
       return;
     }
@@ -142,7 +150,8 @@ public final class Proposer {
 
   private void prepare(KeyRound key) {
     key.held = null;
-    Ballot ballot = key.highest.next(proposer, Math.max(floor, now.wallMillis()));
+    long roundMin = Math.max(Math.max(floor, unusedRound), now.wallMillis());
+    Ballot ballot = key.highest.next(proposer, roundMin);
     newRound(key, ballot, ballot);
     key.phase = KeyRound.Phase.PREPARE;
     key.preparedAtNanos = now.monotonicNanos();
@@ -262,7 +271,9 @@ public final class Proposer {
     key.accepted.add(from);
     boolean here = key.phase == KeyRound.Phase.ACCEPT_HERE;
     key.phase = KeyRound.Phase.ACCEPT;
-    if (acceptors.isQuorum(key.accepted)) {
+    if (key.refusals == 0 && PREEMPTED.isTaken()) {
+      pause(key);
+    } else if (acceptors.isQuorum(key.accepted)) {
       decided(key);
     } else if (here) {
       send(key);
@@ -304,11 +315,23 @@ public final class Proposer {
       key.isContended = false;
       byRound.remove(key.id);
       key.dueNanos = Long.MAX_VALUE;
-      if (keys.size() > KEYS_MAX) {
-        keys.remove(key.name);
+      keys.putLast(key.name, key);
+      if (KEYS_MAX.isExceededBy(keys.size())) {
+        evictOldestKey();
       }
     } else {
       next(key);
+    }
+  }
+
+  /// Evicting a recent key instead would make the rounds outrun the clock.
+  private void evictOldestKey() {
+    for (KeyRound key : keys.values()) {
+      if (key.phase == KeyRound.Phase.IDLE) {
+        unusedRound = Math.max(unusedRound, key.ballot.round() + 1);
+        keys.remove(key.name);
+        return;
+      }
     }
   }
 

@@ -42,6 +42,17 @@ final class OvertakenLookupTest extends LookupFixture {
   }
 
   @Test
+  void theReplicaThatRespondedGrantsManyMoreLeases() {
+    missFirstAttempt(3);
+    for (int i = 1; i <= 10_000; i++) {
+      var request = new LeaderlessMessage.RetryLookupRequest(-i, KEY, new WriteName(9, i), 1);
+      node(2).step(new LeaderlessEvent.Received(node(3).id, request), now());
+    }
+    messages.removeIf(it -> lookupId(it) < 0);
+    assertNextWriteWins(2);
+  }
+
+  @Test
   void aThirdAttemptFindsTheWrite() {
     missFirstAttempt(3);
     lookUp(1, 3);

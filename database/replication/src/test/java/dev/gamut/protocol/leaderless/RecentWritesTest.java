@@ -26,7 +26,7 @@ final class RecentWritesTest {
   private static final Value VALUE = Value.text("a");
   private static final long KEPT = 1_000;
 
-  private final RecentWrites recentWrites = new RecentWrites(1_024, KEPT);
+  private final RecentWrites recentWrites = new RecentWrites(1_024, KEPT, _ -> true);
 
   private static Now at(long nanos) {
     return new Now(nanos, 5);
@@ -56,6 +56,17 @@ final class RecentWritesTest {
           recentWrites.isOfAnother(name, PLACE, RecentWrites.fingerprint(other)), "" + other);
     }
     assertFalse(recentWrites.isOfAnother(new WriteName(1, 2), PLACE, 5), "an unused name");
+  }
+
+  @Test
+  void onlyExpiredClientsAreEvicted() {
+    RecentWrites writes = new RecentWrites(256, KEPT, name -> name.client() > 10);
+    for (int client = 1; client <= 20_000; client++) {
+      writes.note(
+          PLACE, new Item.Sibling(version(client), VALUE, new WriteName(client, 1)), 1, at(0));
+    }
+    assertFalse(writes.mayHaveForgotten(new WriteName(10, 1)));
+    assertTrue(writes.mayHaveForgotten(new WriteName(11, 1)));
   }
 
   @Test

@@ -92,7 +92,12 @@ final class ProposerTest {
 
   /// Has an operation decided with B; returns its ballot.
   private Ballot decide(long operation) {
-    PaxosMessage.Prepare asked = prepare(step(new PaxosEvent.Begin(operation, KEY)));
+    return decide(new PaxosEvent.Begin(operation, KEY));
+  }
+
+  private Ballot decide(PaxosEvent.Begin begin) {
+    long operation = begin.operation();
+    PaxosMessage.Prepare asked = prepare(step(begin));
     Ballot ballot = asked.ballot();
     AcceptorState promised = state(ballot, Ballot.NONE, Ballot.NONE);
     for (NodeId node : List.of(SELF, B)) {
@@ -139,6 +144,20 @@ final class ProposerTest {
     Ballot held = decide(1);
     PaxosMessage.Prepare asked = prepare(step(new PaxosEvent.Begin(2, KEY, true)));
     assertTrue(asked.ballot().compareTo(held) > 0);
+  }
+
+  @Test
+  void aKeyThatWasEvictedDoesNotReuseItsBallot() {
+    List<PaxosEvent.Begin> writes = new ArrayList<>();
+    for (int i = 1; i <= 10_010; i++) {
+      writes.add(new PaxosEvent.Begin(i, Bytes.utf8("k" + i), true));
+    }
+    List<Ballot> first = writes.stream().map(this::decide).toList();
+    assertEquals(10_000, writes.stream().filter(each -> proposer.mayContinue(each.key())).count());
+
+    for (int i = 0; i < writes.size(); i++) {
+      assertTrue(decide(writes.get(i)).compareTo(first.get(i)) > 0, "key " + i);
+    }
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -21,7 +22,8 @@ import java.util.List;
 /// Has the acceptor of a replica let go of the states of keys that nobody asks for any more:
 /// [AcceptorGarbageCollection] between this node's interfaces, paced by its housekeeping.
 final class AcceptorGarbageCollector {
-  private static final int PAGE_BYTES_MAX = 256 << 10;
+  private static final Limit PAGE_BYTES_MAX =
+      new Limit("paxos.collection-page-bytes", 256 << 10, 200, 600);
 
   private final ReplicaHost host;
   private final Shared replica;
@@ -97,7 +99,7 @@ final class AcceptorGarbageCollector {
           stateReader.read(
               lap,
               from,
-              PAGE_BYTES_MAX,
+              PAGE_BYTES_MAX.getInt(),
               page -> step(new GarbageCollectionEvent.Walked(lap, page.entries(), page.next())));
       case GarbageCollectionEffect.Finish(Bytes key) ->
           replica.conditional().decide(key, () -> step(new GarbageCollectionEvent.Finished(key)));

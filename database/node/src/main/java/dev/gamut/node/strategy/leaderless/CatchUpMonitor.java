@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.antientropy.CatchUp;
@@ -7,7 +8,8 @@ import dev.gamut.protocol.leaderless.antientropy.CatchUp;
 /// Reports the anti-entropy of a replica that is far behind as a bulk transfer.
 final class CatchUpMonitor {
   /// Fetching fewer writes than this is routine and is not reported.
-  private static final long MISSING_WRITES_MIN = 10_000;
+  private static final Limit MISSING_WRITES_MIN =
+      new Limit("leaderless.reported-backlog", 10_000, 0, 10);
 
   private final ReplicaHost host;
   private final CatchUp catchUp;
@@ -21,7 +23,7 @@ final class CatchUpMonitor {
 
   /// @param isNew whether the replica is joining the partition or being rebuilt
   void runMaintenance(boolean isNew) {
-    boolean isBehind = catchUp.isBehindBy(MISSING_WRITES_MIN);
+    boolean isBehind = catchUp.isBehindBy(MISSING_WRITES_MIN.get());
     long bytes = catchUp.receivedBytes() - reportedBytes;
     reportedBytes += bytes;
     NodeId source = catchUp.latestSource();

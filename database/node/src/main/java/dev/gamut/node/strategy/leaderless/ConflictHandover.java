@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
@@ -22,7 +24,9 @@ final class ConflictHandover {
   static final int ACKNOWLEDGMENT = 3;
 
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
-  private static final int PAGE_COUNT = 512;
+  private static final Limit PAGE_COUNT = new Limit("leaderless.conflict-page-count", 512, 1, 4);
+
+  private static final RarePath EARLY_TIMEOUT = new RarePath("leaderless.conflict-page-timeout");
 
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
@@ -79,7 +83,7 @@ final class ConflictHandover {
       first = end;
       below = end = number;
     }
-    if (pageId != 0 && host.monotonicNanos() >= dueNanos) {
+    if (pageId != 0 && (host.monotonicNanos() >= dueNanos || EARLY_TIMEOUT.isTaken())) {
       pageId = 0;
       timeouts++;
     }
@@ -94,7 +98,7 @@ final class ConflictHandover {
     long id = Math.max(1, host.seed() >>> 8);
     pageId = id;
     dueNanos = host.monotonicNanos() + host.withRoundTrips(TIMEOUT_NANOS, 2);
-    int count = (int) Math.min(PAGE_COUNT, below - first);
+    int count = (int) PAGE_COUNT.cap(below - first);
     var request = new Operation.GetConflicts(partition, null, below, count, replica.pageBytesMax());
     replica
         .log()

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -32,7 +33,7 @@ final class CopyParticipant {
   private static final long LOOK_NANOS = 1_000_000;
 
   /// Of numbered writes that a copy is told of: callers wait meanwhile.
-  private static final int NAMES_MAX = 4_096;
+  private static final Limit NAMES_MAX = new Limit("leaderless.migrated-ids", 4_096, 1, 16);
 
   private final ReplicaHost host;
   private final Shared replica;
@@ -215,7 +216,8 @@ final class CopyParticipant {
     return EarlierWrites.pages(
         replica.machine().copyRecords().inherited(),
         replica.machine().copyRecords().fences().toBytes(),
-        Stream.concat(replica.core().callerWrites(NAMES_MAX).stream(), forgotten.stream()).toList(),
+        Stream.concat(replica.core().callerWrites(NAMES_MAX.getInt()).stream(), forgotten.stream())
+            .toList(),
         gate.table(),
         new EarlierWrites.Paging(sizeMax, host.wallMillis()));
   }

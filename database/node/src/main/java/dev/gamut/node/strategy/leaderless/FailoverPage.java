@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -42,7 +43,8 @@ final class FailoverPage {
   /// A timestamp this long after a failover is later than those of all writes before it.
   private static final long SKEW_MILLIS = 3_000;
 
-  private static final int SIZE_MAX = 3 << 20;
+  private static final Limit SIZE_MAX =
+      new Limit("leaderless.failover-page-bytes", 3 << 20, 1, 500);
   private static final Result CANNOT_WRITE =
       Result.Refused.forNow(
           Result.Reason.RECOVERING,
@@ -149,7 +151,7 @@ final class FailoverPage {
             answer.accept(CANNOT_WRITE);
           }
         };
-    new KeyListReader(markers.host().store(), keys, SIZE_MAX, found).read();
+    new KeyListReader(markers.host().store(), keys, SIZE_MAX.getInt(), found).read();
   }
 
   private boolean mark(Bytes key) {
@@ -169,7 +171,7 @@ final class FailoverPage {
   /// A current state that does not fit into the page is redelivered instead.
   private Result corrected() {
     List<Result.EncodedChange> all = new ArrayList<>(page.records());
-    long room = SIZE_MAX - all.stream().mapToLong(each -> each.record().length()).sum();
+    long room = SIZE_MAX.getInt() - all.stream().mapToLong(each -> each.record().length()).sum();
     for (int i = 0; i < records.size(); i++) {
       ChangeRecord record = records.get(i);
       List<ChangeRecord.ItemChange> changes = new ArrayList<>();

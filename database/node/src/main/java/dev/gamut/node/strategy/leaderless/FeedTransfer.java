@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -39,7 +40,8 @@ final class FeedTransfer {
   static final int REQUEST = 9;
   static final int PAGE = 10;
 
-  private static final int SCANS_PER_PAGE_MAX = 16;
+  private static final Limit SCANS_PER_PAGE_MAX =
+      new Limit("leaderless.feed-transfer-scans", 16, 1, 2);
 
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
@@ -222,7 +224,7 @@ final class FeedTransfer {
       Bytes next = found.next();
       if (next == null || StoreKeys.changeIndex(next) > lastIndex) {
         send(null);
-      } else if (++scans < SCANS_PER_PAGE_MAX && bytes < replica.pageBytesMax()) {
+      } else if (!SCANS_PER_PAGE_MAX.isReachedBy(++scans) && bytes < replica.pageBytesMax()) {
         read(next);
       } else {
         send(new ByteWriter().varint(lastIndex).raw(next).take());

@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.model.Item;
@@ -28,7 +30,9 @@ final class ItemTransferReader {
   private static final int KEYS_MAX = 512;
 
   /// The pages that are read for one response, however few of their items it contains.
-  private static final int PAGES_MAX = 32;
+  private static final Limit PAGES_MAX = new Limit("leaderless.window-pages", 32, 2, 4);
+
+  private static final RarePath REREAD = new RarePath("leaderless.item-reread");
 
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -51,7 +55,7 @@ final class ItemTransferReader {
         .get(
             StoreKeys.item(descriptor.table(), encodedKey),
             found -> {
-              if (machine.looks().end(look)) {
+              if (machine.looks().end(look) || REREAD.isTaken()) {
                 item(encodedKey, answer);
                 return;
               }
@@ -151,7 +155,7 @@ final class ItemTransferReader {
     }
 
     boolean isFull() {
-      return freeBytes < pageBytes || pageCount == PAGES_MAX;
+      return freeBytes < pageBytes || PAGES_MAX.isReachedBy(pageCount);
     }
   }
 

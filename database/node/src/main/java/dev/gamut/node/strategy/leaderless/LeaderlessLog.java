@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -27,6 +28,8 @@ import java.util.function.Supplier;
 final class LeaderlessLog {
   /// About how much heap an unapplied entry takes in addition to its encoded size.
   private static final int ENTRY_OVERHEAD_BYTES = 512;
+
+  private static final RarePath CACHE_MISS = new RarePath("leaderless.record-cache-miss");
 
   private final ReplicaHost host;
   private final LeaderlessStateMachine machine;
@@ -141,6 +144,10 @@ final class LeaderlessLog {
   ///
   /// @param then called with the entry's index when it is durable and applied
   void append(LogRecord record, LongConsumer then) {
+    if (CACHE_MISS.isTaken()) {
+      append(record.encode(), record.time(), then);
+      return;
+    }
     LogEntry entry = next(record.time(), Bytes.EMPTY);
     append(
         entry,

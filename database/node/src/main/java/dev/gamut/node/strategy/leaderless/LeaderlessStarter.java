@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// Brings a replica of a leaderless partition to life: notes which keys its log wrote, and hands
 /// what is not applied yet to the replica.
 public final class LeaderlessStarter {
-  private static final int LEFT_MAX = 1_024;
+  private static final Limit LEFT_MAX = new Limit("leaderless.recovered-ids", 1_024, 0, 4);
 
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -186,7 +187,7 @@ public final class LeaderlessStarter {
     Item.Sibling named =
         new Item.Sibling(mint.sibling().version(), Value.TOMBSTONE, mint.sibling().name());
     left.add(new LeaderlessInitialState.Left(mint.encodedKey(), named));
-    if (left.size() > LEFT_MAX) {
+    if (LEFT_MAX.isExceededBy(left.size())) {
       left.remove();
     }
   }
@@ -196,7 +197,7 @@ public final class LeaderlessStarter {
     left.removeIf(
         each ->
             each.sibling().dot().sequence()
-                <= assigned.last(each.sibling().dot().origin()) - RefusedDots.KEPT);
+                <= assigned.last(each.sibling().dot().origin()) - RefusedDots.KEPT.get());
     LeaderlessConfig config =
         LeaderlessConfig.defaults().with(chunkBytes, host.limits().namesKeptNanos(), comparing);
     Leaderless core =

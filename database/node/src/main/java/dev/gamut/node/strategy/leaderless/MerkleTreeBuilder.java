@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.LogLine;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads a replica's store to compare it with others: all of it, a page now and then, to build its
 /// hashes, and the keys of some buckets where those differ.
 final class MerkleTreeBuilder {
-  private static final int COUNT_MAX = 2_000;
+  private static final Limit COUNT_MAX = new Limit("leaderless.merkle-page-count", 2_000, 1, 4);
 
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -73,7 +74,8 @@ final class MerkleTreeBuilder {
         from.isEmpty() ? StoreKeys.itemsFrom(descriptor) : StoreKeys.item(descriptor.table(), from);
     host.store()
         .scan(
-            new Store.Range(start, StoreKeys.itemsTo(descriptor), COUNT_MAX, config.pageBytesMax()),
+            new Store.Range(
+                start, StoreKeys.itemsTo(descriptor), COUNT_MAX.getInt(), config.pageBytesMax()),
             this::handlePage);
   }
 
@@ -108,7 +110,7 @@ final class MerkleTreeBuilder {
     boolean last = stop.compareTo(end) >= 0;
     host.store()
         .scan(
-            new Store.Range(start, last ? end : stop, COUNT_MAX, query.bytesMax()),
+            new Store.Range(start, last ? end : stop, COUNT_MAX.getInt(), query.bytesMax()),
             page -> {
               if (!closed) {
                 Bytes next = page.next();

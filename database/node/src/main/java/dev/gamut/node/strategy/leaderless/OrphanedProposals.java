@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.model.Origins;
@@ -16,7 +17,7 @@ import dev.gamut.protocol.paxos.AcceptorState;
 /// One pass through the acceptor's states is enough for an epoch: those who are gone propose
 /// nothing more.
 final class OrphanedProposals {
-  private static final int PAGE_COUNT = 512;
+  private static final Limit PAGE_COUNT = new Limit("paxos.orphan-page-count", 512, 1, 3);
   private static final int PAGE_BYTES = 256 << 10;
 
   private final LeaderlessStateMachine machine;
@@ -38,7 +39,7 @@ final class OrphanedProposals {
     this.machine = machine;
     this.paxos = paxos;
     this.descriptor = descriptor;
-    this.reader = new AcceptorStateReader(host, descriptor, machine, PAGE_COUNT);
+    this.reader = new AcceptorStateReader(host, descriptor, machine, PAGE_COUNT.getInt());
   }
 
   void reconfigure(PartitionDescriptor next) {

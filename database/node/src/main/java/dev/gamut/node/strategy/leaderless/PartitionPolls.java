@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.WriteName;
@@ -8,6 +9,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Request;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,7 +24,12 @@ final class PartitionPolls {
   /// Separates the ids of polls from those of the protocol and of [QuorumRounds].
   static final long FIRST_ID = 1L << 61;
 
-  private static final long RESEND_NANOS = 200_000_000;
+  private static final Limit RESEND_NANOS =
+      new Limit(
+          "leaderless.poll-resend",
+          Duration.ofMillis(200),
+          Duration.ofMillis(20),
+          Duration.ofMillis(100));
 
   /// Limits the wait for a replica that does not respond although its node is reachable.
   private static final long OPTIONAL_WAIT_NANOS_MAX = 3_000_000_000L;
@@ -100,7 +107,7 @@ final class PartitionPolls {
     if (running.containsKey(one.id())) {
       LeaderlessMessage request = one.poll().request(one.id());
       one.missing().forEach(node -> send(node, request));
-      long nextNanos = Math.min(host.monotonicNanos() + RESEND_NANOS, one.untilNanos());
+      long nextNanos = Math.min(host.monotonicNanos() + RESEND_NANOS.get(), one.untilNanos());
       var _ = host.loop().schedule(nextNanos, () -> send(one));
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -47,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// The part of a leaderless replica that takes part in Paxos: its acceptor, which answers from the
 /// log, and its proposer ([PaxosCoordinator]).
 final class PaxosParticipant implements PaxosHost {
-  private static final int PAGE_COUNT = 512;
+  private static final Limit PAGE_COUNT = new Limit("paxos.pending-page-count", 512, 1, 4);
 
   private final ReplicaHost host;
   private final Shared replica;
@@ -152,7 +153,7 @@ final class PaxosParticipant implements PaxosHost {
       return;
     }
     long now = host.monotonicNanos();
-    var reader = new AcceptorStateReader(host, descriptor, replica.machine(), PAGE_COUNT);
+    var reader = new AcceptorStateReader(host, descriptor, replica.machine(), PAGE_COUNT.getInt());
     long untilNanos = now + (call.deadlineNanos() - now) / 2;
     new PendingDecisions(host, reader, conditional, untilNanos, then).start();
   }

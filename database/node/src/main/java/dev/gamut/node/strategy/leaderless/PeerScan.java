@@ -1,9 +1,11 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +13,12 @@ import org.jspecify.annotations.Nullable;
 /// Reads paged state, such as Paxos promises or removed writes, from several replicas in turn.
 /// Repeats a request that receives no response.
 final class PeerScan {
-  private static final long PATIENCE_NANOS = 2_000_000_000L;
+  private static final Limit PATIENCE_NANOS =
+      new Limit(
+          "leaderless.peer-scan-timeout",
+          Duration.ofSeconds(2),
+          Duration.ofMillis(1),
+          Duration.ofMillis(200));
 
   private final ReplicaHost host;
   private final Question question;
@@ -52,7 +59,7 @@ final class PeerScan {
 
   /// Asks, if nobody is asked or an answer is late.
   void proceed() {
-    boolean late = asked != 0 && host.monotonicNanos() - askedNanos >= PATIENCE_NANOS;
+    boolean late = asked != 0 && PATIENCE_NANOS.isReachedBy(host.monotonicNanos() - askedNanos);
     if (!left.isEmpty() && (asked == 0 || late)) {
       // A repeated request keeps its id, because the first response may only be slow.
       asked = late ? asked : Math.max(1, host.seed() >>> 8);

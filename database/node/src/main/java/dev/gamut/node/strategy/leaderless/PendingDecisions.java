@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.paxos.AcceptorGarbageCollection.GarbageCollectionEvent.Held;
@@ -14,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// its items. A conditional write is acknowledged once a majority has accepted it, and is in no
 /// item of theirs if the proposer fails before its commit messages arrive.
 final class PendingDecisions {
-  private static final int PAGE_BYTES = 256 << 10;
+  private static final Limit PAGE_BYTES =
+      new Limit("paxos.pending-page-bytes", 256 << 10, 100, 600);
   private static final long POLL_NANOS = 5_000_000;
 
   private final ReplicaHost host;
@@ -90,7 +92,7 @@ final class PendingDecisions {
 
   private void page(Bytes from, Consumer<AcceptorStateReader.Page> use) {
     if (!isDone) {
-      reader.read(0, from, PAGE_BYTES, use);
+      reader.read(0, from, PAGE_BYTES.getInt(), use);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Item;
@@ -8,6 +9,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import dev.gamut.world.Loop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -28,7 +30,12 @@ final class QuorumRounds {
   /// Separates the ids of rounds from those of the protocol, whose messages the rounds use.
   static final long FIRST_ID = 1L << 60;
 
-  private static final long POLL_NANOS = 100_000_000;
+  private static final Limit POLL_NANOS =
+      new Limit(
+          "leaderless.round-poll",
+          Duration.ofMillis(100),
+          Duration.ofMillis(10),
+          Duration.ofMillis(50));
 
   /// A request is repeated after the first poll, and then at this interval.
   private static final int POLLS_PER_RESEND = 4;
@@ -198,7 +205,8 @@ final class QuorumRounds {
                   (deadlineNanos - now) / 2, host.withRoundTrips(OPTIONAL_WAIT_NANOS_MAX, 1));
       this.request = request.apply(id);
       this.done = done;
-      this.timer = host.loop().schedule(Math.min(now + POLL_NANOS, optionalUntilNanos), this::poll);
+      this.timer =
+          host.loop().schedule(Math.min(now + POLL_NANOS.get(), optionalUntilNanos), this::poll);
       rounds.put(id, this);
     }
 
@@ -274,7 +282,7 @@ final class QuorumRounds {
         return;
       }
       long limitNanos = now < optionalUntilNanos ? optionalUntilNanos : deadlineNanos;
-      timer = host.loop().schedule(Math.min(now + POLL_NANOS, limitNanos), this::poll);
+      timer = host.loop().schedule(Math.min(now + POLL_NANOS.get(), limitNanos), this::poll);
       count(List.of());
       if (polls++ % POLLS_PER_RESEND == 0) {
         send();

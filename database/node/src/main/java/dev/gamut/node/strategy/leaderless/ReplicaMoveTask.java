@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
@@ -23,6 +24,7 @@ import dev.gamut.protocol.paxos.AcceptorGarbageCollection.GarbageCollectionEvent
 import dev.gamut.protocol.paxos.PaxosMessage;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.Loop;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,12 +37,22 @@ final class ReplicaMoveTask {
   private static final long LOOK_NANOS = 100_000_000;
 
   /// A suggestion may be lost; it is made again until the catalog has gone on.
-  private static final long SUGGEST_NANOS = 500_000_000;
+  private static final Limit SUGGEST_NANOS =
+      new Limit(
+          "leaderless.move-suggestion",
+          Duration.ofMillis(500),
+          Duration.ofMillis(1),
+          Duration.ofMillis(200));
 
   /// How long a cutover may block a quorum before the move is canceled.
-  private static final long BLOCKED_NANOS_MAX = 3_000_000_000L;
+  private static final Limit BLOCKED_NANOS_MAX =
+      new Limit(
+          "leaderless.blocked-move",
+          Duration.ofSeconds(3),
+          Duration.ofMillis(200),
+          Duration.ofSeconds(1));
 
-  private static final int STATES_MAX = 512;
+  private static final Limit STATES_MAX = new Limit("paxos.move-page-count", 512, 1, 4);
 
   private static final int ASK = 0;
 
@@ -85,7 +97,8 @@ final class ReplicaMoveTask {
     this.host = host;
     this.descriptor = descriptor;
     this.replica = replica;
-    this.stateReader = new AcceptorStateReader(host, descriptor, replica.machine(), STATES_MAX);
+    this.stateReader =
+        new AcceptorStateReader(host, descriptor, replica.machine(), STATES_MAX.getInt());
     this.scan = new PeerScan(host, this::ask);
     this.sequences = new SequenceExchange(host, replica);
     this.conflicts = new ConflictHandover(host, replica, descriptor.id());
@@ -147,7 +160,8 @@ final class ReplicaMoveTask {
     }
     if (!isQuorumBlocked()) {
       unblockedNanos = host.monotonicNanos();
-    } else if (isDue(unblockedNanos, BLOCKED_NANOS_MAX) && isDue(suggestedNanos, SUGGEST_NANOS)) {
+    } else if (isDue(unblockedNanos, BLOCKED_NANOS_MAX.get())
+        && isDue(suggestedNanos, SUGGEST_NANOS.get())) {
       suggestedNanos = host.monotonicNanos();
       host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.epoch(), true));
     }
@@ -199,7 +213,7 @@ final class ReplicaMoveTask {
       return;
     }
     boolean done = takesOver ? hasJoined() : hasLeft();
-    if (done && isDue(suggestedNanos, SUGGEST_NANOS)) {
+    if (done && isDue(suggestedNanos, SUGGEST_NANOS.get())) {
       suggestedNanos = host.monotonicNanos();
       ReplicaObserver probe = host.probe();
       if (probe != null && takesOver) {

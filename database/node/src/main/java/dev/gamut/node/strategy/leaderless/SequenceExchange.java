@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
@@ -11,6 +12,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -24,7 +26,12 @@ final class SequenceExchange {
   static final int PAGE = 5;
   static final int ACKNOWLEDGMENT = 6;
 
-  private static final long INTERVAL_NANOS = 500_000_000;
+  private static final Limit INTERVAL_NANOS =
+      new Limit(
+          "leaderless.sequence-resend",
+          Duration.ofMillis(500),
+          Duration.ofMillis(1),
+          Duration.ofMillis(200));
 
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
@@ -119,7 +126,7 @@ final class SequenceExchange {
       peer.sent = last;
       peer.hasMore = last < sequences.lastChange();
     }
-    peer.dueNanos = host.monotonicNanos() + host.withRoundTrips(INTERVAL_NANOS, 1);
+    peer.dueNanos = host.monotonicNanos() + host.withRoundTrips(INTERVAL_NANOS.get(), 1);
     long id = peer.id;
     host.send(node, out -> UsedNumbers.write(page, out.u8(replica.channel()).u8(PAGE).varint(id)));
   }

@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// it slows down to one page per maintenance interval wherever tombstones are sparse.
 final class TombstoneCleanup {
   private static final int COUNT_MAX = 256;
-  private static final int BYTES_MAX = 256 << 10;
+  private static final Limit BYTES_MAX =
+      new Limit("leaderless.sweep-page-bytes", 256 << 10, 100, 1_000);
 
   /// About how much the removal of a tombstone writes.
   private static final int DELETE_BYTES = 64;
@@ -34,6 +37,8 @@ final class TombstoneCleanup {
 
   /// Tombstones are sparse in a page that has more items than this for each of them.
   private static final int ITEMS_PER_TOMBSTONE_MAX = 8;
+
+  private static final RarePath YIELD = new RarePath("leaderless.sweep-yield");
 
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -124,7 +129,8 @@ final class TombstoneCleanup {
     }
     isPageInFlight = true;
     int countMax = host.limits().page(COUNT_MAX);
-    Store.Range range = new Store.Range(start, StoreKeys.itemsTo(descriptor), countMax, BYTES_MAX);
+    Store.Range range =
+        new Store.Range(start, StoreKeys.itemsTo(descriptor), countMax, BYTES_MAX.getInt());
     host.store().scan(range, this::sweep);
   }
 
@@ -162,7 +168,7 @@ final class TombstoneCleanup {
   private void endPage(boolean isSparse) {
     isPageInFlight = false;
     long requests = host.backpressure().requestCount() - requestsBeforeInterval;
-    boolean yields = isSparse && requests > IDLE_REQUESTS_MAX;
+    boolean yields = (isSparse && requests > IDLE_REQUESTS_MAX) || YIELD.isTaken();
     if (!yields && host.hasDiskSpace()) {
       readPage();
     }

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.model.Item;
@@ -29,7 +30,7 @@ final class TombstoneCollector {
   private static final long EXPIRED_KEPT_MILLIS = 5_000;
 
   /// The keys in one record, whose items are all in memory while it is applied.
-  private static final int KEYS_MAX = 1_024;
+  private static final Limit KEYS_MAX = new Limit("leaderless.collected-keys", 1_024, 1, 3);
 
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -90,7 +91,7 @@ final class TombstoneCollector {
   /// Logs one record at a time: any part of the dot log can become collectable at once.
   private void collectNext() {
     if (pendingRecords == 0) {
-      collect(machine.dotLog().collect(collectable, KEYS_MAX), collectable);
+      collect(machine.dotLog().collect(collectable, KEYS_MAX.getInt()), collectable);
     }
   }
 

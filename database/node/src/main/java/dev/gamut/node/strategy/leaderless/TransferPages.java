@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.antientropy.CatchUp;
@@ -10,7 +12,9 @@ final class TransferPages {
   private static final long RETRY_NANOS = 10_000_000;
 
   /// Limits the wait of a page to about a second, which is less than the request timeout.
-  private static final int RETRIES_MAX = 100;
+  private static final Limit RETRIES_MAX = new Limit("leaderless.page-retries", 100, 0, 3);
+
+  private static final RarePath SATURATED = new RarePath("leaderless.page-delay");
 
   private final ReplicaHost host;
   private final PartitionId partition;
@@ -32,7 +36,8 @@ final class TransferPages {
 
   /// Runs `deliver` when the node can take a page, or has had no capacity for about a second.
   void receive(int bytes, Runnable deliver) {
-    host.backpressure().paceTransfer(partition, bytes, () -> awaitCapacity(deliver, RETRIES_MAX));
+    host.backpressure()
+        .paceTransfer(partition, bytes, () -> awaitCapacity(deliver, RETRIES_MAX.getInt()));
   }
 
   /// Under a write load, the log is often saturated briefly. Dropping a page costs a timeout.
@@ -40,7 +45,7 @@ final class TransferPages {
     if (closed) {
       return;
     }
-    if (retries == 0 || host.hasDiskSpace()) {
+    if (retries == 0 || (host.hasDiskSpace() && !SATURATED.isTaken())) {
       deliver.run();
       return;
     }

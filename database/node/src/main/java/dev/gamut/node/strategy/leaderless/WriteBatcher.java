@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -24,10 +25,10 @@ final class WriteBatcher {
   static final long CLIENT_DELAY_NANOS = 1_000_000;
 
   /// A client's write is delayed while at least this many wait for a quorum.
-  static final int PENDING_WRITES_MIN = 2;
+  static final Limit PENDING_WRITES_MIN = new Limit("leaderless.batch-pending-writes", 2, 0, 1);
 
   /// A batch of this size is released immediately. A larger one would save little.
-  static final int BATCH_BYTES_MAX = 64 << 10;
+  static final Limit BATCH_BYTES_MAX = new Limit("leaderless.batch-bytes", 64 << 10, 1, 200);
 
   private final ReplicaHost host;
   private final Leaderless core;
@@ -76,7 +77,7 @@ final class WriteBatcher {
   }
 
   private boolean isBusy() {
-    return core.pendingWrites() >= PENDING_WRITES_MIN;
+    return PENDING_WRITES_MIN.isReachedBy(core.pendingWrites());
   }
 
   /// Delivers all held writes.
@@ -106,7 +107,7 @@ final class WriteBatcher {
         awaitsSync = true;
         host.beforeNextSync(this::joinSync);
       }
-      if (heldBytes >= BATCH_BYTES_MAX) {
+      if (BATCH_BYTES_MAX.isReachedBy(heldBytes)) {
         flush();
       }
     }

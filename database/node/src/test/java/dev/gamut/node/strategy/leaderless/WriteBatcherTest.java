@@ -42,7 +42,7 @@ final class WriteBatcherTest {
   @Test
   void writesAreNotDelayedWhileFewAwaitTheirQuorum() {
     fillPipeline();
-    assertEquals(PENDING_WRITES_MIN, logged());
+    assertEquals(PENDING_WRITES_MIN.getInt(), logged());
   }
 
   @Test
@@ -50,7 +50,7 @@ final class WriteBatcherTest {
     fillPipeline();
     put("v");
     put("v");
-    assertEquals(PENDING_WRITES_MIN, logged());
+    assertEquals(PENDING_WRITES_MIN.getInt(), logged());
     for (LoneReplicaHost.Sent sent : List.copyOf(home.host.sent)) {
       ByteReader in = new ByteReader(sent.body());
       if (in.u8() == LoneHome.PLAIN
@@ -58,7 +58,7 @@ final class WriteBatcherTest {
         receive(new LeaderlessMessage.WriteResponse(request.id()));
       }
     }
-    assertEquals(PENDING_WRITES_MIN + 2, logged());
+    assertEquals(PENDING_WRITES_MIN.getInt() + 2, logged());
   }
 
   @Test
@@ -66,7 +66,7 @@ final class WriteBatcherTest {
     fillPipeline();
     put("v");
     home.loop.pass(WriteBatcher.CLIENT_DELAY_NANOS);
-    assertEquals(PENDING_WRITES_MIN + 1, logged());
+    assertEquals(PENDING_WRITES_MIN.getInt() + 1, logged());
   }
 
   @Test
@@ -74,17 +74,17 @@ final class WriteBatcherTest {
     fillPipeline();
     for (int i = 1; i <= 2; i++) {
       put("v");
-      assertEquals(PENDING_WRITES_MIN + i - 1, logged());
+      assertEquals(PENDING_WRITES_MIN.getInt() + i - 1, logged());
       home.host.syncForAnotherReplica();
-      assertEquals(PENDING_WRITES_MIN + i, logged());
+      assertEquals(PENDING_WRITES_MIN.getInt() + i, logged());
     }
   }
 
   @Test
   void aFullBatchIsNotDelayed() {
     fillPipeline();
-    put("v".repeat(WriteBatcher.BATCH_BYTES_MAX));
-    assertEquals(PENDING_WRITES_MIN + 1, logged());
+    put("v".repeat(WriteBatcher.BATCH_BYTES_MAX.getInt()));
+    assertEquals(PENDING_WRITES_MIN.getInt() + 1, logged());
   }
 
   @Test
@@ -93,7 +93,7 @@ final class WriteBatcherTest {
     List<Result> responses = put("v");
     home.replica().close();
     assertInstanceOf(Result.Refused.class, responses.getFirst());
-    assertEquals(PENDING_WRITES_MIN, logged());
+    assertEquals(PENDING_WRITES_MIN.getInt(), logged());
   }
 
   @Test
@@ -135,7 +135,7 @@ final class WriteBatcherTest {
   }
 
   private void fillPipeline() {
-    for (int i = 0; i < PENDING_WRITES_MIN; i++) {
+    for (int i = 0; i < PENDING_WRITES_MIN.getInt(); i++) {
       put("v");
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -43,6 +44,8 @@ public final class AntiEntropy {
 
   /// What is missing for more exchanges than these is not just under way.
   private static final int APART_EXCHANGES = 4;
+
+  private static final RarePath EARLY_FETCH = new RarePath("leaderless.early-fetch");
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
@@ -430,7 +433,7 @@ public final class AntiEntropy {
       lacking |= !peer.missingThere().isEmpty();
     }
     if (replicaSet.isReplica()) {
-      catching.beginIfDue(seen, lackedNanos);
+      catching.beginIfDue(seen, EARLY_FETCH.isTaken() ? 0 : lackedNanos);
       catching.scanIfDue(seen, unlisted);
       // The peers may have reported these writes before they were applied here.
       seenByAll();

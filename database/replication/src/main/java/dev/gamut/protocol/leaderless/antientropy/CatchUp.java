@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
@@ -37,6 +38,11 @@ public final class CatchUp {
   /// The number of request timeouts without progress after which a full sync yields to other
   /// transfers.
   private static final int STALLED_TIMEOUTS_MAX = 30;
+
+  private static final RarePath SUSPEND = new RarePath("leaderless.sync-suspension");
+  private static final RarePath INTERRUPT = new RarePath("leaderless.sync-interruption");
+  private static final RarePath FULL_SYNC = new RarePath("leaderless.full-sync");
+  private static final RarePath UNFILTERED = new RarePath("leaderless.sync-unfiltered");
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
@@ -146,7 +152,7 @@ public final class CatchUp {
       sync = null;
       return;
     }
-    if (stalledNanos >= STALLED_TIMEOUTS_MAX * requests.timeoutNanos()) {
+    if (stalledNanos >= STALLED_TIMEOUTS_MAX * requests.timeoutNanos() || SUSPEND.isTaken()) {
       suspend(current);
       return;
     }
@@ -215,7 +221,7 @@ public final class CatchUp {
     if (best == null || of == null) {
       return;
     }
-    if (of.isForgotten()) {
+    if (of.isForgotten() || (of.replica && FULL_SYNC.isTaken())) {
       if (!unlistedScan.isRunning()) {
         beginFullSync(best, of, seen);
       }
@@ -269,7 +275,7 @@ public final class CatchUp {
 
   private void requestPage(NodeId source, FullSync current, int bytesMax, Frontier seen) {
     Bytes from = current.position().next();
-    SyncFilter filter = canFilter(seen) ? current.filter : SyncFilter.ALL;
+    SyncFilter filter = canFilter(seen) && !UNFILTERED.isTaken() ? current.filter : SyncFilter.ALL;
     if (filter != null && filter.reaches(from)) {
       long id = requests.add(source, Frontier.EMPTY);
       state.send(
@@ -414,7 +420,9 @@ public final class CatchUp {
       current.advance(next, state.nowNanos());
       TransferRequests.Request answered = Objects.requireNonNull(requests.remove(id));
       int bytesMax = answered.isLatencyBound() ? windowBytesMax : pageBytesMax;
-      requestPage(answered.peer(), current, bytesMax, seen);
+      if (!INTERRUPT.isTaken()) {
+        requestPage(answered.peer(), current, bytesMax, seen);
+      }
       return;
     }
     sync = null;

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
@@ -36,20 +37,24 @@ import org.jspecify.annotations.Nullable;
 /// While a large partition is being written, the check therefore compares hashes more often before
 /// it lists keys, and then lists them slowly.
 public final class ConsistencyCheck {
-  private static final int LOOKS = 3;
-  private static final int THROTTLED_LOOKS = 30;
+  private static final Limit LOOKS = new Limit("leaderless.check-looks", 3, 1, 2);
+  private static final Limit THROTTLED_LOOKS =
+      new Limit("leaderless.check-throttled-looks", 30, 1, 4);
 
   /// The pages of keys after which hashes are compared again. They may have become equal.
-  private static final int PAGES_PER_LOOK = 16;
+  private static final Limit PAGES_PER_LOOK = new Limit("leaderless.check-pages", 16, 1, 2);
 
   /// The number of keys to list above which concurrent writes throttle a comparison.
-  private static final int UNTHROTTLED_KEYS_MAX = 1_000;
+  private static final Limit UNTHROTTLED_KEYS_MAX =
+      new Limit("leaderless.check-unthrottled-keys", 1_000, 0, 2);
 
   /// Keys that are suspected in one comparison; with so many it does not matter which.
-  private static final int SUSPECT_COUNT_MAX = 1_000;
+  private static final Limit SUSPECT_COUNT_MAX =
+      new Limit("leaderless.check-suspects", 1_000, 1, 2);
 
   /// Looks for which a suspicion waits until this replica has seen what the other had.
-  private static final int CONFIRM_LOOKS_MAX = 60;
+  private static final Limit CONFIRM_LOOKS_MAX =
+      new Limit("leaderless.check-confirmations", 60, 0, 2);
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;
@@ -164,12 +169,14 @@ public final class ConsistencyCheck {
 
   private void proceed(ConsistencyCheckRound one) {
     double keysToList = tree.keys() * tree.buckets().shareToRead(one.buckets);
-    one.isThrottled = keysToList > UNTHROTTLED_KEYS_MAX && !one.seen.equals(antiEntropy.seen());
+    one.isThrottled =
+        UNTHROTTLED_KEYS_MAX.isExceededBy((long) Math.ceil(keysToList))
+            && !one.seen.equals(antiEntropy.seen());
     one.seen = antiEntropy.seen();
     if (one.isListed) {
       confirm(one);
-    } else if (one.looks < (one.isThrottled ? THROTTLED_LOOKS : LOOKS)
-        || one.pagesSinceLook == PAGES_PER_LOOK) {
+    } else if (one.looks < (one.isThrottled ? THROTTLED_LOOKS.getInt() : LOOKS.getInt())
+        || PAGES_PER_LOOK.isReachedBy(one.pagesSinceLook)) {
       look(one);
     } else if (antiEntropy.isOutOfSync(one.peer)) {
       // What it lacks it fetches; until then all of that would be read and explained.
@@ -244,7 +251,7 @@ public final class ConsistencyCheck {
       whole(one);
     } else {
       ConsistencyCheckConfig paces = config.comparing();
-      due(one.pagesSinceLook == PAGES_PER_LOOK ? paces.pageNanos() : paces.lookNanos());
+      due(PAGES_PER_LOOK.isReachedBy(one.pagesSinceLook) ? paces.pageNanos() : paces.lookNanos());
       one.pagesSinceLook = 0;
     }
   }
@@ -264,7 +271,7 @@ public final class ConsistencyCheck {
       return;
     }
     one.asked = 0;
-    one.isListed = one.hold(mine) || one.suspects.size() >= SUSPECT_COUNT_MAX;
+    one.isListed = one.hold(mine) || SUSPECT_COUNT_MAX.isReachedBy(one.suspects.size());
     if (one.isListed && one.suspects.isEmpty()) {
       whole(one);
     } else {
@@ -283,7 +290,7 @@ public final class ConsistencyCheck {
       state.add(
           new LeaderlessEffect.ReadItem(next.encodedKey(), new Continuation.Suspect(one.asked)));
       due(config.fetchTimeoutNanos());
-    } else if (++one.confirmLooks > CONFIRM_LOOKS_MAX) {
+    } else if (CONFIRM_LOOKS_MAX.isExceededBy(++one.confirmLooks)) {
       end();
     } else {
       due(config.comparing().lookNanos());
@@ -309,7 +316,7 @@ public final class ConsistencyCheck {
       ConsistencyCheckRound one, ConsistencyCheckRound.Suspect suspect, List<Dot> still) {
     one.differing.add(suspect.encodedKey());
     Findings findings = findingsOf.computeIfAbsent(one.peer, _ -> new Findings());
-    if (findings.differing.size() < SUSPECT_COUNT_MAX
+    if (!SUSPECT_COUNT_MAX.isReachedBy(findings.differing.size())
         && findings.differing.add(suspect.encodedKey())) {
       findings.found++;
       state.add(

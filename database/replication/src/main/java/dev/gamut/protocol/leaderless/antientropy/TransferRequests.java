@@ -1,9 +1,11 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +19,9 @@ final class TransferRequests {
   private static final int TIMEOUT_FACTOR_MAX = 32;
 
   /// The response time above which round trips, not the stores, limit a transfer.
-  private static final long DISTANT_NANOS = 10_000_000;
+  private static final Limit DISTANT_NANOS =
+      new Limit(
+          "leaderless.distant-source", Duration.ofMillis(10), Duration.ZERO, Duration.ofMillis(1));
 
   private final LeaderlessState state;
   private final Map<Long, Request> requests = new TreeMap<>();
@@ -98,7 +102,7 @@ final class TransferRequests {
       return;
     }
     long elapsedNanos = state.nowNanos() - request.sentNanos();
-    boolean isLatencyBound = timeoutFactor == 1 && elapsedNanos >= DISTANT_NANOS;
+    boolean isLatencyBound = timeoutFactor == 1 && DISTANT_NANOS.isReachedBy(elapsedNanos);
     requests.put(
         id,
         new Request(request.peer(), request.wanted(), request.sentNanos(), true, isLatencyBound));

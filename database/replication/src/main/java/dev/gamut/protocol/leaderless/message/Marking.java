@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless.message;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Frontier;
@@ -36,7 +37,7 @@ public record Marking(
   private static final int MARKER_BYTES_MAX = 256 << 10;
 
   /// Without a fault, only a key with hundreds of overwrites per second reaches this size.
-  private static final int CROWDED_BYTES = 1_536;
+  private static final Limit CROWDED_BYTES = new Limit("marker.crowded-bytes", 1_536, 30, 200);
 
   public Marking {
     inherited = List.copyOf(inherited);
@@ -48,7 +49,7 @@ public record Marking(
 
   /// Returns whether an item could become full during a lease.
   public static boolean isCrowded(Item item) {
-    return Markers.sizeBytes(item) >= CROWDED_BYTES;
+    return CROWDED_BYTES.isReachedBy(Markers.sizeBytes(item));
   }
 
   /// Returns whether a put must not be applied without its marker.

@@ -1,5 +1,7 @@
 package dev.gamut.protocol.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.protocol.leaderless.message.LogRecord;
@@ -13,7 +15,9 @@ import java.util.List;
 /// anti-entropy reaches them.
 public final class FrontierLimit {
   /// The ranges per origin that a fetch can always add, so that it makes progress.
-  private static final int FETCHED_RANGES_MIN = 16;
+  private static final Limit FETCHED_RANGES_MIN = new Limit("leaderless.fetched-ranges", 16, 1, 2);
+
+  private static final RarePath REACHED = new RarePath("leaderless.frontier-limit");
 
   private final LeaderlessInitialState start;
   private Frontier seen = Frontier.EMPTY;
@@ -40,14 +44,14 @@ public final class FrontierLimit {
 
   /// Returns the record that merges the response to a fetch.
   public LogRecord fetched(List<TransferredItem> items) {
-    return merge(items, FETCHED_RANGES_MIN);
+    return merge(items, FETCHED_RANGES_MIN.getInt());
   }
 
   private LogRecord merge(List<TransferredItem> items, int newRangesMax) {
     // A replica that is leaving, or a handoff node, fetches nothing and could not list dots later.
     if (suspended
         || !start.replicaSet().isReplica()
-        || seen.gapCount() < start.config().gapCountMax()) {
+        || (seen.gapCount() < start.config().gapCountMax() && !REACHED.isTaken())) {
       return new LogRecord.Merge(items);
     }
     Frontier dots = TransferredItem.dotsOf(items);

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Invariant;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
 
@@ -37,7 +38,8 @@ public record LeaderlessConfig(
   private static final long MILLISECOND = 1_000_000;
 
   /// The maximum size of a transfer response, which can have several pages.
-  private static final int WINDOW_BYTES_MAX = 1 << 20;
+  private static final Limit WINDOW_BYTES_MAX =
+      new Limit("leaderless.window-bytes", 1 << 20, 2_000, 8_000);
 
   /// Longer than clients repeat a call.
   public static final long NAMES_KEPT_NANOS = 30_000 * MILLISECOND;
@@ -105,7 +107,7 @@ public record LeaderlessConfig(
 
   /// Returns the size of a transfer response for a receiver that has room for `bytesMax`.
   public int window(int bytesMax) {
-    return Math.clamp(bytesMax, 1, Math.max(fetchBytesMax, WINDOW_BYTES_MAX));
+    return Math.clamp(bytesMax, 1, Math.max(fetchBytesMax, WINDOW_BYTES_MAX.getInt()));
   }
 
   /// Returns the number of gaps in a frontier beyond which merged items leave their dots unlisted.

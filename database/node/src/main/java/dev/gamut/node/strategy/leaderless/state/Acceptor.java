@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Beside the states there is one record, `format u8 = 1 · floor · count varint` of states.
 public final class Acceptor {
   private static final int FORMAT = 1;
-  private static final int PAGE_COUNT = 4_096;
+  private static final Limit PAGE_COUNT = new Limit("paxos.load-page-count", 4_096, 1, 4);
   private static final int PAGE_BYTES = 256 << 10;
 
   private final Store store;
@@ -117,7 +118,7 @@ public final class Acceptor {
 
   private void count(Bytes from, Runnable done) {
     store.scan(
-        new Store.Range(from, StoreKeys.acceptorsTo(descriptor), PAGE_COUNT, PAGE_BYTES),
+        new Store.Range(from, StoreKeys.acceptorsTo(descriptor), PAGE_COUNT.getInt(), PAGE_BYTES),
         page -> {
           count += page.entries().size();
           if (page.next() == null) {

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -41,16 +42,17 @@ public final class ClientSequences {
   private static final int RECORD_FORMAT = 4;
 
   /// The number of clients above which expired ones are evicted.
-  private static final int CLIENTS_MAX = 16_384;
+  private static final Limit CLIENTS_MAX = new Limit("leaderless.clients", 16_384, 1, 4);
 
-  private static final long EVICTION_INTERVAL_MILLIS = 60_000;
+  private static final Limit EVICTION_INTERVAL_MILLIS =
+      new Limit("leaderless.client-eviction-millis", 60_000, 2_000, 5_000);
 
   private static final long EXPIRED = EarlierWrites.EVICTED_IDS;
 
   /// The entry that follows all numbers of a replica. Its receiver stores it, but never sends it.
   private static final long COMPLETE = EXPIRED - 1;
 
-  private static final int PAGE_COUNT = 1_024;
+  private static final Limit PAGE_COUNT = new Limit("leaderless.client-page-count", 1_024, 1, 3);
   private static final int PAGE_BYTES = 1 << 16;
 
   private final Store store;
@@ -115,7 +117,7 @@ public final class ClientSequences {
   /// Records the expiry of a client ID whose write is about to run.
   public void recordExpiry(OperationId id) {
     if (WriteName.of(id).isOfCaller()) {
-      if (expiries.size() >= CLIENTS_MAX) {
+      if (CLIENTS_MAX.isReachedBy(expiries.size())) {
         expiries.clear();
       }
       expiries.put(id.client(), id.expires().millis());
@@ -165,7 +167,7 @@ public final class ClientSequences {
       reported = name;
       return;
     }
-    if (checked.size() >= CLIENTS_MAX) {
+    if (CLIENTS_MAX.isReachedBy(checked.size())) {
       checked.clear();
     }
     checked.putIfAbsent(name.client(), name.sequence());
@@ -228,15 +230,15 @@ public final class ClientSequences {
 
   /// Evicts the clients whose IDs expired at least an interval ago, if there are many clients.
   public void evictExpired(long nowMillis) {
-    if (clients.size() <= CLIENTS_MAX
-        || Math.abs(nowMillis - evictedMillis) < EVICTION_INTERVAL_MILLIS) {
+    if (!CLIENTS_MAX.isExceededBy(clients.size())
+        || Math.abs(nowMillis - evictedMillis) < EVICTION_INTERVAL_MILLIS.get()) {
       return;
     }
     evictedMillis = nowMillis;
     long latestMillis = 0;
     for (var all = clients.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<Long, Numbers> each = all.next();
-      if (each.getValue().millis < nowMillis - EVICTION_INTERVAL_MILLIS) {
+      if (each.getValue().millis < nowMillis - EVICTION_INTERVAL_MILLIS.get()) {
         latestMillis = Math.max(latestMillis, each.getValue().millis);
         changed.add(each.getKey());
         all.remove();
@@ -294,7 +296,7 @@ public final class ClientSequences {
     return known == null
         ? expired == null || used.millis() > expired.all.highest()
         : !known.all.containsAll(used.window())
-            || (client != EXPIRED && used.millis() < known.millis - EVICTION_INTERVAL_MILLIS);
+            || (client != EXPIRED && used.millis() < known.millis - EVICTION_INTERVAL_MILLIS.get());
   }
 
   public static boolean isRecord(Bytes record) {
@@ -349,7 +351,8 @@ public final class ClientSequences {
   void load(Runnable done) {
     clients.clear();
     Bytes from = StoreKeys.state(descriptor, PREFIX);
-    Store.Range range = new Store.Range(from, StoreKeys.behind(from), PAGE_COUNT, PAGE_BYTES);
+    Store.Range range =
+        new Store.Range(from, StoreKeys.behind(from), PAGE_COUNT.getInt(), PAGE_BYTES);
     StateLoader.page(store, range, this::loadPage, done);
   }
 

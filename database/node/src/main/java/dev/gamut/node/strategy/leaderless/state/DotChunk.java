@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Entries are added behind `to` and removed before `from`; a place in between never changes.
 final class DotChunk {
-  private static final int ENTRIES_MAX = 256;
+  private static final Limit ENTRIES_MAX = new Limit("leaderless.dot-chunk-entries", 256, 1, 20);
   private static final int FIRST_ENTRIES = 16;
 
   /// Three numbers, the end of its key, and its marks.
@@ -56,7 +57,7 @@ final class DotChunk {
   }
 
   boolean isFull() {
-    return to == ENTRIES_MAX;
+    return ENTRIES_MAX.isReachedBy(to);
   }
 
   long sizeBytes() {

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 /// While a replica is away there is an entry for every write, so they lie in [DotChunk]s, packed.
 public final class DotLog {
   /// The dots in one result of [#find], which matters if few keys were written many times.
-  private static final int FOUND_DOTS_MAX = 4_096;
+  private static final Limit FOUND_DOTS_MAX = new Limit("leaderless.fetched-dots", 4_096, 4, 16);
 
   private ArrayDeque<DotChunk> chunks = new ArrayDeque<>();
   private int count;
@@ -169,7 +170,8 @@ public final class DotLog {
         if (chunk.isIn(wanted, i)) {
           Bytes encodedKey = chunk.place(i);
           Frontier dots = found.getOrDefault(encodedKey, Frontier.EMPTY);
-          if (dotCount++ == FOUND_DOTS_MAX || (dots.isEmpty() && found.size() == countMax)) {
+          if (FOUND_DOTS_MAX.isReachedBy(dotCount++)
+              || (dots.isEmpty() && found.size() == countMax)) {
             return found;
           }
           found.put(encodedKey, dots.with(chunk.dot(i)));

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -27,7 +28,7 @@ import java.util.TreeMap;
 /// One record a dot, `version 24 bytes · place`, under the dot's sequence and, if it is derived,
 /// its origin.
 public final class ProposedDots {
-  private static final int PAGE_COUNT = 256;
+  private static final Limit PAGE_COUNT = new Limit("paxos.proposed-page-count", 256, 1, 2);
   private static final int PAGE_BYTES = 256 << 10;
 
   private final Store store;
@@ -91,7 +92,7 @@ public final class ProposedDots {
 
   private void load(Bytes from, Runnable done) {
     store.scan(
-        new Store.Range(from, prefix.prefixEnd(), PAGE_COUNT, PAGE_BYTES),
+        new Store.Range(from, prefix.prefixEnd(), PAGE_COUNT.getInt(), PAGE_BYTES),
         page -> {
           page.entries().forEach(entry -> put(entry.value()));
           if (page.next() == null) {

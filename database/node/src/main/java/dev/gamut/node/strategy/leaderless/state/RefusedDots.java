@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -14,7 +15,7 @@ import dev.gamut.storage.Store;
 /// siblings: seen like any other, but not superseded. As durable as the items.
 public final class RefusedDots {
   /// Whoever asks, asks for the latest.
-  public static final int KEPT = 1_024;
+  public static final Limit KEPT = new Limit("leaderless.refused-dots", 1_024, 4, 32);
 
   private final Store store;
   private final Bytes key;
@@ -29,8 +30,8 @@ public final class RefusedDots {
   void add(Dot dot) {
     dots = dots.with(dot);
     changed = true;
-    if (dot.sequence() > KEPT) {
-      dots = dots.minus(Frontier.ofRange(dot.origin(), 1, dot.sequence() - KEPT));
+    if (KEPT.isExceededBy(dot.sequence())) {
+      dots = dots.minus(Frontier.ofRange(dot.origin(), 1, dot.sequence() - KEPT.getInt()));
     }
   }
 
