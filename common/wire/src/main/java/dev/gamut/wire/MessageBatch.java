@@ -1,5 +1,6 @@
 package dev.gamut.wire;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -10,6 +11,8 @@ import java.util.function.Consumer;
 /// messages for one receiver leave as one frame. Not for two threads.
 public final class MessageBatch {
   private static final int KEPT_SIZE_MAX = 64 << 10;
+
+  private static final RarePath BUFFER_DISCARDED = new RarePath("wire.buffer-discarded");
 
   private final ByteWriter out = new ByteWriter(4096);
   private int start = -1;
@@ -55,7 +58,7 @@ public final class MessageBatch {
   /// Hands over the frame so far to somebody who copies it; a new one begins in its place.
   public void lend(Consumer<Bytes> copier) {
     copier.accept(Bytes.wrap(out.array(), 0, out.size()));
-    if (out.array().length > KEPT_SIZE_MAX) {
+    if (out.array().length > KEPT_SIZE_MAX || BUFFER_DISCARDED.isTaken()) {
       out.take();
     } else {
       out.clear();

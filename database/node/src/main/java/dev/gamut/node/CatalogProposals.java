@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
@@ -30,6 +31,10 @@ final class CatalogProposals {
 
   private static final long PATIENCE_NANOS = 1_000_000_000L;
   private static final long POLL_NANOS = 20_000_000L;
+
+  private static final RarePath PROPOSAL_LOST = new RarePath("catalog.proposal-lost");
+  private static final RarePath PROPOSAL_DUPLICATED = new RarePath("catalog.proposal-duplicated");
+  private static final RarePath VERSION_READ_FAILED = new RarePath("catalog.version-read-failed");
 
   private final NodeId self;
   private final Supplier<Catalog> catalog;
@@ -62,7 +67,7 @@ final class CatalogProposals {
   void make(CatalogChange.OfNodes change) {
     Replica catalog = first.replicas().get(PartitionId.CATALOG);
     NodeId leader = catalog == null ? null : catalog.status().leader();
-    if (catalog == null || leader == null) {
+    if (catalog == null || leader == null || PROPOSAL_LOST.isTaken()) {
       return;
     }
     if (leader.equals(self)) {
@@ -71,6 +76,9 @@ final class CatalogProposals {
       }
     } else {
       first.send(leader, CHANNEL, 0, change::write);
+    }
+    if (PROPOSAL_DUPLICATED.isTaken()) {
+      make(change);
     }
   }
 
@@ -122,6 +130,7 @@ final class CatalogProposals {
         result ->
             answer.accept(
                 result instanceof Result.CatalogResult(Bytes newest)
+                        && !VERSION_READ_FAILED.isTaken()
                     ? versionOf(newest, known)
                     : OptionalLong.empty()));
   }

@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -37,6 +38,8 @@ final class DroppedTables {
 
   /// After this long without a call, this node has not led the catalog continuously.
   private static final long INTERRUPTED_NANOS = 10_000_000_000L;
+
+  private static final RarePath CLOSE_RETRIED = new RarePath("catalog.close-retried");
 
   private final Shard first;
   private final CatalogProposals proposals;
@@ -154,7 +157,7 @@ final class DroppedTables {
       noLeaderSince.remove(partition);
     }
     Set<PartitionId> partitions = left.get(table);
-    if (partitions != null && result instanceof Result.Missing) {
+    if (partitions != null && result instanceof Result.Missing && !CLOSE_RETRIED.isTaken()) {
       partitions.remove(partition);
       if (partitions.isEmpty()) {
         proposals.make(new CatalogChange.ForgetTable(table));

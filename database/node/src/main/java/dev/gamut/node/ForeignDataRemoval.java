@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
@@ -26,7 +27,7 @@ import java.util.TreeSet;
 /// their metadata records, which are deleted in the same batch as their data. If a crash loses the
 /// batch, the next start therefore repeats it. Runs on the shard's loop.
 final class ForeignDataRemoval {
-  private static final int PAGE_ENTRIES = 1024;
+  private static final Limit PAGE_ENTRIES = new Limit("shard.foreign-page-entries", 1024, 1, 4);
   private static final int PAGE_BYTES = 256 << 10;
 
   /// The prefix of all applied positions and markers, which the partition id follows.
@@ -53,7 +54,7 @@ final class ForeignDataRemoval {
 
   private void scan(Bytes from) {
     Bytes to = StoreKeys.behind(METADATA);
-    shard.store().scan(new Store.Range(from, to, PAGE_ENTRIES, PAGE_BYTES), this::scanned);
+    shard.store().scan(new Store.Range(from, to, PAGE_ENTRIES.getInt(), PAGE_BYTES), this::scanned);
   }
 
   private void scanned(Store.Page page) {

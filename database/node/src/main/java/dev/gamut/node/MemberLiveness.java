@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -13,6 +14,7 @@ import dev.gamut.node.recovery.PeerAdmission;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -29,10 +31,20 @@ final class MemberLiveness {
   private static final long SILENT_NANOS = 10 * SECOND;
 
   /// A replica does not go to a node any more that is silent for so long.
-  private static final long AWAY_NANOS = 60 * SECOND;
+  private static final Limit AWAY_NANOS =
+      new Limit(
+          "catalog.move-abort-delay",
+          Duration.ofSeconds(60),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(10));
 
   /// How long a replica stays where an operator has moved it, even if that crowds a site.
-  private static final long PINNED_NANOS = 60 * SECOND;
+  private static final Limit PINNED_NANOS =
+      new Limit(
+          "catalog.move-pinned",
+          Duration.ofSeconds(60),
+          Duration.ofSeconds(3),
+          Duration.ofSeconds(15));
 
   private final Map<PartitionId, Long> movedAtNanos = new TreeMap<>();
   private final NodeId self;
@@ -72,13 +84,15 @@ final class MemberLiveness {
       if (!isKnown || (isDown(node) && !Defect.MOVE_TO_SILENT.isPlanted())) {
         silent.add(node);
       }
-      if (isSilentFor(node, AWAY_NANOS) && !Defect.MOVE_TO_SILENT.isPlanted()) {
+      if (isDown(node)
+          && isSilentFor(node, AWAY_NANOS.get())
+          && !Defect.MOVE_TO_SILENT.isPlanted()) {
         gone.add(node);
       }
     }
     long now = shards.first().monotonicNanos();
     movedAtNanos.replaceAll((id, at) -> isMoving(catalog.partitions().get(id)) ? now : at);
-    movedAtNanos.values().removeIf(at -> now - at > PINNED_NANOS);
+    movedAtNanos.values().removeIf(at -> PINNED_NANOS.isExceededBy(now - at));
     return new Rebalancing.Silence(silent, gone, new TreeSet<>(movedAtNanos.keySet()));
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
@@ -12,7 +13,7 @@ import java.util.function.BiConsumer;
 /// Remembers the sequence numbers of the latest writes that one loop has passed to its replicas. A
 /// write can still be in flight when [SequenceReports] reads their applied state.
 final class ReceivedSequences {
-  private static final int WRITERS_MAX = 8_192;
+  private static final Limit WRITERS_MAX = new Limit("catalog.received-writers", 8_192, 1, 4);
 
   private final LinkedHashMap<Writer, SequenceWindow> writers =
       new LinkedHashMap<>(16, 0.75f, true);
@@ -24,7 +25,7 @@ final class ReceivedSequences {
     if (WriteName.of(id).isOfCaller() && replica.coordinatesWrites()) {
       Writer writer = new Writer(id.client(), replica.descriptor().table());
       writers.merge(writer, SequenceWindow.of(id.sequence()), SequenceWindow::union);
-      if (writers.size() > WRITERS_MAX) {
+      if (WRITERS_MAX.isExceededBy(writers.size())) {
         writers.pollFirstEntry();
       }
     }

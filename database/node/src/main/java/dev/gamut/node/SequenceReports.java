@@ -2,6 +2,7 @@ package dev.gamut.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
@@ -34,6 +35,8 @@ final class SequenceReports {
   private static final int PAGE_BYTES = 64 << 10;
   private static final long RESEND_NANOS = 500_000_000;
   private static final long LAST_ATTEMPT_NANOS = 1_000_000_000;
+
+  private static final RarePath SHORT_PAGE = new RarePath("catalog.short-sequence-report");
 
   private final NodeContext node;
   private final Shard first;
@@ -209,7 +212,7 @@ final class SequenceReports {
     int size = 0;
     for (Map.Entry<Long, SequenceWindow> each : report.clients.entrySet()) {
       size += each.getValue().sizeBytes();
-      if (size > PAGE_BYTES) {
+      if (size > PAGE_BYTES || (page.size() == 1 && SHORT_PAGE.isTaken())) {
         break;
       }
       page.put(each.getKey(), each.getValue());

@@ -1,5 +1,6 @@
 package dev.gamut.node;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.LogLine;
@@ -45,6 +46,8 @@ final class TableSwitches {
 
   /// A node that failed this long before an attempt may still have passed its preparation.
   private static final long RECENT_FAILURE_NANOS = 5_000_000_000L;
+
+  private static final RarePath STEP_RETRIED = new RarePath("catalog.cutover-step-retried");
 
   private final Shard first;
   private final CatalogProposals proposals;
@@ -264,7 +267,7 @@ final class TableSwitches {
         partition,
         new CopyRequest.DropItems(),
         result -> {
-          if (!(result instanceof Result.Missing)) {
+          if (!(result instanceof Result.Missing) || STEP_RETRIED.isTaken()) {
             emptied.remove(table);
           }
         });
@@ -313,7 +316,7 @@ final class TableSwitches {
     if (partitions == null) {
       return;
     }
-    if (!(result instanceof Result.Missing)) {
+    if (!(result instanceof Result.Missing) || STEP_RETRIED.isTaken()) {
       var _ =
           first
               .loop()

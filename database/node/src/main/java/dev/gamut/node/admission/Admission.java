@@ -1,5 +1,6 @@
 package dev.gamut.node.admission;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Priority;
@@ -54,6 +55,9 @@ public final class Admission {
   /// A table that has so small a part of that passes still: it was not what multiplied.
   private static final int MODEST_PART = 8;
 
+  private static final RarePath SHARE_EXCEEDED = new RarePath("admission.share-exceeded");
+  private static final RarePath BURST_EXCEEDED = new RarePath("admission.burst-exceeded");
+
   private final AdmissionConfig config;
   private final TableLoads tables = new TableLoads();
   private final FairShares interactive = new FairShares();
@@ -107,7 +111,8 @@ public final class Admission {
     TableRequests of = tables.of(table, priority);
     FairShares shares = shares(priority);
     boolean isFair = shares.pass(of) && (passed < most || of.passed < most / MODEST_PART);
-    if (isFair || (underWay < config.underWayMin() && priority == Priority.INTERACTIVE)) {
+    boolean isExempt = underWay < config.underWayMin() && priority == Priority.INTERACTIVE;
+if ((isFair || isExempt) && !SHARE_EXCEEDED.isTaken()) {
       passed++;
       return null;
     }
@@ -129,7 +134,7 @@ public final class Admission {
       return false;
     }
     boolean isInteractive = request.priority() == Priority.INTERACTIVE;
-    boolean isBurst = isInteractive && held < BURST_MAX && recoverySeconds == 0;
+    boolean isBurst = isInteractive && held < BURST_MAX && recoverySeconds == 0 && !BURST_EXCEEDED.isTaken();
     if (!isBurst && !canWait(request, of)) {
       if (isInteractive) {
         recoverySeconds = BURST_RECOVERY_SECONDS;

@@ -1,5 +1,7 @@
 package dev.gamut.node.admission;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
@@ -60,6 +62,12 @@ public final class Backpressure {
       Result.Refused.of(
           Result.Reason.RECOVERING, "this node's store is catching up: retry on another replica");
 
+  private static final Limit BACKLOG_BYTES_MAX =
+      new Limit("admission.backlog-bytes", Long.MAX_VALUE, 4 << 10, 32 << 10);
+
+  private static final RarePath BACKLOG_SPIKE = new RarePath("admission.backlog-spike");
+  private static final RarePath WRITE_REJECTED = new RarePath("admission.paced-write-rejected");
+
   private final NodeId self;
   private final Clock clock;
   private final DoubleSupplier store;
@@ -91,7 +99,7 @@ public final class Backpressure {
     this.self = self;
     this.clock = clock;
     this.store = store;
-    this.backlogBytesMax = Math.max(BACKLOG_BYTES_MIN, backlogBytesMax);
+    this.backlogBytesMax = BACKLOG_BYTES_MAX.cap(Math.max(BACKLOG_BYTES_MIN, backlogBytesMax));
     this.events = events;
     this.pressure = new StorePressure(self, clock);
     this.pacer = new WritePacer(loop, clock);
@@ -124,7 +132,7 @@ public final class Backpressure {
 
   /// Returns the current pressure of this loop.
   double measure() {
-    double filled = (double) backlogBytes / backlogBytesMax;
+    double filled = BACKLOG_SPIKE.isTaken() ? 1 : (double) backlogBytes / backlogBytesMax;
     double backlog = Math.min(BACKLOG_PRESSURE_MAX, filled - BACKLOG_ONSET);
     return Math.clamp(Math.max(store.getAsDouble(), backlog), 0, StorePressure.STALLED);
   }
@@ -218,7 +226,7 @@ public final class Backpressure {
         && ofReplicas < StorePressure.LAGGING) {
       done.accept(USE_OTHER_REPLICA);
     } else if (highest >= StorePressure.STALLED
-        || pacer.delayNanos(partition.id(), traffic) > delayNanosMax) {
+        || pacer.delayNanos(partition.id(), traffic) > delayNanosMax || WRITE_REJECTED.isTaken()) {
       done.accept(TOO_SLOW);
     } else {
       pacer.submit(

@@ -1,9 +1,11 @@
 package dev.gamut.node.admission;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Priority;
 import dev.gamut.world.Clock;
 import dev.gamut.world.Loop;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +32,9 @@ final class WritePacer {
   private static final int HALVINGS = 12;
 
   /// Writes that are due within this time are released together, so that they share a journal sync.
-  private static final long BURST_NANOS = 10_000_000;
+  private static final Limit BURST_NANOS =
+      new Limit(
+          "admission.pacing-burst", Duration.ofMillis(10), Duration.ZERO, Duration.ofMillis(1));
 
   private final Loop loop;
   private final Clock clock;
@@ -125,7 +129,7 @@ final class WritePacer {
       long now = clock.monotonicNanos();
       long dueNanos = Math.clamp(nextNanos, now, now + DELAY_NANOS_MAX);
       nextNanos = dueNanos + Math.min(costNanos, COST_NANOS_MAX);
-      if (waiting.isEmpty() && dueNanos <= now + BURST_NANOS) {
+      if (waiting.isEmpty() && !BURST_NANOS.isExceededBy(dueNanos - now)) {
         write.run();
         return;
       }
@@ -145,7 +149,7 @@ final class WritePacer {
       if (isClosed) {
         return;
       }
-      long untilNanos = clock.monotonicNanos() + BURST_NANOS;
+      long untilNanos = clock.monotonicNanos() + BURST_NANOS.get();
       while (!waiting.isEmpty() && waiting.element().dueNanos() <= untilNanos) {
         waiting.remove().write().run();
       }

@@ -1,5 +1,6 @@
 package dev.gamut.node.catalog;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -39,9 +40,11 @@ import org.jspecify.annotations.Nullable;
 /// client downloads. A departure is retained for as long as a client id can be valid.
 public final class FormerWrites {
   /// Beyond this size of all departures, the oldest lose their numbers.
-  private static final int BYTES_MAX = 2 << 20;
+  private static final Limit BYTES_MAX = new Limit("catalog.departure-bytes", 2 << 20, 20, 200);
 
   private static final String PREFIX = "departure/";
+
+  private static final Limit LOAD_COUNT = new Limit("catalog.departure-load-count", 256, 1, 3);
 
   private final Store store;
   private final PartitionDescriptor descriptor;
@@ -177,7 +180,7 @@ public final class FormerWrites {
       if (isEmpty || each.millis() < millis - TableHistory.RETENTION_MILLIS) {
         departures.remove(each.number());
         changed.add(each.number());
-      } else if (size + each.sizeBytes() > BYTES_MAX) {
+      } else if (BYTES_MAX.isExceededBy(size + each.sizeBytes())) {
         put(each.lost());
       } else {
         size += each.sizeBytes();
@@ -211,7 +214,8 @@ public final class FormerWrites {
     isLoading = true;
     // The header follows the departures.
     Bytes from = StoreKeys.state(descriptor, PREFIX);
-    Store.Range range = new Store.Range(from, StoreKeys.behind(headerKey), 256, 1 << 20);
+    Store.Range range =
+        new Store.Range(from, StoreKeys.behind(headerKey), LOAD_COUNT.getInt(), 1 << 20);
     StateLoader.page(
         store,
         range,

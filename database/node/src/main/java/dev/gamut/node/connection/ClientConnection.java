@@ -1,5 +1,8 @@
 package dev.gamut.node.connection;
 
+import dev.gamut.base.TestMode;
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -28,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// A client's connection: requests come in frames, and the answers of a turn leave in one.
 public final class ClientConnection {
   /// Answers in one frame; a frame may be longer by one answer.
-  private static final int FRAME_SIZE_MAX = 1 << 20;
+  private static final Limit FRAME_SIZE_MAX = new Limit("connection.frame-bytes", 1 << 20, 1, 500);
 
   /// Less is not worth looking at.
   private static final long LATE_NANOS_MIN = 1_000_000;
@@ -42,6 +45,8 @@ public final class ClientConnection {
           Result.Reason.OVERLOADED,
           "too many responses are waiting for this client to read them: send fewer"
               + " concurrent requests");
+
+  private static final RarePath READ_DEFERRED = new RarePath("connection.read-deferred");
 
   private final ConnectionHost host;
   private final Connection connection;
@@ -178,7 +183,8 @@ public final class ClientConnection {
       behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
       return behind;
     }
-    return false;
+    return TestMode.ENABLED && request.operation() instanceof Operation.Read
+        && READ_DEFERRED.isTaken();
   }
 
   void closed() {
@@ -199,7 +205,7 @@ public final class ClientConnection {
     }
     new Response(requestId, result, receipt).write(out.begin());
     out.end();
-    if (out.sizeBytes() > FRAME_SIZE_MAX) {
+    if (FRAME_SIZE_MAX.isExceededBy(out.sizeBytes())) {
       connection.send(out.take());
       behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
     }

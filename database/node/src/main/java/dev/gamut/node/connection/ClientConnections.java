@@ -1,5 +1,6 @@
 package dev.gamut.node.connection;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.node.admission.LoadSampler;
 import dev.gamut.node.request.RequestChain;
@@ -11,11 +12,12 @@ import java.util.IdentityHashMap;
 
 /// The clients that are connected to a shard.
 public final class ClientConnections implements Connection.Handler {
-  private static final long IN_TRANSIT_BYTES_MAX = 4 << 20;
+  private static final Limit IN_TRANSIT_BYTES_MAX =
+      new Limit("connection.in-transit-bytes", 4 << 20, 1, 20);
 
   private final ConnectionHost host;
   private final Audit audit;
-  private final ResponsesInTransit inTransit = new ResponsesInTransit(IN_TRANSIT_BYTES_MAX);
+  private final ResponsesInTransit inTransit = new ResponsesInTransit(IN_TRANSIT_BYTES_MAX.get());
   private final IdentityHashMap<Connection, ClientConnection> clients = new IdentityHashMap<>();
 
   /// The services of a shard that the connections of its clients need; on its loop.

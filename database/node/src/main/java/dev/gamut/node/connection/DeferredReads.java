@@ -1,5 +1,8 @@
 package dev.gamut.node.connection;
 
+import dev.gamut.base.Buggify.RarePath;
+import java.time.Duration;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.node.connection.ClientConnections.ConnectionHost;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.wire.Operation;
@@ -21,9 +24,12 @@ final class DeferredReads {
   /// Limits the work that is wasted if the connection fills up again.
   private static final int RESUMED_MAX = 16;
 
-  private static final long POLL_NANOS = 2_000_000;
+  private static final Limit POLL_NANOS = new Limit("connection.deferred-poll", Duration.ofMillis(2), Duration.ofMillis(10), Duration.ofMillis(100));
 
   private record Read(Request request, long arrivedNanos, long bytes) {}
+
+  private static final RarePath RESUMPTION_PAUSED = new RarePath("connection.resumption-paused");
+  private static final RarePath QUEUE_FULL = new RarePath("connection.deferred-queue-full");
 
   private final ConnectionHost host;
   private final Connection connection;
@@ -61,7 +67,7 @@ final class DeferredReads {
     Operation operation = request.operation();
     long bytes = RequestChain.queuedBytes(request);
     if (!(operation instanceof Operation.Get || operation instanceof Operation.PagedRead)
-        || requestBytes + bytes > REQUEST_BYTES_MAX) {
+        || requestBytes + bytes > REQUEST_BYTES_MAX || QUEUE_FULL.isTaken()) {
       return false;
     }
     requestBytes += bytes;
@@ -90,7 +96,7 @@ final class DeferredReads {
   private void schedulePoll() {
     if (!isPolling && !waiting.isEmpty()) {
       isPolling = true;
-      host.loop().schedule(host.monotonicNanos() + POLL_NANOS, this::poll);
+      host.loop().schedule(host.monotonicNanos() + POLL_NANOS.get(), this::poll);
     }
   }
 
@@ -117,6 +123,6 @@ final class DeferredReads {
   }
 
   private boolean canResume() {
-    return resumed.size() < RESUMED_MAX && connection.queuedBytes() <= resumeBytesMax;
+    return resumed.size() < RESUMED_MAX && connection.queuedBytes() <= resumeBytesMax && !RESUMPTION_PAUSED.isTaken();
   }
 }

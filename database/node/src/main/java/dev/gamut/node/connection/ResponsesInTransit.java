@@ -1,5 +1,6 @@
 package dev.gamut.node.connection;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.Item;
 import dev.gamut.wire.Result;
 import java.util.concurrent.atomic.AtomicLong;
@@ -9,7 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Thread-safe.
 final class ResponsesInTransit {
   /// The number of requests in flight bounds smaller responses.
-  private static final long COUNTED_BYTES_MIN = 4 << 10;
+  private static final Limit COUNTED_BYTES_MIN =
+      new Limit("connection.counted-bytes", 4 << 10, 1, 8);
 
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
@@ -27,7 +29,7 @@ final class ResponsesInTransit {
               page.items().stream().mapToLong(match -> valueBytes(match.item())).sum();
           default -> 0;
         };
-    return size < COUNTED_BYTES_MIN ? 0 : size;
+    return COUNTED_BYTES_MIN.isReachedBy(size) ? size : 0;
   }
 
   private static long valueBytes(Item item) {

@@ -1,5 +1,6 @@
 package dev.gamut.node.forwarding;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class ForwardedCall implements NodeCall {
   /// Nodes that it is passed on to by this one: a replica, and the leader that it names.
   private static final int HOPS_MAX = 2;
+
+  private static final RarePath RESPONSE_LOST = new RarePath("forwarding.response-lost");
 
   private final NodeCall caller;
   private final RequestForwarder forwarder;
@@ -188,8 +191,10 @@ public final class ForwardedCall implements NodeCall {
       if (isEnded) {
         return;
       }
-      if (step == Step.GET_CATALOG) {
-        boolean isAuthorized = forwarder.overrules(answer.result(), request());
+      if (RESPONSE_LOST.isTaken()) {
+ForwardedCall.this.lost(Outcome.Cause.DISCONNECTED);
+} else if (step == Step.GET_CATALOG) {
+boolean isAuthorized = forwarder.overrules(answer.result(), request());
         forwarder.proceed(ForwardedCall.this, isAuthorized ? Step.AUTHORIZED : Step.RECHECK);
       } else if (step == Step.FIRST && mayHaveMissedGrant(answer.result())) {
         forwarder.proceed(ForwardedCall.this, Step.GET_CATALOG);

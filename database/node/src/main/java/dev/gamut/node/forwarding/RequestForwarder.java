@@ -1,5 +1,7 @@
 package dev.gamut.node.forwarding;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -22,6 +24,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -61,13 +64,21 @@ public final class RequestForwarder {
   private static final long MILLI = 1_000_000;
 
   /// How often is looked at whether an answer is late, or its node silent.
-  private static final long LOOK_NANOS = 250 * MILLI;
+  private static final Limit LOOK_NANOS =
+      new Limit(
+          "forwarding.check-interval",
+          Duration.ofMillis(250),
+          Duration.ofMillis(20),
+          Duration.ofMillis(200));
 
   private static final long FALLBACK_NANOS = 5_000 * MILLI;
 
   private static final ChannelConfig CHANNELS =
       new ChannelConfig(
           8 << 20, 600 * MILLI, 10 * MILLI, 1_000 * MILLI, CircuitBreaker.Config.defaults());
+
+  private static final RarePath REPLICA_ROTATED = new RarePath("forwarding.replica-rotated");
+  private static final RarePath BUDGET_FULL = new RarePath("forwarding.budget-full");
 
   private final Dependencies dependencies;
   private final long bytesMax;
@@ -190,7 +201,7 @@ public final class RequestForwarder {
       call.end(call.isForLeader() ? call.refusal() : TOO_LATE, null);
       return;
     }
-    if (!call.isHeld() && usedBytes + size > bytesMax) {
+    if (!call.isHeld() && (usedBytes + size > bytesMax || BUDGET_FULL.isTaken())) {
       call.end(FULL, null);
       return;
     }
@@ -313,6 +324,8 @@ public final class RequestForwarder {
       if (refused.leader() == null && refused.reason() != Result.Reason.OVERLOADED) {
         fallbackUntilNanos.put(partition, channels.now() + FALLBACK_NANOS);
       }
+    } else if (REPLICA_ROTATED.isTaken()) {
+      turnFrom(partition, call.hop().to);
     } else if (partitions.containsKey(partition)) {
       preferred.put(partition, call.hop().to);
     }
@@ -368,7 +381,7 @@ public final class RequestForwarder {
   }
 
   private void awaitAnswer(ForwardedCall call, long nowNanos) {
-    queue.set(call.alarm, Math.min(call.deadlineNanos(), nowNanos + LOOK_NANOS));
+    queue.set(call.alarm, Math.min(call.deadlineNanos(), nowNanos + LOOK_NANOS.get()));
   }
 
   /// Ends a call that is late, takes one that still waits for a silent node to another, and gives

@@ -1,5 +1,6 @@
 package dev.gamut.node.peer;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.protocol.raft.message.RaftConfig;
@@ -30,7 +31,7 @@ public final class FailureDetector {
   private static final int LOOKS_A_MESSAGE = 2;
 
   /// A pause is remembered for so many looks, or up to twice as many: 30 s with the defaults.
-  private static final int LOOKS_REMEMBERED = 600;
+  private static final Limit LOOKS_REMEMBERED = new Limit("peer.pause-memory", 600, 20, 200);
 
   private final Loop loop;
   private final Clock clock;
@@ -101,7 +102,7 @@ public final class FailureDetector {
 
   private void look(NodeId node, Peer peer, long passedNanos) {
     peer.silentNanos += passedNanos;
-    if (looks % LOOKS_REMEMBERED == 0) {
+    if (looks % LOOKS_REMEMBERED.get() == 0) {
       peer.pausedEarlierNanos = peer.pausedNanos;
       peer.pausedNanos = 0;
     }

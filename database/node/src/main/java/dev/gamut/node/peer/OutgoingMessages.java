@@ -1,5 +1,6 @@
 package dev.gamut.node.peer;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 /// The messages of a shard's replicas to other nodes in a turn: a frame for each of them.
 public final class OutgoingMessages {
   /// Messages to one peer in one frame; a frame may be longer by one message.
-  private static final int FRAME_SIZE_MAX = 1 << 20;
+  private static final Limit FRAME_SIZE_MAX = new Limit("peer.frame-bytes", 1 << 20, 1, 500);
 
   private final Network network;
   private final Map<NodeId, MessageBatch> frames = new TreeMap<>();
@@ -23,7 +24,7 @@ public final class OutgoingMessages {
 
   public void add(NodeId to, PartitionId partition, long epoch, Consumer<ByteWriter> message) {
     MessageBatch frame = frames.computeIfAbsent(to, _ -> new MessageBatch());
-    if (frame.sizeBytes() > FRAME_SIZE_MAX) {
+    if (FRAME_SIZE_MAX.isExceededBy(frame.sizeBytes())) {
       frame.lend(bytes -> network.send(to, bytes));
     }
     ByteWriter out = frame.begin();

@@ -1,5 +1,6 @@
 package dev.gamut.node.recovery;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -17,6 +18,7 @@ import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.JournalMetrics;
 import dev.gamut.world.Loop;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -48,7 +50,8 @@ public final class OlderCopyMonitor {
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 2);
 
   /// How long replicas wait for responses before they start. It only avoids a restart.
-  private static final long PATIENCE_NANOS = 300_000_000L;
+  private static final Limit PATIENCE_NANOS =
+      new Limit("recovery.peer-wait", Duration.ofMillis(300), Duration.ZERO, Duration.ofMillis(20));
 
   /// How long a node without any response rejects requests, so that distant peers can connect.
   private static final long ISOLATION_NANOS = 4_000_000_000L;
@@ -161,7 +164,7 @@ public final class OlderCopyMonitor {
       done.run();
     } else {
       begin = done;
-      waiting = first.loop().schedule(first.monotonicNanos() + PATIENCE_NANOS, this::begin);
+      waiting = first.loop().schedule(first.monotonicNanos() + PATIENCE_NANOS.get(), this::begin);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.node.request;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
@@ -27,11 +28,11 @@ final class KeySampler {
   static final int KEPT_A_SECOND = 16;
 
   /// The least busy one gives way to the next.
-  private static final int PARTITIONS_MAX = 64;
+  private static final Limit PARTITIONS_MAX = new Limit("request.sampled-partitions", 64, 1, 3);
 
   /// A partition keeps only [#LONG_KEYS_MAX] distinct keys above this size, which bounds the memory
   /// of a loop at about 4 MB. A hot one is likely to be among them.
-  private static final int KEY_SIZE_MAX = 256;
+  private static final Limit KEY_SIZE_MAX = new Limit("request.sampled-key-bytes", 256, 1, 12);
 
   private static final int LONG_KEYS_MAX = 2;
 
@@ -93,14 +94,14 @@ final class KeySampler {
 
     /// Returns the key to store for a sample. It does not refer to the request's frame.
     private Bytes retain(Bytes encodedKey) {
-      if (encodedKey.length() <= KEY_SIZE_MAX) {
+      if (!KEY_SIZE_MAX.isExceededBy(encodedKey.length())) {
         return encodedKey.copy();
       }
       List<Bytes> longKeys =
           seconds.stream()
               .flatMap(second -> second.kept.stream())
               .map(Noted::encodedKey)
-              .filter(key -> key.length() > KEY_SIZE_MAX)
+              .filter(key -> KEY_SIZE_MAX.isExceededBy(key.length()))
               .distinct()
               .toList();
       int index = longKeys.indexOf(encodedKey);
@@ -148,7 +149,7 @@ final class KeySampler {
 
   private Window begin(PartitionId partition, long second) {
     forget(second);
-    if (windows.size() == PARTITIONS_MAX) {
+    if (PARTITIONS_MAX.isReachedBy(windows.size())) {
       PartitionId idlest = partition;
       int least = Integer.MAX_VALUE;
       for (Map.Entry<PartitionId, Window> each : windows.entrySet()) {

@@ -1,5 +1,6 @@
 package dev.gamut.node.request;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
@@ -42,6 +43,9 @@ public final class RequestChain {
 
   private static final Result.Refused LOST =
       later(Result.Reason.DRAINING, "the node was declared lost: use another node");
+
+  private static final RarePath EARLY_CHARGE = new RarePath("admission.early-table-charge");
+  private static final RarePath BUDGET_FULL = new RarePath("admission.budget-full");
 
   private final List<Stage> stages =
       List.of(this::authorize, this::checkLoad, this::checkForm, this::checkMode, this::admit);
@@ -380,7 +384,7 @@ public final class RequestChain {
     // With many loops, a valid request can need most of a loop's share, or more than all of it. It
     // passes when half of the share is free, so at most one such request is in flight.
     long needed = Math.min(arrival.sizeBytes(), share / 2);
-    if (usedBytes + needed > share) {
+    if (usedBytes + needed > share || BUDGET_FULL.isTaken()) {
       admission.refused().add(priority, RefusalCounters.Cause.MEMORY, 1);
       return later(Result.Reason.OVERLOADED, "the node has too many requests in flight");
     }
@@ -392,7 +396,7 @@ public final class RequestChain {
   private Result.@Nullable Refused chargeTable(Request request, long sizeBytes) {
     charged = null;
     Priority priority = request.envelope().priority();
-    if (usedBytes < budgetBytes / 8 || priority == Priority.CONTROL) {
+    if (priority == Priority.CONTROL || (usedBytes < budgetBytes / 8 && !EARLY_CHARGE.isTaken())) {
       return null;
     }
     TableId table = admission.tableOf(request.envelope().partition());

@@ -1,5 +1,6 @@
 package dev.gamut.node.request;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.DurationHistogram;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
@@ -9,6 +10,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowRequest;
 import dev.gamut.wire.SlowTable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// of one loop.
 public final class TableTimes {
   /// Those that come later are counted together: each is a histogram in every scrape.
-  private static final int TABLES_MAX = 50;
+  private static final Limit TABLES_MAX = new Limit("request.timed-tables", 50, 0, 2);
 
   /// The others, together. No table has this number.
   public static final TableId OTHERS = new TableId(Integer.MAX_VALUE);
@@ -35,7 +37,12 @@ public final class TableTimes {
   /// What takes less is not slow.
   public static final long SLOW_NANOS_MIN = 10_000_000;
 
-  private static final long SLOW_KEPT_NANOS = 600_000_000_000L;
+  private static final Limit SLOW_KEPT_NANOS =
+      new Limit(
+          "request.slow-retention",
+          Duration.ofSeconds(600),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(10));
 
   /// Others wait for something, or are about no item.
   static final Set<OperationKind> COUNTED =
@@ -81,7 +88,7 @@ public final class TableTimes {
   }
 
   private DurationHistogram find(TableId table) {
-    boolean isOwn = times.containsKey(table) || times.size() < TABLES_MAX;
+    boolean isOwn = times.containsKey(table) || !TABLES_MAX.isReachedBy(times.size());
     DurationHistogram known =
         times.computeIfAbsent(isOwn ? table : OTHERS, _ -> new DurationHistogram());
     while (found.size() <= table.value()) {
@@ -150,7 +157,7 @@ public final class TableTimes {
   }
 
   public void forgetSlow(long nowNanos) {
-    if (slowest.removeIf(slow -> nowNanos - slow.endedNanos > SLOW_KEPT_NANOS)) {
+    if (slowest.removeIf(slow -> SLOW_KEPT_NANOS.isExceededBy(nowNanos - slow.endedNanos))) {
       evictedNanos.clear();
     }
   }

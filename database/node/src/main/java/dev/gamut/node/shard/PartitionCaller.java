@@ -1,5 +1,6 @@
 package dev.gamut.node.shard;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Takes requests of one partition's replica to the leaders of others, by way of the first loop:
 /// the catalog lives there, and so does what passes requests on.
 final class PartitionCaller implements OtherPartitions {
+  private static final RarePath PARTITION_UNKNOWN = new RarePath("shard.partition-unknown");
+
   private final NodeContext node;
   private final Shard shard;
 
@@ -54,8 +57,8 @@ final class PartitionCaller implements OtherPartitions {
         () -> {
           Catalog catalog = node.catalog().get();
           PartitionDescriptor to = node.catalog().partition(partition);
-          if (to == null) {
-            boolean wasThere = partition.value() < catalog.counters().partition();
+          if (to == null || PARTITION_UNKNOWN.isTaken()) {
+            boolean wasThere = to == null && partition.value() < catalog.counters().partition();
             answer.accept(
                 wasThere
                     ? DROPPED

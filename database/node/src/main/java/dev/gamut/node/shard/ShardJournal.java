@@ -1,5 +1,6 @@
 package dev.gamut.node.shard;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
@@ -15,7 +16,8 @@ import java.util.function.Consumer;
 /// end, and whoever waits for it hears when it is durable.
 public final class ShardJournal {
   /// What waits for a journal that takes nothing; peers send again what is dropped beyond.
-  private static final long STUCK_BYTES_MAX = 16 << 20;
+  private static final Limit STUCK_BYTES_MAX =
+      new Limit("shard.stuck-journal-bytes", 16 << 20, 0, 2 << 10);
 
   private final Appender appender;
   private final Clock clock;
@@ -43,7 +45,8 @@ public final class ShardJournal {
   }
 
   boolean isStuck() {
-    return appender.room() == DiskSpace.NONE && appender.pendingBytes() > STUCK_BYTES_MAX;
+    return appender.room() == DiskSpace.NONE
+        && STUCK_BYTES_MAX.isExceededBy(appender.pendingBytes());
   }
 
   public void onceDurable(Runnable task) {

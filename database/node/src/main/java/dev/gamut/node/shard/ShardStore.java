@@ -1,5 +1,6 @@
 package dev.gamut.node.shard;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.node.admission.DiskDelay;
 import dev.gamut.storage.BufferingStore;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// The node's store as one shard uses it: answers come on the shard's loop, whichever loop the
 /// store itself answers on.
 final class ShardStore implements Store {
+  private static final RarePath SHORT_PAGE = new RarePath("shard.short-page");
+
   private final BufferingStore store;
   private final Loop loop;
   private final Supplier<DiskDelay> disk;
@@ -62,7 +65,15 @@ final class ShardStore implements Store {
 
   @Override
   public void scan(Range range, Caller caller, Consumer<Page> answer) {
-    store.scan(range, caller, page -> here(() -> answer.accept(page)));
+    store.scan(range, caller, page -> here(() -> answer.accept(maybeShorten(page))));
+  }
+
+  /// Lets a simulation end a request's page early, as a large item would.
+  private static Page maybeShorten(Page page) {
+    int half = page.entries().size() / 2;
+    return half > 0 && SHORT_PAGE.isTaken()
+        ? new Page(page.entries().subList(0, half), page.entries().get(half).key())
+        : page;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.gamut.node.shard;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.PartitionId;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +13,7 @@ import java.util.function.Consumer;
 /// group retains little log. Large and small snapshots have separate slots, so a small partition
 /// never waits for a large one. Slots are granted in request order. Used on the first loop only.
 final class SnapshotSlots {
-  private static final int SLOTS = 2;
+  private static final Limit SLOTS = new Limit("shard.snapshot-slots", 2, 1, 1);
 
   private final Queue large = new Queue();
   private final Queue small = new Queue();
@@ -22,7 +23,7 @@ final class SnapshotSlots {
   /// @param granted called immediately; if with false, then again with true when a slot is free
   void request(PartitionId partition, boolean isLarge, Consumer<Boolean> granted) {
     Queue queue = isLarge ? large : small;
-    if (queue.holders.size() < SLOTS) {
+    if (!SLOTS.isReachedBy(queue.holders.size())) {
       queue.holders.add(partition);
       granted.accept(true);
     } else {
@@ -49,7 +50,7 @@ final class SnapshotSlots {
     void release(PartitionId partition) {
       waiting.remove(partition);
       holders.remove(partition);
-      while (holders.size() < SLOTS && !waiting.isEmpty()) {
+      while (!waiting.isEmpty() && !SLOTS.isReachedBy(holders.size())) {
         Map.Entry<PartitionId, Consumer<Boolean>> next = waiting.pollFirstEntry();
         holders.add(next.getKey());
         next.getValue().accept(true);

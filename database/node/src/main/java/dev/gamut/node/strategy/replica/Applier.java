@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.AppliedPosition;
@@ -34,7 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// See `docs/internals/formats/store.md`.
 public final class Applier {
   /// Bytes of changes in one batch.
-  private static final long BATCH_SIZE_MAX = 1 << 20;
+  private static final Limit BATCH_SIZE_MAX =
+      new Limit("replica.apply-batch-bytes", 1 << 20, 0, 500);
 
   private final Store store;
   private final StateMachine machine;
@@ -173,7 +175,7 @@ public final class Applier {
   private boolean isBatchFull() {
     return !unannounced.isEmpty()
         && (unannounced.size() >= batchEntriesMax
-            || batch.sizeBytes() > BATCH_SIZE_MAX
+            || BATCH_SIZE_MAX.isExceededBy(batch.sizeBytes())
             || machine.endsBatch(unannounced.getLast().entry()));
   }
 
@@ -253,9 +255,9 @@ public final class Applier {
   /// where the store has flushed.
   private static final class Checkpoints {
     /// Entries between two that are kept.
-    private static final int STEP = 64;
+    private static final Limit STEP = new Limit("replica.checkpoint-distance", 64, 1, 8);
 
-    private static final int COUNT_MAX = 1_024;
+    private static final Limit COUNT_MAX = new Limit("replica.checkpoints", 1_024, 1, 4);
 
     private final ArrayDeque<Checkpoint> points = new ArrayDeque<>();
     private long newestSequence;
@@ -278,9 +280,9 @@ public final class Applier {
       newestSequence = sequence;
       newest = position;
       if (position.index() >= nextIndex) {
-        nextIndex = position.index() + STEP;
+        nextIndex = position.index() + STEP.get();
         points.add(new Checkpoint(sequence, position));
-        if (points.size() > COUNT_MAX) {
+        if (COUNT_MAX.isExceededBy(points.size())) {
           thin();
         }
       }

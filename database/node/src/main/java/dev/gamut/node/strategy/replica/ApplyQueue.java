@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StateMachine;
@@ -11,7 +12,7 @@ import java.util.List;
 /// prefetch stays open until the entry has been applied.
 final class ApplyQueue {
   /// No further entry is prefetched beyond this many keys. An entry counts as at least one key.
-  private static final int KEYS_AHEAD_MAX = 256;
+  private static final Limit KEYS_AHEAD_MAX = new Limit("replica.prefetched-keys", 256, 1, 4);
 
   private record Prefetched(LogEntry entry, int keys, Store.Prefetch prefetch) {}
 
@@ -61,7 +62,7 @@ final class ApplyQueue {
 
   /// Starts the reads for the next entries.
   void prefetch() {
-    while (keysAhead < KEYS_AHEAD_MAX && !rest.isEmpty()) {
+    while (!rest.isEmpty() && !KEYS_AHEAD_MAX.isReachedBy(keysAhead)) {
       LogEntry entry = rest.remove();
       List<Bytes> keys = machine.keysToRead(entry);
       int count = Math.max(1, keys.size());

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
@@ -32,6 +33,9 @@ public final class ChangeFeedReader {
 
   private static final Result NOT_YET =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the partition's change feed is starting");
+
+  private static final RarePath SHORT_PAGE = new RarePath("replica.short-feed-page");
+  private static final RarePath EARLY_TIMEOUT = new RarePath("replica.early-feed-timeout");
 
   private final ReplicaHost host;
   private final ChangeFeed feed;
@@ -243,7 +247,7 @@ public final class ChangeFeedReader {
             feed.after(
                 reader.position(),
                 Math.min(asked.countMax(), host.limits().page(Limits.PAGE_COUNT_MAX)),
-                Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
+                SHORT_PAGE.isTaken() ? 1 : Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
             page -> {
               // What is deleted while the store is read may be missing.
               if (isTrimmed(after)) {
@@ -317,7 +321,7 @@ public final class ChangeFeedReader {
   }
 
   private void nothing(Waiting reader, PartitionPosition reached) {
-    if (host.monotonicNanos() >= reader.untilNanos()) {
+    if (host.monotonicNanos() >= reader.untilNanos() || EARLY_TIMEOUT.isTaken()) {
       boolean isBehind = reached.index() < reader.position().lastRead();
       Bytes next = reader.floor().encode(isBehind ? reader.position() : reached, progress.seen());
       reader.answer().accept(nothingBehind(next, false));

@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.replica;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
@@ -27,7 +28,8 @@ import java.util.function.LongSupplier;
 /// the changes up to the position at which it was created.
 public final class ChangedKeys {
   /// About as many records without values as are needed for one page of keys.
-  private static final int KEY_RECORDS_BYTES_MAX = 128 << 10;
+  private static final Limit KEY_RECORDS_BYTES_MAX =
+      new Limit("replica.changed-keys-bytes", 128 << 10, 200, 2000);
 
   private final ChangeFeed feed;
   private final BiConsumer<Store.Range, Consumer<Store.Page>> records;
@@ -161,8 +163,7 @@ public final class ChangedKeys {
   private void read(PartitionPosition after, int countMax, int sizeMax, Consumer<Result> answer) {
     int count = Math.min(countMax, Limits.PAGE_COUNT_MAX);
     records.accept(
-        feed.after(
-            after, count, feed.isKept() ? sizeMax : Math.min(sizeMax, KEY_RECORDS_BYTES_MAX)),
+        feed.after(after, count, feed.isKept() ? sizeMax : KEY_RECORDS_BYTES_MAX.cap(sizeMax)),
         page -> {
           boolean isGone =
               after.index() < from.getAsLong() && !Defect.TRUST_TRIMMED_KEYS.isPlanted();

@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.model.IndexValues;
@@ -28,9 +30,12 @@ final class IndexReader {
   /// must not hold the loop.
   private static final int ENTRIES_MAX = 10_000;
 
-  private static final int STRETCH_COUNT = 1_000;
+  private static final Limit STRETCH_COUNT = new Limit("replica.index-read-entries", 1_000, 1, 4);
 
   private static final long RETRY_MILLIS = 50;
+
+  private static final RarePath SHORT_PAGE = new RarePath("replica.short-query-page");
+  private static final RarePath FULL_PAGE = new RarePath("replica.full-query-page");
 
   private final Store store;
   private final PartitionDescriptor partition;
@@ -110,7 +115,7 @@ final class IndexReader {
     private @Nullable Bytes next;
 
     private Result.@Nullable EncodedItem expired;
-    private int entriesLeft = ENTRIES_MAX;
+    private int entriesLeft = SHORT_PAGE.isTaken() ? 1 : ENTRIES_MAX;
     private long examined;
     private long room;
     private boolean asked;
@@ -124,7 +129,7 @@ final class IndexReader {
       this.answer = answer;
       this.next = query.start().isEmpty() ? query.from() : query.start();
       this.countMax = Math.min(query.countMax(), Limits.PAGE_COUNT_MAX);
-      this.room = Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
+      this.room = FULL_PAGE.isTaken() ? 1 : Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
     }
 
     /// One entry after the other, in a loop as long as they are in memory.
@@ -151,7 +156,7 @@ final class IndexReader {
     }
 
     private void readEntries(Bytes from) {
-      int count = Math.min(countMax, STRETCH_COUNT);
+      int count = STRETCH_COUNT.cap(countMax);
       readAhead.close();
       asked = true;
       entriesLeft -= count;

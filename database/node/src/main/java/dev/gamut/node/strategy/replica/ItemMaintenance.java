@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// entries of the log, so that no write slips between what is read and what is made of it.
 public final class ItemMaintenance {
   private static final int ITEMS_MAX = 256;
-  private static final int BYTES_MAX = 256 << 10;
+  private static final Limit BYTES_MAX = new Limit("replica.index-build-bytes", 256 << 10, 1, 500);
 
   /// About how much the deletion of an expired item writes.
   private static final int DELETE_BYTES = 128;
@@ -105,7 +106,7 @@ public final class ItemMaintenance {
       }
       host.store()
           .scan(
-              new Store.Range(from, StoreKeys.itemsTo(partition), pageCount, BYTES_MAX),
+              new Store.Range(from, StoreKeys.itemsTo(partition), pageCount, BYTES_MAX.getInt()),
               page -> {
                 if (!applier.isClosed()) {
                   indexes.build(page.entries(), page.next(), batch);

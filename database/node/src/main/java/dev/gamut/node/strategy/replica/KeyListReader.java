@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.storage.PageBuilder;
 import dev.gamut.storage.Store;
@@ -11,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads a list of keys from a store, a few at a time, into one page.
 public final class KeyListReader {
-  private static final int CONCURRENT_READS = 32;
+  private static final Limit CONCURRENT_READS = new Limit("replica.concurrent-reads", 32, 1, 2);
+
+  private static final RarePath SHORT_PAGE = new RarePath("replica.short-key-list-page");
 
   private final Store store;
   private final List<Bytes> keys;
@@ -26,7 +30,7 @@ public final class KeyListReader {
   public KeyListReader(Store store, List<Bytes> keys, int bytesMax, Consumer<Store.Page> answer) {
     this.store = store;
     this.keys = keys;
-    this.page = new PageBuilder(bytesMax);
+    this.page = new PageBuilder(keys.size() > 1 && SHORT_PAGE.isTaken() ? 1 : bytesMax);
     this.answer = answer;
   }
 
@@ -48,7 +52,7 @@ public final class KeyListReader {
         return;
       }
       start = end;
-      end = Math.min(keys.size(), start + CONCURRENT_READS);
+      end = start + CONCURRENT_READS.cap(keys.size() - start);
       pending = end - start + 1;
       keys.subList(start, end).forEach(key -> store.get(key, value -> received(key, value)));
       pending--;

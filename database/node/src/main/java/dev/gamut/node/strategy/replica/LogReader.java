@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.node.statemachine.LogEntry;
@@ -8,7 +9,7 @@ import java.util.function.Consumer;
 /// Reads the log of a strategy that keeps plain entries in the journal ([LogEntry#write]), from its
 /// start to its end.
 public final class LogReader {
-  private static final int LOAD_SIZE = 1 << 20;
+  private static final Limit LOAD_SIZE = new Limit("replica.log-read-bytes", 1 << 20, 1, 1000);
 
   private final ReplicaHost host;
   private final long last;
@@ -31,7 +32,7 @@ public final class LogReader {
     host.readLog(
         from,
         last + 1,
-        LOAD_SIZE,
+        LOAD_SIZE.getInt(),
         records -> {
           if (records.isEmpty()) {
             lost.run();

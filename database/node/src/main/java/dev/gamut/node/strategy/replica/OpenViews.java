@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
@@ -41,7 +43,8 @@ public final class OpenViews {
   /// Beyond [#COUNT_MAX], the backups of each user may have this many views.
   private static final int RESERVED_COUNT = 10;
 
-  private static final int CLOSED_COUNT_MAX = 1_024;
+  private static final Limit CLOSED_COUNT_MAX =
+      new Limit("replica.early-closed-views", 1_024, 0, 1);
   private static final long IDLE_NANOS = 300_000_000_000L;
 
   private static final Result.Refused GONE =
@@ -55,6 +58,9 @@ public final class OpenViews {
   static final Result.Refused TOO_MANY =
       Result.Refused.forNow(
           Result.Reason.OVERLOADED, COUNT_MAX + " read views of the partition are already open");
+
+  private static final RarePath SHORT_PAGE = new RarePath("replica.short-view-page");
+  private static final RarePath OVERSIZED_ITEM = new RarePath("replica.oversized-changed-item");
 
   private final LongSupplier nanos;
   private final Map<PartitionId, Map<Long, OpenView>> open = new TreeMap<>();
@@ -169,7 +175,7 @@ public final class OpenViews {
       case Operation.CloseView(_, long id) -> {
         if (views.containsKey(id)) {
           views.remove(id).close();
-        } else if (closedEarly.add(id) && closedEarly.size() > CLOSED_COUNT_MAX) {
+        } else if (closedEarly.add(id) && CLOSED_COUNT_MAX.isExceededBy(closedEarly.size())) {
           closedEarly.removeFirst();
         }
         call.answer(new Result.Missing(), null);
@@ -191,7 +197,7 @@ public final class OpenViews {
             StoreKeys.item(partition.table(), from),
             StoreKeys.itemsTo(partition),
             Math.min(of.countMax(), Limits.PAGE_COUNT_MAX),
-            Math.min(of.sizeMax(), Limits.PAGE_SIZE_MAX)),
+            SHORT_PAGE.isTaken() ? 1 : Math.min(of.sizeMax(), Limits.PAGE_SIZE_MAX)),
         page -> {
           if (view.reading.remove(call)) {
             call.answer(page(page, view.millis), null);
@@ -237,7 +243,7 @@ public final class OpenViews {
             .toList();
     view.items.getAll(
         keys.stream().map(key -> StoreKeys.item(view.partition.table(), key)).toList(),
-        of.size(),
+        SHORT_PAGE.isTaken() ? 1 : of.size(),
         stored -> {
           Result.Page live = page(withoutOversizedItem(stored, of), view.millis);
           Map<Bytes, Item> found = new HashMap<>();
@@ -259,7 +265,7 @@ public final class OpenViews {
     List<Store.Entry> entries = page.entries();
     if (!of.from().isEmpty()
         || entries.isEmpty()
-        || entries.getLast().value().length() <= of.size()) {
+        || (entries.getLast().value().length() <= of.size() && !OVERSIZED_ITEM.isTaken())) {
       return page;
     }
     return new Store.Page(entries.subList(0, entries.size() - 1), entries.getLast().key());

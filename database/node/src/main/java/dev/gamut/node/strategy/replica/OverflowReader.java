@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.IndexRange;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Completes a page of a local index with the documents that match only by entries that the index
 /// omits. See [IndexOverflow].
 final class OverflowReader {
-  private static final int BATCH_COUNT = 64;
+  private static final Limit BATCH_COUNT = new Limit("replica.overflow-batch", 64, 1, 3);
   private static final int BATCH_BYTES = 256 << 10;
 
   private final Store store;
@@ -76,7 +77,7 @@ final class OverflowReader {
   private void read(Bytes from, Store.Caller caller, Runnable done) {
     Store.Range rest = LocalIndexes.entries(partition, query.index(), from, null);
     store.scan(
-        new Store.Range(rest.from(), rest.to(), BATCH_COUNT, BATCH_BYTES),
+        new Store.Range(rest.from(), rest.to(), BATCH_COUNT.getInt(), BATCH_BYTES),
         caller,
         markers -> {
           List<Bytes> keys = markers.entries().stream().map(this::itemKey).toList();
