@@ -2,41 +2,94 @@ package dev.gamut.node;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Receipt;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
-import dev.gamut.model.WriteName;
-import dev.gamut.node.strategy.replica.Replica;
-import dev.gamut.wire.Request;
+import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.strategy.replica.DelegatingCall;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.wire.Result;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Remembers the sequence numbers of the latest writes that one loop has passed to its replicas. A
 /// write can still be in flight when [SequenceReports] reads their applied state.
 final class ReceivedSequences {
   private static final Limit WRITERS_MAX = new Limit("catalog.received-writers", 8_192, 1, 4);
+  private static final int IN_DOUBT_MAX = 8_192;
 
-  private final LinkedHashMap<Writer, SequenceWindow> writers =
-      new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<Writer, Writes> recent = new LinkedHashMap<>(16, 0.75f, true);
 
-  private record Writer(long client, TableId table) {}
+  /// Writes that are no longer recent, but may yet be applied.
+  private final LinkedHashSet<Writes> inDoubt = new LinkedHashSet<>();
 
-  void record(Request request, Replica replica) {
-    OperationId id = request.envelope().operation();
-    if (WriteName.of(id).isOfCaller() && replica.coordinatesWrites()) {
-      Writer writer = new Writer(id.client(), replica.descriptor().table());
-      writers.merge(writer, SequenceWindow.of(id.sequence()), SequenceWindow::union);
-      if (WRITERS_MAX.isExceededBy(writers.size())) {
-        writers.pollFirstEntry();
+  /// The IDs that did not fit into [#inDoubt]. See [EarlierWrites#EVICTED_IDS].
+  private final Map<TableId, SequenceWindow> evicted = new HashMap<>();
+
+  private record Writer(long client, long expiresMillis, TableId table) {}
+
+  private final class Writes {
+    final Writer writer;
+    SequenceWindow used = SequenceWindow.EMPTY;
+
+    /// The number of calls without a definite outcome.
+    long pending;
+
+    Writes(Writer writer) {
+      this.writer = writer;
+    }
+
+    void completeOne() {
+      if (--pending == 0 && !inDoubt.isEmpty()) {
+        inDoubt.remove(this);
       }
     }
   }
 
+  private record RecordedCall(NodeCall call, Writes writes) implements DelegatingCall {
+    @Override
+    public void answer(Result result, @Nullable Receipt receipt) {
+      if (!(result instanceof Result.Written(Outcome.Unknown _))) {
+        writes.completeOne();
+      }
+      call.answer(result, receipt);
+    }
+  }
+
+  /// Returns the call to pass to the replica, which must answer it on this loop.
+  NodeCall record(NodeCall call, TableId table) {
+    OperationId id = call.request().envelope().operation();
+    Writer writer = new Writer(id.client(), id.expires().millis(), table);
+    Writes writes = recent.computeIfAbsent(writer, Writes::new);
+    writes.used = writes.used.union(SequenceWindow.of(id.sequence()));
+    writes.pending++;
+    if (WRITERS_MAX.isExceededBy(recent.size())) {
+      evict(recent.pollFirstEntry().getValue());
+    }
+    return new RecordedCall(call, writes);
+  }
+
+  private void evict(Writes writes) {
+    if (writes.pending > 0 && inDoubt.add(writes) && inDoubt.size() > IN_DOUBT_MAX) {
+      Writer oldest = inDoubt.removeFirst().writer;
+      evicted.merge(
+          oldest.table(), SequenceWindow.of(oldest.expiresMillis()), SequenceWindow::union);
+    }
+  }
+
+  /// Lists the numbers that were used in a table. A client can occur more than once.
   void list(TableId table, BiConsumer<Long, SequenceWindow> each) {
-    writers.forEach(
-        (writer, used) -> {
-          if (writer.table().equals(table)) {
-            each.accept(writer.client(), used);
-          }
-        });
+    Stream.concat(inDoubt.stream(), recent.values().stream())
+        .filter(writes -> writes.writer.table().equals(table))
+        .forEach(writes -> each.accept(writes.writer.client(), writes.used));
+    if (evicted.containsKey(table)) {
+      each.accept(EarlierWrites.EVICTED_IDS, evicted.get(table));
+    }
   }
 }

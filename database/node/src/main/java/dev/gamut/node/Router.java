@@ -211,11 +211,11 @@ final class Router {
     if (refused != null) {
       call.answer(refused, null);
     } else {
-      registry.sequences.record(call.request(), replica, shard);
       NodeCall counted =
           DegradedCall.of(replicaLimit.counted(within(call, replica, shard)), given, replica);
-      replica.handle(
-          isForFollowers(counted, replica) ? ofFollower(counted, replica, shard) : counted);
+      NodeCall routed =
+          isForFollowers(counted, replica) ? ofFollower(counted, replica, shard) : counted;
+      replica.handle(registry.sequences.record(routed, replica, shard));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.catalog.FormerWrites;
 import dev.gamut.node.catalog.NameDeparture;
 import dev.gamut.node.shard.NodeContext;
@@ -18,7 +19,6 @@ import dev.gamut.wire.CatalogChange.ReportSequences;
 import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindFormerWrite.Verdict;
 import dev.gamut.wire.NodeStatus;
-import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.world.Loop;
 import java.util.Collection;
@@ -81,8 +81,13 @@ final class SequenceReports {
   }
 
   /// Records a request that is passed to a replica, on that replica's loop.
-  void record(Request request, Replica replica, Shard shard) {
-    received.get(shard.index()).record(request, replica);
+  ///
+  /// @return the call to pass to the replica
+  NodeCall record(NodeCall call, Replica replica, Shard shard) {
+    return WriteName.of(call.request().envelope().operation()).isOfCaller()
+            && replica.coordinatesWrites()
+        ? received.get(shard.index()).record(call, replica.descriptor().table())
+        : call;
   }
 
   void answer(NodeCall call, FindFormerWrite write) {

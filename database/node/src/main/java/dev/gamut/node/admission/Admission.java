@@ -112,7 +112,7 @@ public final class Admission {
     FairShares shares = shares(priority);
     boolean isFair = shares.pass(of) && (passed < most || of.passed < most / MODEST_PART);
     boolean isExempt = underWay < config.underWayMin() && priority == Priority.INTERACTIVE;
-if ((isFair || isExempt) && !SHARE_EXCEEDED.isTaken()) {
+    if ((isFair || isExempt) && !SHARE_EXCEEDED.isTaken()) {
       passed++;
       return null;
     }
@@ -134,7 +134,8 @@ if ((isFair || isExempt) && !SHARE_EXCEEDED.isTaken()) {
       return false;
     }
     boolean isInteractive = request.priority() == Priority.INTERACTIVE;
-    boolean isBurst = isInteractive && held < BURST_MAX && recoverySeconds == 0 && !BURST_EXCEEDED.isTaken();
+    boolean isBurst =
+        isInteractive && held < BURST_MAX && recoverySeconds == 0 && !BURST_EXCEEDED.isTaken();
     if (!isBurst && !canWait(request, of)) {
       if (isInteractive) {
         recoverySeconds = BURST_RECOVERY_SECONDS;

@@ -226,7 +226,8 @@ public final class Backpressure {
         && ofReplicas < StorePressure.LAGGING) {
       done.accept(USE_OTHER_REPLICA);
     } else if (highest >= StorePressure.STALLED
-        || pacer.delayNanos(partition.id(), traffic) > delayNanosMax || WRITE_REJECTED.isTaken()) {
+        || pacer.delayNanos(partition.id(), traffic) > delayNanosMax
+        || WRITE_REJECTED.isTaken()) {
       done.accept(TOO_SLOW);
     } else {
       pacer.submit(

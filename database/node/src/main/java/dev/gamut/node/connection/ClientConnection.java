@@ -1,6 +1,5 @@
 package dev.gamut.node.connection;
 
-import dev.gamut.base.TestMode;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
@@ -8,6 +7,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.TestMode;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.TableId;
 import dev.gamut.node.connection.ClientConnections.ConnectionHost;
@@ -183,7 +183,8 @@ public final class ClientConnection {
       behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
       return behind;
     }
-    return TestMode.ENABLED && request.operation() instanceof Operation.Read
+    return TestMode.ENABLED
+        && request.operation() instanceof Operation.Read
         && READ_DEFERRED.isTaken();
   }
 

@@ -1,13 +1,13 @@
 package dev.gamut.node.connection;
 
-import dev.gamut.base.Buggify.RarePath;
-import java.time.Duration;
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.node.connection.ClientConnections.ConnectionHost;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.world.Connection;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
@@ -24,7 +24,12 @@ final class DeferredReads {
   /// Limits the work that is wasted if the connection fills up again.
   private static final int RESUMED_MAX = 16;
 
-  private static final Limit POLL_NANOS = new Limit("connection.deferred-poll", Duration.ofMillis(2), Duration.ofMillis(10), Duration.ofMillis(100));
+  private static final Limit POLL_NANOS =
+      new Limit(
+          "connection.deferred-poll",
+          Duration.ofMillis(2),
+          Duration.ofMillis(10),
+          Duration.ofMillis(100));
 
   private record Read(Request request, long arrivedNanos, long bytes) {}
 
@@ -67,7 +72,8 @@ final class DeferredReads {
     Operation operation = request.operation();
     long bytes = RequestChain.queuedBytes(request);
     if (!(operation instanceof Operation.Get || operation instanceof Operation.PagedRead)
-        || requestBytes + bytes > REQUEST_BYTES_MAX || QUEUE_FULL.isTaken()) {
+        || requestBytes + bytes > REQUEST_BYTES_MAX
+        || QUEUE_FULL.isTaken()) {
       return false;
     }
     requestBytes += bytes;
@@ -123,6 +129,8 @@ final class DeferredReads {
   }
 
   private boolean canResume() {
-    return resumed.size() < RESUMED_MAX && connection.queuedBytes() <= resumeBytesMax && !RESUMPTION_PAUSED.isTaken();
+    return resumed.size() < RESUMED_MAX
+        && connection.queuedBytes() <= resumeBytesMax
+        && !RESUMPTION_PAUSED.isTaken();
   }
 }

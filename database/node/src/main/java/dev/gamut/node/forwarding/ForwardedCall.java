@@ -192,9 +192,9 @@ public final class ForwardedCall implements NodeCall {
         return;
       }
       if (RESPONSE_LOST.isTaken()) {
-ForwardedCall.this.lost(Outcome.Cause.DISCONNECTED);
-} else if (step == Step.GET_CATALOG) {
-boolean isAuthorized = forwarder.overrules(answer.result(), request());
+        ForwardedCall.this.lost(Outcome.Cause.DISCONNECTED);
+      } else if (step == Step.GET_CATALOG) {
+        boolean isAuthorized = forwarder.overrules(answer.result(), request());
         forwarder.proceed(ForwardedCall.this, isAuthorized ? Step.AUTHORIZED : Step.RECHECK);
       } else if (step == Step.FIRST && mayHaveMissedGrant(answer.result())) {
         forwarder.proceed(ForwardedCall.this, Step.GET_CATALOG);
