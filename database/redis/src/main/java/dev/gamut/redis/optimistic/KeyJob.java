@@ -4,7 +4,6 @@ import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /// A job for a table without an executor, with the keys that it works on.
@@ -35,8 +34,8 @@ public record KeyJob(
   }
 
   /// Returns a copy that another thread can run, and that passes its result to `loop`.
-  public KeyJob completingOn(Executor loop) {
+  public KeyJob completingOn(Consumer<Runnable> loop) {
     return new KeyJob(
-        principal, table, names, job, result -> loop.execute(() -> done.accept(result)));
+        principal, table, names, job, result -> loop.accept(() -> done.accept(result)));
   }
 }

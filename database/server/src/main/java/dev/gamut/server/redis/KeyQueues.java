@@ -97,7 +97,8 @@ final class KeyQueues {
       if (!isAlike || waits || batch.size() == BATCH_COUNT_MAX) {
         break;
       }
-      batch.add(each.tables.equals(head.tables) ? job : job.completingOn(each.tables.loop()));
+      batch.add(
+          each.tables.equals(head.tables) ? job : job.completingOn(each.tables.loop()::execute));
     }
     return batch;
   }
