@@ -87,7 +87,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private static final int STEADY_SECONDS_AFTER_CAMPAIGN = 200;
 
   /// After a small campaign the figure is rougher, and takes no longer than the campaign did.
-  private static final int STEADY_SECONDS_A_SEED = 10;
+  private static final int STEADY_SECONDS_A_SEED = 1;
 
   private static final int STEADY_SECONDS_MAX = 100_000;
   private static final int SEEDS = 200;
