@@ -3,6 +3,7 @@ package dev.gamut.storage;
 import static dev.gamut.base.Invariant.require;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Every write passes through here, so this store also holds the prefetched values ([Prefetcher]).
 public final class BufferingStore implements Store {
+  private static final RarePath CACHE_MISS = new RarePath("store.cache-miss");
+  private static final RarePath OVERLAY = new RarePath("store.overlaid-read");
+  private static final RarePath WRITE_THROUGH = new RarePath("store.write-through");
+
   /// What is handed on while the loop waits: this part of what gathers at the most.
   private static final int AT_ONCE_PART = 8;
 
@@ -92,7 +97,7 @@ public final class BufferingStore implements Store {
       return;
     }
     ReadCache.Known known = recent.find(key);
-    if (known != null) {
+    if (known != null && !CACHE_MISS.isTaken()) {
       answer.accept(known.value());
       return;
     }
@@ -140,7 +145,7 @@ public final class BufferingStore implements Store {
   }
 
   private long writeUnlessStalled(Batch batch) {
-    if (!isSimple(batch) || batch.sizeBytes() > bytesMax) {
+    if (!isSimple(batch) || batch.sizeBytes() > bytesMax || WRITE_THROUGH.isTaken()) {
       return flushBufferNow() ? writeThrough(batch) : STALLED;
     }
     if (handingOn.isStalled() && !flushBufferNow()) {
@@ -222,7 +227,7 @@ public final class BufferingStore implements Store {
 
   /// Whether the store behind has everything, or was handed it now because it was little.
   private boolean isBehindUpToDate() {
-    if (gathered.sizeBytes() <= bytesMax / AT_ONCE_PART) {
+    if (gathered.sizeBytes() <= bytesMax / AT_ONCE_PART && !OVERLAY.isTaken()) {
       return flushBufferNow();
     }
     return flushBuffer() && !handingOn.isUnderWay();

@@ -1,5 +1,6 @@
 package dev.gamut.storage;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +20,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not for two threads.
 final class CopyOnWriteTree {
-  private static final int WIDTH = 32;
+  private static final Limit WIDTH = new Limit("store.tree-width", 32, 4, 8);
 
   /// Stands where a child was, so that nothing removed is kept alive.
   private static final Leaf NOTHING = new Leaf(-1);
 
   private abstract static sealed class Node {
     final long epoch;
-    final Bytes[] keys = new Bytes[WIDTH];
+    final Bytes[] keys = new Bytes[WIDTH.getInt()];
     int count;
 
     Node(long epoch) {
@@ -50,7 +51,7 @@ final class CopyOnWriteTree {
   }
 
   private static final class Leaf extends Node {
-    final Bytes[] values = new Bytes[WIDTH];
+    final Bytes[] values = new Bytes[keys.length];
 
     Leaf(long epoch) {
       super(epoch);
@@ -62,7 +63,7 @@ final class CopyOnWriteTree {
   }
 
   private static final class Inner extends Node {
-    final Node[] children = new Node[WIDTH];
+    final Node[] children = new Node[keys.length];
 
     Inner(long epoch) {
       super(epoch);
@@ -265,7 +266,7 @@ final class CopyOnWriteTree {
       leaf.values[at] = value;
       return null;
     }
-    if (leaf.count < WIDTH) {
+    if (leaf.count < leaf.keys.length) {
       insertEntry(leaf, at, key, value);
       return null;
     }
@@ -273,7 +274,7 @@ final class CopyOnWriteTree {
     Leaf right = new Leaf(epoch);
     moveTail(leaf, right, middle);
     System.arraycopy(leaf.values, middle, right.values, 0, right.count);
-    Arrays.fill(leaf.values, middle, WIDTH, Bytes.EMPTY);
+    Arrays.fill(leaf.values, middle, WIDTH.getInt(), Bytes.EMPTY);
     if (at < middle) {
       insertEntry(leaf, at, key, value);
     } else {
@@ -284,7 +285,7 @@ final class CopyOnWriteTree {
 
   private @Nullable Node addChild(Inner inner, int at, Node child) {
     Bytes key = child.keys[0];
-    if (inner.count < WIDTH) {
+    if (inner.count < inner.keys.length) {
       insertChild(inner, at, key, child);
       return null;
     }
@@ -292,7 +293,7 @@ final class CopyOnWriteTree {
     Inner right = new Inner(epoch);
     moveTail(inner, right, middle);
     System.arraycopy(inner.children, middle, right.children, 0, right.count);
-    Arrays.fill(inner.children, middle, WIDTH, NOTHING);
+    Arrays.fill(inner.children, middle, WIDTH.getInt(), NOTHING);
     if (at < middle) {
       insertChild(inner, at, key, child);
     } else {
@@ -304,13 +305,13 @@ final class CopyOnWriteTree {
   /// Where to split a full node that gets one more at `at`: in the middle, but behind the last one
   /// when keys come in order, so that nodes stay full.
   private static int splitAt(int at) {
-    return at == WIDTH ? WIDTH : WIDTH / 2;
+    return at == WIDTH.getInt() ? WIDTH.getInt() : WIDTH.getInt() / 2;
   }
 
   private static void moveTail(Node from, Node to, int middle) {
     to.count = from.count - middle;
     System.arraycopy(from.keys, middle, to.keys, 0, to.count);
-    Arrays.fill(from.keys, middle, WIDTH, Bytes.EMPTY);
+    Arrays.fill(from.keys, middle, WIDTH.getInt(), Bytes.EMPTY);
     from.count = middle;
   }
 

@@ -1,5 +1,7 @@
 package dev.gamut.storage;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.storage.Store.Batch;
@@ -22,8 +24,10 @@ import org.jspecify.annotations.Nullable;
 /// it arrives, so each read in flight counts with the size of the largest recent values. The limits
 /// never delay a `get`.
 final class Prefetcher {
+  private static final RarePath NO_MEMORY = new RarePath("store.prefetch-discarded");
+
   /// Enough to keep the reader threads busy. More would delay the reads of clients.
-  static final int READS_IN_FLIGHT_MAX = 64;
+  static final Limit READS_IN_FLIGHT_MAX = new Limit("store.prefetch-reads", 64, 1, 3);
 
   /// Each smaller value reduces the expected size by this fraction, as a divisor.
   private static final int SIZE_DECAY = 8;
@@ -150,7 +154,7 @@ final class Prefetcher {
   }
 
   private boolean hasCapacity() {
-    return readsInFlight < READS_IN_FLIGHT_MAX
+    return readsInFlight < READS_IN_FLIGHT_MAX.getInt()
         && retainedBytes + readsInFlight * expectedValueBytes < bytesMax;
   }
 
@@ -164,7 +168,7 @@ final class Prefetcher {
     readsInFlight--;
     expectedValueBytes =
         Math.max(sizeOf(value), expectedValueBytes - expectedValueBytes / SIZE_DECAY);
-    if (slot.state == State.READING && retainedBytes < bytesMax) {
+    if (slot.state == State.READING && retainedBytes < bytesMax && !NO_MEMORY.isTaken()) {
       slot.state = State.LOADED;
       slot.value = value;
       retainedBytes += sizeOf(value);

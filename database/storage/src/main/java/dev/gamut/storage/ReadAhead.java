@@ -29,7 +29,7 @@ public final class ReadAhead {
     if (position < end) {
       return;
     }
-    end = Math.min(count, position + 1 + Prefetcher.READS_IN_FLIGHT_MAX);
+    end = Math.min(count, position + 1 + Prefetcher.READS_IN_FLIGHT_MAX.getInt());
     List<Bytes> next = new ArrayList<>();
     for (int i = position + 1; i < end; i++) {
       Bytes key = keys.apply(i);

@@ -2,6 +2,7 @@ package dev.gamut.storage;
 
 import static dev.gamut.base.Invariant.require;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -32,13 +33,13 @@ final class ReadCache {
 
   private static final int GONE = -2;
 
-  private static final int RING_MIN = 4096;
+  private static final Limit RING_MIN = new Limit("store.cache-initial-bytes", 4096, 1, 500);
 
   /// An entry is at most this part of the ring.
   private static final int PARTS_MIN = 8;
 
   /// Entries that get their second chance before one must go anyway.
-  private static final int SPARED_MAX = 16;
+  private static final Limit SPARED_MAX = new Limit("store.cache-second-chances", 16, 0, 2);
 
   /// A power of two.
   private static final int NOTED_COUNT = 1 << 15;
@@ -67,7 +68,7 @@ final class ReadCache {
   ReadCache(long bytesMax) {
     require(bytesMax >= 0 && bytesMax <= 1 << 30, "recent values of %d bytes", bytesMax);
     this.bytesMax = (int) bytesMax;
-    this.ring = new byte[Math.min(RING_MIN, this.bytesMax)];
+    this.ring = new byte[RING_MIN.cap(this.bytesMax)];
     this.noted = new int[bytesMax == 0 ? 0 : NOTED_COUNT];
   }
 
@@ -160,7 +161,7 @@ final class ReadCache {
     int spared = 0;
     while (head + size > limit()) {
       if (wrap != 0) {
-        spared += dropOldest(spared < SPARED_MAX) ? 0 : 1;
+        spared += dropOldest(!SPARED_MAX.isReachedBy(spared)) ? 0 : 1;
       } else if (tail == 0 && ring.length < bytesMax) {
         long wanted = Math.max(2L * ring.length, (long) head + size);
         ring = Arrays.copyOf(ring, (int) Math.min(bytesMax, wanted));

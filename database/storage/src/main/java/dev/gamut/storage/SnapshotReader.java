@@ -3,6 +3,7 @@ package dev.gamut.storage;
 import static dev.gamut.base.Invariant.check;
 import static dev.gamut.base.Invariant.require;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.storage.Store.Entry;
 import dev.gamut.storage.Store.Page;
@@ -18,7 +19,7 @@ public final class SnapshotReader implements AutoCloseable {
   /// A chunk on its way: the encoded chunk, and whether it was the last.
   public record Chunk(Bytes data, boolean last) {}
 
-  private static final int ENTRIES_MAX = 1 << 16;
+  private static final Limit ENTRIES_MAX = new Limit("store.chunk-entries", 1 << 16, 3, 12);
 
   private final Store.View view;
   private final List<KeyRange> ranges;
@@ -92,7 +93,7 @@ public final class SnapshotReader implements AutoCloseable {
         new Range(
             from,
             ranges.get(rangeIndex).to(),
-            ENTRIES_MAX - gathered.size(),
+            ENTRIES_MAX.getInt() - gathered.size(),
             chunkBytes - gatheredBytes);
     view.scan(range, page -> gather(page, answer));
   }
@@ -121,7 +122,7 @@ public final class SnapshotReader implements AutoCloseable {
   }
 
   private boolean isFull() {
-    return gatheredBytes >= chunkBytes || gathered.size() >= ENTRIES_MAX;
+    return gatheredBytes >= chunkBytes || gathered.size() >= ENTRIES_MAX.getInt();
   }
 
   private void answer(Consumer<Chunk> answer) {

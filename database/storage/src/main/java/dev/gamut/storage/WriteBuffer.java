@@ -1,5 +1,6 @@
 package dev.gamut.storage;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.storage.Store.Batch;
 import java.util.ArrayList;
@@ -18,9 +19,9 @@ final class WriteBuffer {
 
   private static final int DELETED = -1;
   private static final int SUPERSEDED = -2;
-  private static final int BYTES_MIN = 4096;
+  private static final Limit BYTES_MIN = new Limit("store.buffer-initial-bytes", 4096, 1, 200);
 
-  private byte[] bytes = new byte[BYTES_MIN];
+  private byte[] bytes = new byte[BYTES_MIN.getInt()];
   private int end;
 
   private final KeyIndex index = new KeyIndex(HEADER_SIZE);

@@ -40,7 +40,7 @@ final class PrefetcherTest {
   private int completeReads(int valueLength) {
     int count = 0;
     for (; !inFlight.isEmpty(); count++) {
-      assertTrue(inFlight.size() <= Prefetcher.READS_IN_FLIGHT_MAX);
+      assertTrue(inFlight.size() <= Prefetcher.READS_IN_FLIGHT_MAX.getInt());
       inFlight.remove().accept(value(valueLength));
     }
     return count;

@@ -2,6 +2,7 @@ package dev.gamut.node.statemachine;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -22,10 +23,13 @@ import org.jspecify.annotations.Nullable;
 /// The newest [#NEWEST_MAX] lie in one record, the older ones in records of [#CHUNK] numbers each.
 final class ClientOutcomes {
   /// Outcomes in the newest record.
-  static final int NEWEST_MAX = 64;
+  static final Limit NEWEST_MAX = new Limit("state.newest-outcomes", 64, 1, 4);
 
   /// Numbers in a record of older ones.
   static final int CHUNK = 64;
+
+  /// The period of log time in which expired clients are removed once.
+  static final Limit EXPIRY_MILLIS = new Limit("state.client-expiry-millis", 60_000, 100, 5_000);
 
   final long id;
 
@@ -200,7 +204,7 @@ final class ClientOutcomes {
 
   /// The first place of the newest record.
   private int newest() {
-    return Math.max(from, to - NEWEST_MAX);
+    return Math.max(from, to - NEWEST_MAX.getInt());
   }
 
   /// The client will not ask for anything below this any more.

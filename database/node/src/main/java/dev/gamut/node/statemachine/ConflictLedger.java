@@ -1,5 +1,6 @@
 package dev.gamut.node.statemachine;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -48,15 +49,15 @@ import org.jspecify.annotations.Nullable;
 /// releases up to 0.5.0 dropped values early.
 public final class ConflictLedger {
   private static final int FORMAT = 1;
-  private static final int STRETCHES = 64;
+  private static final Limit STRETCHES = new Limit("state.conflict-stretches", 64, 20_000, 500_000);
   private static final String STATE = "conflicts";
 
   /// Reached only if restarts keep a process from holding any stretch for a window. The wall clock
   /// alone then decides.
-  private static final int STRETCHES_MAX = 4 * STRETCHES;
+  private static final int WINDOWS_MAX = 4;
 
   /// Values looked at for one page, so that a key with few of them cannot hold the loop.
-  private static final int EXAMINED_MAX = 2_000;
+  private static final Limit EXAMINED_MAX = new Limit("state.conflicts-examined", 2_000, 2, 10);
 
   private final Store store;
   private final PartitionDescriptor descriptor;
@@ -189,8 +190,8 @@ public final class ConflictLedger {
     Stretch open = stretches.peekLast();
     boolean isFull =
         open == null
-            || millis - open.firstMillis() > bounds.windowMillis() / STRETCHES
-            || heldMillis(open) > bounds.windowMillis() / STRETCHES;
+            || millis - open.firstMillis() > bounds.windowMillis() / STRETCHES.getInt()
+            || heldMillis(open) > bounds.windowMillis() / STRETCHES.getInt();
     if (!isFull) {
       stretches.removeLast();
     }
@@ -238,7 +239,8 @@ public final class ConflictLedger {
       long now = witness.wallMillis().getAsLong();
       while (!stretches.isEmpty()
           && isOver(stretches.getFirst().lastMillis(), now)
-          && (!isRecent(stretches.getFirst()) || stretches.size() > STRETCHES_MAX)) {
+          && (!isRecent(stretches.getFirst())
+              || stretches.size() > WINDOWS_MAX * STRETCHES.getInt())) {
         drop(batch);
       }
       if (!isReplicated()) {
@@ -386,7 +388,7 @@ public final class ConflictLedger {
         new Store.Range(
             StoreKeys.conflict(descriptor, asked.below() - 1),
             StoreKeys.conflict(descriptor, 0),
-            Math.min(ofAll ? asked.countMax() : EXAMINED_MAX, Limits.PAGE_COUNT_MAX),
+            Math.min(ofAll ? asked.countMax() : EXAMINED_MAX.getInt(), Limits.PAGE_COUNT_MAX),
             Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
         page -> addLaterWrites(page(asked, page), answer));
   }

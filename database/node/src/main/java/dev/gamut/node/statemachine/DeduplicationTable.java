@@ -394,9 +394,10 @@ public final class DeduplicationTable {
   /// The time of the entry that is about to be applied. The first of every minute lets clients
   /// expire: a point that is the same on every replica.
   public void timeIs(HybridTime now) {
-    boolean isNextMinute = now.millis() / 60_000 != logMillis / 60_000;
+    long period = ClientOutcomes.EXPIRY_MILLIS.get();
+    boolean isNextPeriod = now.millis() / period != logMillis / period;
     logMillis = now.millis();
-    if (isNextMinute) {
+    if (isNextPeriod) {
       expire(now);
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.node.statemachine;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -30,7 +31,8 @@ public final class DerivedEntries {
   static final long EXPIRY = 0;
 
   private static final int NOTES_PER_TTL = 8;
-  private static final long NOTE_DELAY_MILLIS_MAX = 1 << 15;
+  private static final Limit NOTE_DELAY_MILLIS_MAX =
+      new Limit("state.expiry-delay-millis", 1 << 15, 1, 100);
   private static final int FORMAT = 1;
 
   /// How far one is built of which there are no entries yet.
@@ -245,7 +247,7 @@ public final class DerivedEntries {
   private static long firstNoteMillis(Item.Sibling sibling) {
     long step = Long.highestOneBit(Math.max(1, sibling.value().ttlMillis() / NOTES_PER_TTL));
     long before = sibling.deadlineMillis() / step * step;
-    return step <= NOTE_DELAY_MILLIS_MAX ? before + step : before;
+    return NOTE_DELAY_MILLIS_MAX.isExceededBy(step) ? before : before + step;
   }
 
   /// Returns precise notes for the values whose first note is due before they have expired.
@@ -256,7 +258,8 @@ public final class DerivedEntries {
       if (sibling.value().expires()
           && firstNoteMillis(sibling) <= nowMillis
           && nowMillis < deadline) {
-        notes.add(noteAt((deadline / NOTE_DELAY_MILLIS_MAX + 1) * NOTE_DELAY_MILLIS_MAX));
+        notes.add(
+            noteAt((deadline / NOTE_DELAY_MILLIS_MAX.get() + 1) * NOTE_DELAY_MILLIS_MAX.get()));
       }
     }
     return Entries.of(notes, false);

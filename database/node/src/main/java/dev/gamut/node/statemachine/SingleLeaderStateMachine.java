@@ -2,6 +2,7 @@ package dev.gamut.node.statemachine;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -44,11 +45,11 @@ import org.jspecify.annotations.Nullable;
 public final class SingleLeaderStateMachine implements StateMachine {
   private static final int TERMS_MAX = 1_000;
   private static final int REPEATED_MAX = 10_000;
-  private static final int DELETES_MAX = 10_000;
+  private static final Limit DELETES_MAX = new Limit("state.recent-deletes", 10_000, 1, 4);
   private static final int NOTED_MAX = 100_000;
 
   /// The number of log entries between attempts to delete obsolete records of deletes.
-  private static final int TRIM_INTERVAL = 1_024;
+  private static final Limit TRIM_INTERVAL = new Limit("state.watch-trim-entries", 1_024, 1, 32);
 
   private final TableStateMachine table;
   private final Acknowledgement acknowledgement;
@@ -95,7 +96,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     this.acknowledgement = acknowledgement;
     this.terms = new LatestRecords(descriptor, "term", TERMS_MAX);
     this.repeated = new LatestRecords(descriptor, "repeated/0", REPEATED_MAX);
-    this.deletes = new LatestRecords(descriptor, "repeated/d", DELETES_MAX);
+    this.deletes = new LatestRecords(descriptor, "repeated/d", DELETES_MAX.getInt());
     this.noted = new LatestRecords(descriptor, "noted", NOTED_MAX);
     this.formerLeaders = new FormerLeaders(descriptor);
     this.ledger =
@@ -186,7 +187,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
       lastTerm = entry.term();
       terms.put(entry.index(), new ByteWriter(10).varint(entry.term()).take(), batch);
     }
-    if (lastIndex % TRIM_INTERVAL == 0 && lossRanges(logTime.millis()).isEmpty()) {
+    if (lastIndex % TRIM_INTERVAL.getInt() == 0 && lossRanges(logTime.millis()).isEmpty()) {
       ledger.trimWatches(batch);
     }
     LogEntry.Joined joined = joinedWith(entry);

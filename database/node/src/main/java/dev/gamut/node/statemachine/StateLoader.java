@@ -1,5 +1,6 @@
 package dev.gamut.node.statemachine;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.PartitionDescriptor;
@@ -10,6 +11,9 @@ import java.util.function.Consumer;
 /// Reads back from the store what a machine keeps beside the items, page by page: a partition's
 /// outcomes, and then the time of its applied position.
 public final class StateLoader {
+  private static final Limit PAGE_COUNT =
+      new Limit("state.load-page-count", Integer.MAX_VALUE, 1, 8);
+
   private StateLoader() {}
 
   public static void load(
@@ -36,7 +40,8 @@ public final class StateLoader {
   /// Reads all records of a range.
   public static void page(Store store, Store.Range range, Records into, Runnable done) {
     store.scan(
-        range,
+        new Store.Range(
+            range.from(), range.to(), PAGE_COUNT.cap(range.countMax()), range.bytesMax()),
         page -> {
           try {
             into.load(page.entries());

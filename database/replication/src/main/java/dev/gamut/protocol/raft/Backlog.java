@@ -1,11 +1,14 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.Buggify.Limit;
 import java.util.Arrays;
 
 /// How much of a leader's log its followers lack, in bytes and in time. Exact at the leader's
 /// beats; between those, and far back, entries count as equally large.
 final class Backlog {
-  private static final int MARKS_MAX = 64;
+  /// The marks that remain when twice as many are thinned out.
+  private static final Limit THINNED_MARKS = new Limit("raft.backlog-marks", 32, 2, 4);
+
   private static final int INDEX = 0;
   private static final int BYTES = 1;
   private static final int NANOS = 2;
@@ -42,7 +45,7 @@ final class Backlog {
   private void mark(long nowNanos) {
     boolean isNew = count == 0 || get(count - 1, INDEX) != lastIndex;
     if (isNew && (count < 2 || isFarEnough(nowNanos))) {
-      if (count == MARKS_MAX) {
+      if (count == 2 * THINNED_MARKS.getInt()) {
         thinOut();
       }
       if (count * WIDTH == marks.length) {
@@ -58,12 +61,12 @@ final class Backlog {
   /// The further back they reach, the further apart marks may be.
   private boolean isFarEnough(long nowNanos) {
     long apart = get(count - 1, NANOS) - get(count - 2, NANOS);
-    return apart >= (nowNanos - get(0, NANOS)) / (MARKS_MAX / 2);
+    return apart >= (nowNanos - get(0, NANOS)) / THINNED_MARKS.getInt();
   }
 
   /// Every other one goes.
   private void thinOut() {
-    count = MARKS_MAX / 2;
+    count = THINNED_MARKS.getInt();
     for (int i = 1; i < count; i++) {
       System.arraycopy(marks, 2 * i * WIDTH, marks, i * WIDTH, WIDTH);
     }

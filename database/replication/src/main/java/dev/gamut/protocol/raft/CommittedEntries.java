@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.protocol.raft.log.Entries;
@@ -11,6 +12,7 @@ import java.util.List;
 /// allowed to have before it. What is not durable here is not applied here, even when others have
 /// committed it: the store must never be ahead of its own journal.
 final class CommittedEntries {
+  private static final RarePath EARLY_APPLY = new RarePath("raft.early-apply");
   private static final long NOTHING = Long.MAX_VALUE;
 
   private final RaftState state;
@@ -62,7 +64,7 @@ final class CommittedEntries {
         limit - emitted >= state.config.gatheredEntriesMax()
             || state.log.cachedBytes() > state.config.cachedBytesMax() / 2;
     boolean isOld = state.nowNanos() - gatheringNanos >= state.config.gatheringNanos();
-    if (isMuch || isOld) {
+    if (isMuch || isOld || EARLY_APPLY.isTaken()) {
       run();
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.protocol.raft.log.Entries;
@@ -13,6 +14,8 @@ import dev.gamut.protocol.raft.message.InitialState;
 /// The log as a replica sees it: the terms of all its entries, and the newest entries themselves.
 /// What is durable of it, [Durability] knows.
 final class Log {
+  private static final RarePath EVICTION = new RarePath("raft.entry-evicted");
+
   private final TermRuns runs = new TermRuns();
   private final EntryCache cache;
   private final long cachedBytesMax;
@@ -139,7 +142,7 @@ final class Log {
   void trim(long durableIndex, long settled) {
     while (!cache.isEmpty()
         && cache.first() <= durableIndex
-        && (cache.first() <= settled || cache.bytes() > cachedBytesMax)) {
+        && (cache.first() <= settled || cache.bytes() > cachedBytesMax || EVICTION.isTaken())) {
       cache.dropFirst();
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.FollowerStatus.Stage;
 import dev.gamut.protocol.raft.message.RaftConfig;
@@ -10,6 +11,8 @@ import dev.gamut.protocol.raft.message.RaftConfig;
 /// - `REPLICATE`: messages are sent without waiting, within the bounds on what is in flight.
 /// - `SNAPSHOT`: nothing but chunks, until the follower says that it has what they cover.
 final class Progress {
+  private static final RarePath EARLY_RESEND = new RarePath("raft.early-resend");
+
   final NodeId node;
 
   /// Whether the list in force has it as a voter.
@@ -165,7 +168,7 @@ final class Progress {
       markedRound = -1;
       return false;
     }
-    if (nowNanos - markedNanos < patienceNanos << Math.min(losses, 5)) {
+    if (nowNanos - markedNanos < patienceNanos << Math.min(losses, 5) && !EARLY_RESEND.isTaken()) {
       return false;
     }
     losses++;

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// Makes a leader's entries: those of its proposals, as many as may be uncommitted (Raft §3.5),
 /// each of which it answers, and those that say what became of other logs.
 final class ProposalInbox {
+  private static final RarePath LOG_FULL = new RarePath("raft.proposal-rejected");
+
   private final RaftState state;
   private final LeadershipTransfer transfer;
   private final EntryTimes times;
@@ -90,7 +93,7 @@ final class ProposalInbox {
       Entry entry = entryFor(proposal, index, count == 0 ? null : entries[count - 1]);
       boolean fits = bytes + entry.sizeBytes() <= budget;
       boolean alone = count == 0 && uncommitted.count() == 0;
-      if (transfer.isUnderWay() || !(fits || alone)) {
+      if (transfer.isUnderWay() || (!alone && (!fits || LOG_FULL.isTaken()))) {
         break;
       }
       entries[count] = entry;

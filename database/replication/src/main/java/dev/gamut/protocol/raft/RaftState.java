@@ -1,5 +1,9 @@
 package dev.gamut.protocol.raft;
 
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
@@ -31,11 +35,12 @@ final class RaftState {
   private static final long NEVER = Long.MAX_VALUE;
 
   /// How far the commit index goes on before it is written by itself.
-  private static final long COMMITS_PER_WRITE = 64;
+  private static final Limit COMMITS_PER_WRITE = new Limit("raft.commits-per-write", 64, 1, 8);
 
   /// How long the commit index can remain unwritten. A replica that restarts without a leader
   /// serves `eventual` reads only up to the written index.
-  private static final long COMMIT_DELAY_NANOS = 10_000_000_000L;
+  private static final Limit COMMIT_DELAY_NANOS =
+      new Limit("raft.commit-write-delay", ofSeconds(10), ofMillis(100), ofSeconds(2));
 
   final NodeId self;
   final RaftConfig config;
@@ -230,7 +235,7 @@ final class RaftState {
   /// commit index alone is not worth a write an entry: a restarted replica learns it anew.
   void persist(List<Entry> entries) {
     HardState state = null;
-    if (isDirty() || commit - emittedCommit >= COMMITS_PER_WRITE) {
+    if (isDirty() || COMMITS_PER_WRITE.isReachedBy(commit - emittedCommit)) {
       state = new HardState(term, vote, commit, members.haveChanged() ? members : null);
       hardStateDirty = false;
       emittedCommit = commit;
@@ -256,7 +261,7 @@ final class RaftState {
 
   void persistIfDirty() {
     if (commit > emittedCommit) {
-      commitDueNanos = Math.min(commitDueNanos, nowNanos() + COMMIT_DELAY_NANOS);
+      commitDueNanos = Math.min(commitDueNanos, nowNanos() + COMMIT_DELAY_NANOS.get());
     }
     if (isDirty()) {
       persist(Entries.NONE);

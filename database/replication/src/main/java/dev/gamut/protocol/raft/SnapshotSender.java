@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.FollowerStatus.Stage;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 /// valid in every later term, so a leader that steps down *detaches* its running transfers and
 /// completes them. All messages of a transfer carry the term in which it started.
 final class SnapshotSender {
+  private static final RarePath EARLY_RESEND = new RarePath("raft.chunks-resent");
+
   private final RaftState state;
   private final CommittedEntries applier;
   private final LogRetention retention;
@@ -258,7 +261,7 @@ final class SnapshotSender {
   /// Heard from the follower: enough time to notice that nothing moves.
   void heartbeatAnswered(Progress follower) {
     Transfer transfer = attachedTo(follower);
-    if (transfer != null && isRetryDue(transfer)) {
+    if (transfer != null && (isRetryDue(transfer) || EARLY_RESEND.isTaken())) {
       repeat(transfer);
     }
   }

@@ -1,5 +1,6 @@
 package dev.gamut.storage.journal;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.GroupLog;
@@ -17,6 +18,8 @@ import java.util.List;
 /// A segment may be recycled meanwhile; then its records fail the check, and the journal's thread,
 /// asked about the first of them, finds that it is no longer there.
 final class EntryFetch implements Worker.Job<List<Bytes>> {
+  private static final RarePath SHORT_READ = new RarePath("journal.short-read");
+
   /// How many times the bytes that are wanted may be read to get them in few calls.
   private static final int SPREAD_MAX = 4;
 
@@ -58,7 +61,7 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
       wanted += size;
       extent += follows ? Math.max(size, places[i] - places[i - 1]) : size;
     }
-    return extent > SPREAD_MAX * wanted ? 0 : (int) Math.min(RecordReader.WINDOW_MAX, extent);
+    return extent > SPREAD_MAX * wanted ? 0 : (int) RecordReader.WINDOW_MAX.cap(extent);
   }
 
   /// Looks the places up; on the journal's thread.
@@ -71,7 +74,8 @@ final class EntryFetch implements Worker.Job<List<Bytes>> {
     for (long index = range.fromIndex(); index < range.toExclusive(); index++) {
       long place = log.place(index);
       if (place == GroupLog.MISSING
-          || (count > 0 && bytes + log.length(index) > range.bytesMax())) {
+          || (count > 0
+              && (bytes + log.length(index) > range.bytesMax() || SHORT_READ.isTaken()))) {
         break;
       }
       if (count == places.length) {

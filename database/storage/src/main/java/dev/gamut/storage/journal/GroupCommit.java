@@ -101,7 +101,7 @@ final class GroupCommit {
     this.tail = opened.tail();
     this.writer = opened.writer();
     this.reader = dependencies.reader();
-    placeReader = new RecordReader(journal.id(), RecordReader.WINDOW_MAX);
+    placeReader = new RecordReader(journal.id(), RecordReader.WINDOW_MAX.getInt());
     mark = new BatchBuffer(config.blockBytes(), 64);
     waiting = new PendingBatches(config);
     upkeep = new SegmentRecycler(opened, placeReader, notice -> notices.add(notice));

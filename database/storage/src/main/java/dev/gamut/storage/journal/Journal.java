@@ -1,5 +1,6 @@
 package dev.gamut.storage.journal;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// See `docs/internals/formats/journal.md` for the layout, the lifetime of a record, and how a torn
 /// write is distinguished from corruption.
 public final class Journal implements AutoCloseable {
-  private static final int ROUNDS_A_JOB_MAX = 64;
+  private static final Limit ROUNDS_A_JOB_MAX = new Limit("journal.rounds-per-job", 64, 0, 2);
 
   /// A job starts no further round after this time. Its worker would otherwise report many ordinary
   /// syncs as one slow disk operation.
@@ -257,7 +258,7 @@ public final class Journal implements AutoCloseable {
   /// told by the job's end.
   private JobEnd round() {
     long startNanos = dependencies.clock.monotonicNanos();
-    for (int left = ROUNDS_A_JOB_MAX; ; left--) {
+    for (int left = ROUNDS_A_JOB_MAX.getInt(); ; left--) {
       rounds.write();
       GroupCommitResult outcome = completeRound();
       boolean more = outcome.more() || !orders.isEmpty() || rest();

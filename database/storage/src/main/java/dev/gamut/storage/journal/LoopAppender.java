@@ -1,5 +1,7 @@
 package dev.gamut.storage.journal;
 
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
@@ -15,9 +17,10 @@ import java.util.ArrayDeque;
 /// run once a batch is durable. Acknowledgements are cumulative, so that one which is overtaken by
 /// a later one does no harm.
 final class LoopAppender implements Appender {
-  private static final int CAPACITY = 1 << 14;
+  private static final RarePath BATCH_SPLIT = new RarePath("journal.batch-split");
+  private static final Limit CAPACITY = new Limit("journal.buffer-initial-bytes", 1 << 14, 1, 500);
   private static final int KEPT_CAPACITY_MAX = 256 << 10;
-  private static final int KEPT_BUFFERS_MAX = 16;
+  private static final Limit KEPT_BUFFERS_MAX = new Limit("journal.spare-buffers", 16, 1, 2);
 
   private final Journal journal;
   private final Loop loop;
@@ -146,7 +149,7 @@ final class LoopAppender implements Appender {
         "a record of %d bytes in batches of %d",
         size,
         config.batchBytesMax());
-    if (batch.length() + size > config.batchBytesMax()) {
+    if (batch.length() + size > config.batchBytesMax() || BATCH_SPLIT.isTaken()) {
       seal();
     }
     batch.add(kind, group.value(), index, payload);
@@ -165,11 +168,11 @@ final class LoopAppender implements Appender {
 
   private BatchBuffer buffer() {
     BatchBuffer used = spare.poll();
-    return used != null ? used : new BatchBuffer(config.blockBytes(), CAPACITY);
+    return used != null ? used : new BatchBuffer(config.blockBytes(), CAPACITY.getInt());
   }
 
   private void recycle(BatchBuffer used) {
-    if (spare.size() < KEPT_BUFFERS_MAX && used.array().length <= KEPT_CAPACITY_MAX) {
+    if (!KEPT_BUFFERS_MAX.isReachedBy(spare.size()) && used.array().length <= KEPT_CAPACITY_MAX) {
       used.clear();
       spare.push(used);
     }

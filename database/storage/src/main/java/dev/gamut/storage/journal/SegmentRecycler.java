@@ -1,5 +1,6 @@
 package dev.gamut.storage.journal;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
@@ -32,7 +33,7 @@ import java.util.function.Consumer;
 /// written over. Without the middle one, a crash in the midst of writing over it would leave a
 /// segment that seems to count and is half destroyed.
 final class SegmentRecycler {
-  private static final int VACATED_A_STEP_MAX = 4;
+  private static final Limit VACATED_A_STEP_MAX = new Limit("journal.recycled-per-step", 4, 1, 2);
 
   /// The one that is written, and the one before, which tells that there is another.
   private static final int KEPT_MIN = 2;
@@ -92,7 +93,7 @@ final class SegmentRecycler {
   void step() throws IOException {
     more = false;
     writeDamaged();
-    for (int vacated = 0; vacated < VACATED_A_STEP_MAX; vacated++) {
+    for (int vacated = 0; !VACATED_A_STEP_MAX.isReachedBy(vacated); vacated++) {
       if (segments.count() <= KEPT_MIN) {
         return;
       }

@@ -1,5 +1,9 @@
 package dev.gamut.node.strategy.consensus;
 
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -25,13 +29,16 @@ import org.jspecify.annotations.Nullable;
 /// write, and for a while after a read. The follower recognizes reads by confirmation rounds that
 /// are more frequent than the periodic heartbeat.
 final class AppendCoalescer {
-  static final long DELAY_NANOS = 5_000_000;
+  static final Limit DELAY_NANOS =
+      new Limit("consensus.coalescing-delay", ofMillis(5), ofMillis(10), ofMillis(50));
 
   /// For how long a read suspends batching.
-  static final long SUSPENSION_NANOS = 1_000_000_000;
+  static final Limit SUSPENSION_NANOS =
+      new Limit("consensus.coalescing-suspension", ofSeconds(1), ofMillis(1), ofMillis(200));
 
   /// Well below what the leader caches, so that it need not read its journal to apply entries.
-  private static final int HELD_BYTES_MAX = 64 << 10;
+  private static final Limit HELD_BYTES_MAX =
+      new Limit("consensus.coalesced-bytes", 64 << 10, 1, 400);
 
   private final ReplicaHost host;
   private final RaftConfig config;
@@ -117,12 +124,12 @@ final class AppendCoalescer {
     }
     if (open == null) {
       // The deadlines of all partitions coincide, so that they share a sync.
-      long dueNanos = now - Math.floorMod(now, DELAY_NANOS) + DELAY_NANOS;
+      long dueNanos = now - Math.floorMod(now, DELAY_NANOS.get()) + DELAY_NANOS.get();
       open = new Batch(from, message, host.loop().schedule(dueNanos, this::flush));
       batch = open;
     }
     open.add(message);
-    if (open.bytes >= HELD_BYTES_MAX) {
+    if (HELD_BYTES_MAX.isReachedBy(open.bytes)) {
       flush();
     }
     return true;
@@ -144,7 +151,7 @@ final class AppendCoalescer {
     }
     long now = host.monotonicNanos();
     if (now - roundNanos < config.heartbeatNanos() * 3 / 4) {
-      suspendedUntilNanos = now + SUSPENSION_NANOS;
+      suspendedUntilNanos = now + SUSPENSION_NANOS.get();
     }
     round = next;
     roundNanos = now;

@@ -1,5 +1,9 @@
 package dev.gamut.node.strategy.consensus;
 
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -16,8 +20,10 @@ import java.util.function.Consumer;
 /// Leaderless replicas cooperate only within one epoch. If a network partition left them with
 /// different catalogs, they could not form a quorum until it ends.
 final class CommitRelay {
-  private static final long INTERVAL_NANOS = 1_000_000_000L;
-  private static final int PAGE_BYTES_MAX = 1 << 20;
+  private static final Limit INTERVAL_NANOS =
+      new Limit("consensus.relay-interval", ofSeconds(1), ofMillis(100), ofMillis(500));
+  private static final Limit PAGE_BYTES_MAX =
+      new Limit("consensus.relay-page-bytes", 1 << 20, 500, 2_000);
 
   private final ReplicaHost host;
   private final Raft raft;
@@ -28,7 +34,7 @@ final class CommitRelay {
     this.host = host;
     this.raft = raft;
     this.send = send;
-    this.nextRequestNanos = host.monotonicNanos() + INTERVAL_NANOS;
+    this.nextRequestNanos = host.monotonicNanos() + INTERVAL_NANOS.get();
   }
 
   void runMaintenance(PartitionId partition) {
@@ -37,9 +43,9 @@ final class CommitRelay {
     }
     long now = host.monotonicNanos();
     if (raft.responsiveLeader(now) != null || (raft.isRecovering() && !raft.isInstalling())) {
-      nextRequestNanos = now + INTERVAL_NANOS;
+      nextRequestNanos = now + INTERVAL_NANOS.get();
     } else if (now >= nextRequestNanos && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
-      nextRequestNanos = now + INTERVAL_NANOS;
+      nextRequestNanos = now + INTERVAL_NANOS.get();
       Membership members = raft.members().latest().members();
       members.voters().forEach(this::request);
       members.learners().forEach(this::request);
@@ -67,7 +73,7 @@ final class CommitRelay {
     host.readLog(
         first,
         raft.appliedIndex() + 1,
-        PAGE_BYTES_MAX,
+        PAGE_BYTES_MAX.getInt(),
         records -> {
           if (records.isEmpty()) {
             step.accept(new RaftEvent.Received(from, request));

@@ -1,5 +1,9 @@
 package dev.gamut.node.strategy.consensus;
 
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.protocol.raft.message.RaftMessage;
 
 /// Tracks whether a follower's log has what its leader has committed. A lagging follower is of no
@@ -8,13 +12,15 @@ import dev.gamut.protocol.raft.message.RaftMessage;
 /// It measures in rounds (Raft §4.2.1). A round ends when the follower has the commit index that it
 /// heard at the round's start. A short round shows that little is left, even under load.
 final class FollowerLag {
-  private static final long SHORT_ROUND_NANOS = 2_000_000_000L;
+  private static final Limit SHORT_ROUND_NANOS =
+      new Limit("consensus.short-round", ofSeconds(2), ofMillis(50), ofSeconds(1));
 
   /// A follower that trails by a constant time has caught up as far as it ever will.
-  private static final int LONG_ROUNDS_MAX = 10;
+  private static final Limit LONG_ROUNDS_MAX = new Limit("consensus.long-rounds", 10, 1, 3);
 
   /// Without a leader for this long, there is nothing to catch up with.
-  private static final long SILENCE_NANOS = 10_000_000_000L;
+  private static final Limit SILENCE_NANOS =
+      new Limit("consensus.leader-silence", ofSeconds(10), ofSeconds(1), ofSeconds(3));
 
   private boolean hasHeardLeader;
   private long heardNanos;
@@ -47,8 +53,8 @@ final class FollowerLag {
       if (ownCommit < target) {
         return;
       }
-      wasRoundLong = nowNanos - roundStartNanos > SHORT_ROUND_NANOS;
-      hasCaughtUp = hasCaughtUp || !wasRoundLong || ++longRounds == LONG_ROUNDS_MAX;
+      wasRoundLong = SHORT_ROUND_NANOS.isExceededBy(nowNanos - roundStartNanos);
+      hasCaughtUp = hasCaughtUp || !wasRoundLong || ++longRounds == LONG_ROUNDS_MAX.getInt();
     }
     isInRound = true;
     target = leaderCommit;
@@ -64,10 +70,10 @@ final class FollowerLag {
   boolean isBehind(long nowNanos) {
     return isInRound
         && hasLeader(nowNanos)
-        && (wasRoundLong || heardNanos - roundStartNanos > SHORT_ROUND_NANOS);
+        && (wasRoundLong || SHORT_ROUND_NANOS.isExceededBy(heardNanos - roundStartNanos));
   }
 
   private boolean hasLeader(long nowNanos) {
-    return hasHeardLeader && nowNanos - heardNanos < SILENCE_NANOS;
+    return hasHeardLeader && !SILENCE_NANOS.isReachedBy(nowNanos - heardNanos);
   }
 }

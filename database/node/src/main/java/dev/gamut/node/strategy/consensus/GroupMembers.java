@@ -1,5 +1,8 @@
 package dev.gamut.node.strategy.consensus;
 
+import static java.time.Duration.ofMillis;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
@@ -36,10 +39,12 @@ import org.jspecify.annotations.Nullable;
 /// It looks at what is wanted and what is in the log each time anew. So it does not matter who led
 /// before, or whether a move was given up in between.
 final class GroupMembers {
-  private static final long LOOK_NANOS = 50_000_000L;
+  private static final Limit LOOK_NANOS =
+      new Limit("consensus.membership-interval", ofMillis(50), ofMillis(10), ofMillis(300));
 
   /// A suggestion may be lost; it is made again until the catalog has gone on.
-  private static final long SUGGEST_NANOS = 500_000_000L;
+  private static final Limit SUGGEST_NANOS =
+      new Limit("consensus.move-resend", ofMillis(500), ofMillis(50), ofMillis(200));
 
   /// So long a node that leaves the cluster stays in the catalog's group, to hear that it has left.
   private static final long FAREWELL_NANOS = 500_000_000L;
@@ -178,7 +183,7 @@ final class GroupMembers {
       timer =
           host.loop()
               .schedule(
-                  host.monotonicNanos() + LOOK_NANOS,
+                  host.monotonicNanos() + LOOK_NANOS.get(),
                   () -> {
                     timer = null;
                     proceed(raft);
@@ -277,7 +282,8 @@ final class GroupMembers {
 
   private void suggest(boolean back) {
     long now = host.monotonicNanos();
-    boolean isDue = suggestedNanos == Long.MIN_VALUE || now - suggestedNanos >= SUGGEST_NANOS;
+    boolean isDue =
+        suggestedNanos == Long.MIN_VALUE || SUGGEST_NANOS.isReachedBy(now - suggestedNanos);
     if (descriptor.peers().move() != null && isDue) {
       suggestedNanos = now;
       host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.stage(), back));

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.consensus;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.admission.StorePressure;
@@ -29,7 +30,7 @@ final class LeaderRebalancing {
   /// A follower that has not responded for this long does not count toward a quorum with space.
   private static final long SILENCE_NANOS = 2_000_000_000L;
 
-  private static final long LAG_MAX = 1_000;
+  private static final Limit LAG_MAX = new Limit("consensus.transfer-lag", 1_000, 10, 30);
   private static final long PAUSE_NANOS_MIN = 1_000_000_000L;
 
   /// A leader that resigned stops within this time, and is not to lead again before.
@@ -209,6 +210,6 @@ final class LeaderRebalancing {
   private static boolean isReady(Raft raft, FollowerStatus follower, long nowNanos) {
     return nowNanos - follower.lastContactNanos() < CONTACT_NANOS_MAX
         && follower.stage() == FollowerStatus.Stage.REPLICATE
-        && raft.lastIndex() - follower.matchIndex() < LAG_MAX;
+        && !LAG_MAX.isReachedBy(raft.lastIndex() - follower.matchIndex());
   }
 }

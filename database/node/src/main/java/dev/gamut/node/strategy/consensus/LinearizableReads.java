@@ -68,7 +68,7 @@ final class LinearizableReads {
     this.answeredBy = answeredBy;
     this.descriptor = descriptor;
     this.reader = reader;
-    this.lastRoundNanos = host.monotonicNanos() - AppendCoalescer.SUSPENSION_NANOS;
+    this.lastRoundNanos = host.monotonicNanos() - AppendCoalescer.SUSPENSION_NANOS.get();
   }
 
   void arrive(NodeCall call) {
@@ -109,7 +109,7 @@ final class LinearizableReads {
   /// Notifies the followers that clients are reading, unless a recent round has done so already.
   /// See [AppendCoalescer].
   void announce(Consumer<RaftEvent> step) {
-    if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS / 2) {
+    if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS.get() / 2) {
       // Acknowledged writes are not committed yet, so this round must not bound staleness.
       begin(new Round(List.of(), Long.MIN_VALUE), step);
     }

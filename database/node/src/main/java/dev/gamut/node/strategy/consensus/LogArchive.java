@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.consensus;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.model.PartitionDescriptor;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
 /// The archive is not durable state: its bounds exist only in memory, and a restart discards it.
 final class LogArchive {
   /// The size that an archive may always reach.
-  private static final long BYTES_ALLOWED = 1L << 30;
+  private static final Limit BYTES_ALLOWED =
+      new Limit("consensus.archive-bytes", 1L << 30, 1, 4_000);
 
   /// Beyond that, it may grow to this multiple of the partition's size. A follower that needs more
   /// is slower than the writes, and would never catch up.
@@ -77,7 +79,8 @@ final class LogArchive {
     if ((isStalled || isDeleting) && !host.hasDiskSpace()) {
       return "the journal is full and the store is stalled";
     }
-    boolean isTooLarge = bytes > BYTES_ALLOWED && bytes > PARTITION_SIZES_MAX * partitionBytes();
+    boolean isTooLarge =
+        BYTES_ALLOWED.isExceededBy(bytes) && bytes > PARTITION_SIZES_MAX * partitionBytes();
     return isTooLarge ? "writes arrive faster than the replica catches up" : "";
   }
 

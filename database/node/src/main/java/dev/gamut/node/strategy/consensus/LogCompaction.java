@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.consensus;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -18,6 +19,8 @@ import dev.gamut.protocol.raft.message.Role;
 /// below what the store has flushed, and not before slow followers have the entries, unless the
 /// journal presses; then they get a snapshot.
 final class LogCompaction {
+  private static final RarePath FOLLOWERS_IGNORED = new RarePath("consensus.early-compaction");
+
   /// In the place of the number of the last loss that was made up for: the replica has left its
   /// group, and so lacks all that it had, whatever the store says.
   static final long LEFT = -1;
@@ -113,7 +116,7 @@ final class LogCompaction {
   /// The highest index that nobody should need from the log any more.
   long limit(Raft raft) {
     long limit = raft.appliedIndex() - Math.min(entriesKept, host.entriesKeptMax());
-    if (raft.role() == Role.LEADER) {
+    if (raft.role() == Role.LEADER && !FOLLOWERS_IGNORED.isTaken()) {
       for (FollowerStatus follower : raft.followers()) {
         limit = Math.min(limit, follower.matchIndex());
       }

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.consensus;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
@@ -17,6 +18,8 @@ import java.util.function.Consumer;
 /// needs after its snapshot ([Raft#firstRetainedIndex]). If the journal needs their space, they
 /// move to the [LogArchive]. Raft still considers them part of its log, and loads them from there.
 final class LogTrimmer {
+  private static final RarePath EARLY_ARCHIVE = new RarePath("consensus.early-archive");
+
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final LogCompaction compaction;
@@ -59,7 +62,7 @@ final class LogTrimmer {
         && cut.index() > archivedUpTo) {
       truncate(cut);
     }
-    if (retained != 0 && host.logPressure() > 0) {
+    if (retained != 0 && (host.logPressure() > 0 || EARLY_ARCHIVE.isTaken())) {
       archive.extend(retained, applier.position().index());
     }
   }

@@ -1,5 +1,8 @@
 package dev.gamut.node.strategy.consensus;
 
+import static java.time.Duration.ofMillis;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
@@ -35,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// their place in the log and then for their outcome.
 final class PendingWrites {
   /// See [#deferFinishes].
-  static final long FINISH_DELAY_NANOS = 5_000_000;
+  static final Limit FINISH_DELAY_NANOS =
+      new Limit("consensus.finish-delay", ofMillis(5), ofMillis(10), ofMillis(100));
 
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -104,7 +108,8 @@ final class PendingWrites {
       return false;
     }
     if (deferral == null) {
-      deferral = host.loop().schedule(host.monotonicNanos() + FINISH_DELAY_NANOS, this::overdue);
+      deferral =
+          host.loop().schedule(host.monotonicNanos() + FINISH_DELAY_NANOS.get(), this::overdue);
     }
     return true;
   }

@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.consensus;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -19,11 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// those of one chunk, and those from a release before 0.5.0, which cannot be deferred.
 final class SnapshotAdmission {
   /// A snapshot of at most this many chunks is small.
-  private static final int SMALL_CHUNKS_MAX = 64;
+  private static final Limit SMALL_CHUNKS_MAX =
+      new Limit("consensus.small-snapshot-chunks", 64, 0, 4);
 
   /// Maintenance rounds without progress after which the slot is released. Rounds are counted
   /// instead of time, so that a pause of this node does not count.
-  private static final int IDLE_ROUNDS_MAX = 5;
+  private static final Limit IDLE_ROUNDS_MAX = new Limit("consensus.snapshot-idle-rounds", 5, 1, 2);
 
   /// A deferral lasts this many election timeouts, and is renewed in every maintenance round.
   private static final int DEFERRAL_TIMEOUTS = 3;
@@ -82,7 +84,7 @@ final class SnapshotAdmission {
     firstChunk = chunk;
     if (state != State.REQUESTED) {
       state = State.REQUESTED;
-      isLarge = chunk.estimatedBytes() > (long) SMALL_CHUNKS_MAX * settings.snapshotChunkBytes();
+      isLarge = chunk.estimatedBytes() > SMALL_CHUNKS_MAX.get() * settings.snapshotChunkBytes();
       long id = ++requestId;
       host.requestSnapshotSlot(isLarge, isGranted -> answered(id, isGranted));
     }
@@ -117,7 +119,7 @@ final class SnapshotAdmission {
 
   /// @param hasLeader whether the replica knows a leader of `currentTerm`
   void runMaintenance(long currentTerm, boolean hasLeader) {
-    if (state == State.HELD && ++idleRounds > IDLE_ROUNDS_MAX) {
+    if (state == State.HELD && IDLE_ROUNDS_MAX.isExceededBy(++idleRounds)) {
       release();
       state = State.LAPSED;
     } else if (state == State.QUEUED) {

@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.consensus;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/formats/snapshot.md`.
 final class Snapshots {
+  private static final RarePath READ_FAILURE = new RarePath("consensus.snapshot-failed");
+
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final StateMachine machine;
@@ -95,6 +98,9 @@ final class Snapshots {
   void read(RaftEffect.ReadSnapshotChunk wanted, AppliedPosition applied) {
     if (wanted.chunk() == 0) {
       open(wanted, applied);
+    }
+    if (wanted.chunk() == 1 && READ_FAILURE.isTaken()) {
+      close(wanted.to(), wanted.snapshotId());
     }
     Sending open = sending.get(wanted.to());
     if (open == null || open.snapshotId() != wanted.snapshotId()) {

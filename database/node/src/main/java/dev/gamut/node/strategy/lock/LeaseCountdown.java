@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.lock;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockRequest;
@@ -20,7 +21,7 @@ final class LeaseCountdown {
   private static final long MILLI = 1_000_000;
 
   /// Nothing shorter is noted but the end: a few changes of the leader more do not matter.
-  private static final int PARTS_MAX = 8;
+  private static final Limit PARTS_MAX = new Limit("lock.lease-parts", 8, 4, 64);
 
   private final Map<ClaimId, Lease> leases = new HashMap<>();
 
@@ -124,6 +125,8 @@ final class LeaseCountdown {
 
   private static long nextNanos(ClaimState claim, Lease lease) {
     long half = lease.endsNanos - lease.notedMillis * MILLI / 2;
-    return lease.notedMillis > claim.claim.leaseMillis() / PARTS_MAX ? half : lease.endsNanos;
+    return lease.notedMillis > claim.claim.leaseMillis() / PARTS_MAX.getInt()
+        ? half
+        : lease.endsNanos;
   }
 }

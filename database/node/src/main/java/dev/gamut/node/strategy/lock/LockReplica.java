@@ -1,5 +1,8 @@
 package dev.gamut.node.strategy.lock;
 
+import static java.time.Duration.ofMillis;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
@@ -46,7 +49,8 @@ import org.jspecify.annotations.Nullable;
 /// See `docs/internals/formats/store.md`.
 public final class LockReplica extends WrappedReplica {
   /// Leases are looked at no more often than this, however many there are.
-  private static final long TICK_NANOS_MIN = 5_000_000;
+  private static final Limit TICK_NANOS_MIN =
+      new Limit("lock.tick", ofMillis(5), ofMillis(10), ofMillis(100));
 
   private final ReplicaHost host;
   private final LongSupplier leadingTerm;
@@ -282,7 +286,7 @@ public final class LockReplica extends WrappedReplica {
     if (timer != null) {
       timer.cancel();
     }
-    timerNanos = Math.max(next, now + TICK_NANOS_MIN);
+    timerNanos = Math.max(next, now + TICK_NANOS_MIN.get());
     timer = host.loop().schedule(timerNanos, this::tick);
   }
 

@@ -1,5 +1,9 @@
 package dev.gamut.node.strategy.transaction;
 
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.OperationId;
@@ -21,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// locked, until the majority returns. The leader therefore confirms its leadership while they
 /// prepare. If it is deposed instead, it has proposed nothing and can release them.
 final class CommitAttempt {
-  private static final long RETRY_NANOS = 200_000_000;
+  private static final Limit RETRY_NANOS =
+      new Limit("transaction.release-retry", ofMillis(200), ofMillis(100), ofSeconds(1));
   private static final int RETRY_COUNT_MAX = 50;
 
   private final TransactionCoordinator home;
@@ -99,7 +104,7 @@ final class CommitAttempt {
                   || result.equals(OtherPartitions.DROPPED)
                   || result.equals(Refusals.REPLACED);
           if (!isDone && retries > 0) {
-            long next = home.host.monotonicNanos() + RETRY_NANOS;
+            long next = home.host.monotonicNanos() + RETRY_NANOS.get();
             home.host.loop().schedule(next, () -> send(participant, retries - 1));
           }
         });

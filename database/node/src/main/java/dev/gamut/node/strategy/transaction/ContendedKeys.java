@@ -1,5 +1,9 @@
 package dev.gamut.node.strategy.transaction;
 
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.Arrays;
 import java.util.Collection;
@@ -11,9 +15,10 @@ import java.util.List;
 /// Keys are tracked by hash. A false positive only makes a transaction queue needlessly.
 final class ContendedKeys {
   /// For how long a key counts as contended after a conflict.
-  private static final long CONTENDED_NANOS = 1_000_000_000;
+  private static final Limit CONTENDED_NANOS =
+      new Limit("transaction.contention-period", ofSeconds(1), ofMillis(1), ofSeconds(5));
 
-  private static final int SLOT_BITS = 10;
+  private static final Limit SLOT_BITS = new Limit("transaction.contention-bits", 10, 1, 4);
 
   /// Empty until the first conflict, because most partitions never have one.
   private long[] untilNanos = {};
@@ -21,12 +26,12 @@ final class ContendedKeys {
   /// Records a conflict of the transaction with these steps.
   void add(Collection<List<Step>> parts, long nowNanos) {
     if (untilNanos.length == 0) {
-      untilNanos = new long[1 << SLOT_BITS];
+      untilNanos = new long[1 << SLOT_BITS.getInt()];
       Arrays.fill(untilNanos, nowNanos);
     }
     for (List<Step> steps : parts) {
       for (Step step : steps) {
-        untilNanos[slot(step)] = nowNanos + CONTENDED_NANOS;
+        untilNanos[slot(step)] = nowNanos + CONTENDED_NANOS.get();
       }
     }
   }
@@ -46,6 +51,6 @@ final class ContendedKeys {
   }
 
   private static int slot(Step step) {
-    return (step.encodedKey().hashCode() * 0x9e3779b9) >>> (Integer.SIZE - SLOT_BITS);
+    return (step.encodedKey().hashCode() * 0x9e3779b9) >>> (Integer.SIZE - SLOT_BITS.getInt());
   }
 }

@@ -1,5 +1,8 @@
 package dev.gamut.node.strategy.transaction;
 
+import static java.time.Duration.ofMillis;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.model.OperationId;
@@ -20,7 +23,8 @@ import java.util.TreeMap;
 /// home has no leader.
 final class LeftLocks {
   /// How long a home may leave locks here before it is asked.
-  private static final long ASK_AFTER_NANOS = 300_000_000;
+  private static final Limit ASK_AFTER_NANOS =
+      new Limit("transaction.resolve-delay", ofMillis(300), ofMillis(1), ofMillis(200));
 
   private final OtherPartitions others;
   private final Transactions state;
@@ -45,7 +49,7 @@ final class LeftLocks {
     for (Prepared each : List.copyOf(state.prepared())) {
       there.add(each.id());
       Long since = seenNanos.putIfAbsent(each.id(), nowNanos);
-      if (since != null && nowNanos - since >= ASK_AFTER_NANOS) {
+      if (since != null && ASK_AFTER_NANOS.isReachedBy(nowNanos - since)) {
         seenNanos.put(each.id(), nowNanos);
         DefensiveBranch.ORPHANED_LOCKS_RESOLVED.taken();
         askHome(each);

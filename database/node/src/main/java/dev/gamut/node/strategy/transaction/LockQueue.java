@@ -1,5 +1,8 @@
 package dev.gamut.node.strategy.transaction;
 
+import static java.time.Duration.ofMillis;
+
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.model.Outcome;
@@ -54,10 +57,11 @@ public final class LockQueue {
 
   /// For how long keys are kept for a transaction that does not lock them. It may have to wait for
   /// its turn elsewhere meanwhile; its leader may also have failed.
-  private static final long KEPT_NANOS = 1_500_000_000;
+  private static final Limit KEPT_NANOS =
+      new Limit("transaction.reservation", ofMillis(1_500), ofMillis(1), ofMillis(300));
 
-  private static final int TURN_COUNT_MAX = 10_000;
-  private static final int PAIRWISE_KEYS_MAX = 16;
+  private static final Limit TURN_COUNT_MAX = new Limit("transaction.queue-length", 10_000, 1, 3);
+  private static final Limit PAIRWISE_KEYS_MAX = new Limit("transaction.pairwise-keys", 16, 0, 1);
 
   private final @Nullable TransactionLocks locks;
   private final LockWaits reads;
@@ -190,7 +194,7 @@ public final class LockQueue {
 
   /// Whether two transactions cannot have their keys at the same time.
   private static boolean meet(List<KeyUse> some, List<KeyUse> others) {
-    if (Math.min(some.size(), others.size()) > PAIRWISE_KEYS_MAX) {
+    if (PAIRWISE_KEYS_MAX.isExceededBy(Math.min(some.size(), others.size()))) {
       Map<Bytes, Boolean> wanted = new HashMap<>();
       some.forEach(key -> wanted.put(key.encodedKey(), key.isWritten()));
       return others.stream().anyMatch(key -> isWanted(wanted.get(key.encodedKey()), key));
@@ -226,7 +230,7 @@ public final class LockQueue {
     if (isReplaced) {
       answer.accept(Refusals.REPLACED);
     } else if (known == null) {
-      if (turns.size() >= TURN_COUNT_MAX || isOvertaken(id, keys)) {
+      if (TURN_COUNT_MAX.isReachedBy(turns.size()) || isOvertaken(id, keys)) {
         answer.accept(COLLISION);
         return;
       }
@@ -330,7 +334,7 @@ public final class LockQueue {
                 && holders(entry.getKey(), turn.keys).isEmpty();
         if (isFree) {
           turn.isHeld = true;
-          turn.untilNanos = now + KEPT_NANOS + extensionNanos;
+          turn.untilNanos = now + KEPT_NANOS.get() + extensionNanos;
           Result result = turn.hasWaited ? FREED : FREE;
           next.add(() -> turn.answer.accept(result));
         }

@@ -9,7 +9,9 @@ import static dev.gamut.node.strategy.transaction.TransactionResults.isFinal;
 import static dev.gamut.node.strategy.transaction.TransactionResults.isReused;
 import static dev.gamut.node.strategy.transaction.TransactionResults.rejected;
 import static dev.gamut.node.strategy.transaction.TransactionResults.unprepared;
+import static java.time.Duration.ofMillis;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
@@ -58,7 +60,8 @@ final class PendingTransaction {
   /// The part of the caller's timeout that is reserved for logging and reporting the decision.
   private static final long DECISION_NANOS = 1_000_000_000;
 
-  private static final long RETRY_NANOS = 20_000_000;
+  private static final Limit RETRY_NANOS =
+      new Limit("transaction.retry-delay", ofMillis(20), ofMillis(5), ofMillis(200));
 
   private final TransactionCoordinator home;
   private final List<NodeCall> callers = new ArrayList<>();
@@ -206,7 +209,9 @@ final class PendingTransaction {
       abort(missing(left.getFirst()));
     } else {
       note(left.getFirst(), result);
-      home.host.loop().schedule(home.host.monotonicNanos() + RETRY_NANOS, () -> awaitTurns(left));
+      home.host
+          .loop()
+          .schedule(home.host.monotonicNanos() + RETRY_NANOS.get(), () -> awaitTurns(left));
     }
   }
 
@@ -313,7 +318,8 @@ final class PendingTransaction {
         note(partition, result);
         home.host
             .loop()
-            .schedule(home.host.monotonicNanos() + RETRY_NANOS, () -> prepare(partition, request));
+            .schedule(
+                home.host.monotonicNanos() + RETRY_NANOS.get(), () -> prepare(partition, request));
       }
     }
   }

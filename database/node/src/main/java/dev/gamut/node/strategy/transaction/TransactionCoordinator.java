@@ -1,5 +1,9 @@
 package dev.gamut.node.strategy.transaction;
 
+import static java.time.Duration.ofMillis;
+
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
@@ -52,7 +56,9 @@ import org.jspecify.annotations.Nullable;
 /// The leader of a participant resolves locks that remain too long by asking the home, which aborts
 /// a transaction that it does not know ([LeftLocks]).
 public final class TransactionCoordinator {
-  private static final long LOOK_NANOS = 100_000_000;
+  private static final RarePath EARLY_RESEND = new RarePath("transaction.finish-resent");
+  private static final Limit LOOK_NANOS =
+      new Limit("transaction.maintenance-interval", ofMillis(100), ofMillis(10), ofMillis(300));
   private static final int OUTDATED_COUNT_MAX = 10_000;
 
   /// A client can wait for the former leader for one attempt timeout, by default a second.
@@ -387,7 +393,7 @@ public final class TransactionCoordinator {
   /// Looks after what waits, in a moment.
   void schedule() {
     if (timer == null && !isClosed && log.leadingTerm() != 0) {
-      timer = host.loop().schedule(host.monotonicNanos() + LOOK_NANOS, this::look);
+      timer = host.loop().schedule(host.monotonicNanos() + LOOK_NANOS.get(), this::look);
     }
   }
 
@@ -401,7 +407,8 @@ public final class TransactionCoordinator {
     queue.expire();
     for (CommitRecord each : List.copyOf(state.decided())) {
       Finishing asked = finishing.get(each.id());
-      if (asked != null && now - asked.askedNanos() >= log.answerNanos()) {
+      if (asked != null
+          && (now - asked.askedNanos() >= log.answerNanos() || EARLY_RESEND.isTaken())) {
         finish(each.id(), asked.left());
       } else if (asked == null && !finished.contains(each.id())) {
         finish(each.id(), new TreeSet<>(each.others()));

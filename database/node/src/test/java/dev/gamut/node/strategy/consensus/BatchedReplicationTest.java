@@ -52,7 +52,7 @@ final class BatchedReplicationTest {
       append(PUT);
     }
     assertEquals(List.of(), acknowledged());
-    node.loop.pass(AppendCoalescer.DELAY_NANOS);
+    node.loop.pass(AppendCoalescer.DELAY_NANOS.get());
     assertEquals(List.of(10L), acknowledged());
   }
 
@@ -104,7 +104,7 @@ final class BatchedReplicationTest {
     heartbeatAfter(HEARTBEAT_NANOS / 2);
     append(PUT);
     assertEquals(List.of(1L), acknowledged());
-    for (long nanos = 0; nanos < AppendCoalescer.SUSPENSION_NANOS; nanos += HEARTBEAT_NANOS) {
+    for (long nanos = 0; nanos < AppendCoalescer.SUSPENSION_NANOS.get(); nanos += HEARTBEAT_NANOS) {
       heartbeatAfter(HEARTBEAT_NANOS);
     }
     append(PUT);
@@ -153,7 +153,7 @@ final class BatchedReplicationTest {
   @Test
   void aFinishIsProposedAloneIfNothingFollows() throws MalformedException {
     long before = leadAndFinish();
-    node.loop.pass(PendingWrites.FINISH_DELAY_NANOS);
+    node.loop.pass(PendingWrites.FINISH_DELAY_NANOS.get());
     node.replica().endTurn();
     assertEquals(before + 1, node.lastIndex());
   }

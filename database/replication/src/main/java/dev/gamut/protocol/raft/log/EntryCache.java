@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft.log;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Invariant;
 import java.util.Arrays;
 import java.util.Objects;
@@ -7,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The newest entries of a log, in a ring. Older ones are in the journal.
 public final class EntryCache {
+  private static final RarePath SHORT_SLICE = new RarePath("raft.short-slice");
+
   private @Nullable Entry[] ring = new Entry[8];
 
   /// The index of the first entry held; one after the log's last when none is.
@@ -76,7 +79,7 @@ public final class EntryCache {
     long end = from + 1;
     while (end < toExclusive) {
       long more = get(end).sizeBytes();
-      if (size + more > bytesMax) {
+      if (size + more > bytesMax || SHORT_SLICE.isTaken()) {
         break;
       }
       size += more;

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft.message;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Invariant;
 
@@ -50,7 +51,7 @@ public record RaftConfig(
     boolean persistsCommit) {
   private static final long MILLISECOND = 1_000_000;
   private static final int MEBIBYTE = 1 << 20;
-  private static final int SNAPSHOT_TIMEOUTS = 75;
+  private static final Limit SNAPSHOT_TIMEOUTS = new Limit("raft.snapshot-timeouts", 75, 4, 12);
 
   public RaftConfig {
     Invariant.require(
@@ -98,7 +99,7 @@ public record RaftConfig(
 
   /// Returns how long a snapshot transfer keeps its position while its peer is unresponsive.
   public long snapshotTimeoutNanos() {
-    return SNAPSHOT_TIMEOUTS * electionTimeoutMinNanos;
+    return SNAPSHOT_TIMEOUTS.getInt() * electionTimeoutMinNanos;
   }
 
   /// For simulations: limits so small that everything that they cause happens soon.

@@ -4,6 +4,7 @@ import static dev.gamut.storage.journal.segment.Format.ALIGNMENT;
 import static dev.gamut.storage.journal.segment.Format.BATCH_HEADER_SIZE;
 import static dev.gamut.storage.journal.segment.Format.SEGMENT_HEADER_SIZE;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.Format.BatchHeader;
 import dev.gamut.storage.journal.segment.Segment;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 /// A segment's content in memory, while the journal is being opened. The end that a truncated file
 /// lacks is zeros, and remembered as missing.
 final class SegmentImage {
-  private static final int PIECE = 1 << 20;
+  private static final Limit PIECE =
+      new Limit("journal.recovery-read-bytes", 1 << 20, 3_000, 10_000);
   private static final byte[] ZEROS = new byte[4096];
 
   private final byte[] bytes;
@@ -41,8 +43,8 @@ final class SegmentImage {
       throws IOException {
     SegmentImage image = new SegmentImage(buffer, size, segment.number, journal);
     Arrays.fill(buffer, 0, size, (byte) 0);
-    for (int at = 0; at < size; at += PIECE) {
-      image.read(segment, at, Math.min(PIECE, size - at));
+    for (int at = 0; at < size; at += PIECE.getInt()) {
+      image.read(segment, at, PIECE.cap(size - at));
     }
     return image;
   }

@@ -2,6 +2,8 @@ package dev.gamut.storage.journal.segment;
 
 import static dev.gamut.base.Invariant.require;
 
+import dev.gamut.base.Buggify.Limit;
+
 /// The journal's sizes and times.
 ///
 /// @param segmentBytes the size of a segment file; what is recycled at a time. Large ones mean
@@ -31,7 +33,8 @@ public record JournalConfig(
     long idleMarkNanos,
     long probeNanos,
     boolean splitWriteAndSync) {
-  private static final long BACKLOG_BYTES_MAX = 16 << 20;
+  private static final Limit BACKLOG_BYTES_MAX =
+      new Limit("journal.backlog-bytes", 16 << 20, 2_000, 8_000);
 
   public JournalConfig {
     require(segmentBytes >= 4096, "segment of %d bytes: at least 4096", segmentBytes);
@@ -70,7 +73,7 @@ public record JournalConfig(
 
   /// The bytes that may wait to be written before others are asked to wait.
   public long backlogBytesMax() {
-    return Math.min(BACKLOG_BYTES_MAX, retainedBytesMax / 8);
+    return BACKLOG_BYTES_MAX.cap(retainedBytesMax / 8);
   }
 
   /// For a server: segments of 64 MiB, 2 GiB in all.

@@ -1,5 +1,6 @@
 package dev.gamut.storage.journal.segment;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Invariant;
 import dev.gamut.world.Disk;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// Puts batches at the end of the log, and begins a segment when one is full: with a roll call of
 /// every group, so that a reader of what follows knows what came before.
 public final class LogWriter {
+  private static final Limit ROLL_GROUPS_MAX =
+      new Limit("journal.roll-call-groups", Integer.MAX_VALUE, 2, 6);
   private static final int ATTEMPTS = 3;
 
   /// After so many failures in a row a segment is left, whatever room is left in it. When half of
@@ -116,7 +119,7 @@ public final class LogWriter {
     int chunkMax = (config.batchBytesMax() - 64) / ROLL_ENTRY_SIZE_MAX;
     int from = 0;
     for (int chunk = 0; chunk == 0 || from < all.size(); chunk++) {
-      int to = Math.min(all.size(), from + chunkMax);
+      int to = Math.min(all.size(), from + ROLL_GROUPS_MAX.cap(chunkMax));
       writeRoll(chunk, all.subList(from, to), to == all.size());
       from = to;
     }

@@ -1,11 +1,12 @@
 package dev.gamut.storage.journal.segment;
 
+import dev.gamut.base.Buggify.Limit;
 import java.util.zip.CRC32C;
 
 /// Reads single records back and checks that each is the one that should be there. Neighbours are
 /// read together. Not for two threads.
 public final class RecordReader {
-  public static final int WINDOW_MAX = 1 << 16;
+  public static final Limit WINDOW_MAX = new Limit("journal.read-window-bytes", 1 << 16, 1, 1_000);
   private static final int ATTEMPTS = 4;
 
   private final long journal;

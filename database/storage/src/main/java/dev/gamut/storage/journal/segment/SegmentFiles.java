@@ -1,5 +1,6 @@
 package dev.gamut.storage.journal.segment;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Text;
 import dev.gamut.world.Disk;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.util.OptionalInt;
 public final class SegmentFiles {
   static final String PREFIX = "journal-";
   private static final int READ_ATTEMPTS = 4;
-  private static final int PIECE = 1 << 20;
+  private static final Limit PIECE = new Limit("journal.zeroing-bytes", 1 << 20, 3_000, 10_000);
 
   private final Disk disk;
   private final long journal;
@@ -113,7 +114,7 @@ public final class SegmentFiles {
 
   /// Overwrites everything from an offset on with zeros.
   void zero(Segment segment, int from) throws IOException {
-    byte[] zeros = new byte[Math.min(PIECE, segment.size)];
+    byte[] zeros = new byte[PIECE.cap(segment.size)];
     for (int at = from; at < segment.size; at += zeros.length) {
       segment.file().write(at, zeros, 0, Math.min(zeros.length, segment.size - at));
     }
