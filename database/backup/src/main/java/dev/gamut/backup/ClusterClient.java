@@ -16,6 +16,25 @@ public interface ClusterClient extends Calls, SnapshotCalls {
   @Override
   ClusterClient openForAllSites() throws IOException;
 
+  default Platform platform() {
+    return Platform.SYSTEM;
+  }
+
+  @Override
+  default long randomId() {
+    return platform().randomLong();
+  }
+
+  @Override
+  default long currentMillis() {
+    return platform().millis();
+  }
+
+  @Override
+  default void sleep(long millis) throws InterruptedException {
+    platform().sleep(millis);
+  }
+
   @Override
   default Catalog catalog() throws InterruptedException {
     return Calls.super.catalog();

@@ -50,7 +50,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   private final SnapshotCalls client;
   private final boolean isBackup;
   private final long timeoutNanos;
-  private final long begun = System.currentTimeMillis();
+  private final long begun;
   private final Omissions omissions = new Omissions();
   private final ScheduledExecutorService touching =
       Executors.newSingleThreadScheduledExecutor(
@@ -93,6 +93,7 @@ public final class ClusterSnapshot implements AutoCloseable {
   private ClusterSnapshot(SnapshotCalls client, boolean isBackup) {
     this.isBackup = isBackup;
     this.client = client;
+    this.begun = client.currentMillis();
     this.timeoutNanos = client.timeoutNanos();
   }
 

@@ -80,11 +80,12 @@ public final class ReplicaScans implements AutoCloseable {
   }
 
   /// A multi-leader table is read in every site, whichever site `--site` prefers.
-  public synchronized SnapshotCalls clientFor(Table table)
+  public SnapshotCalls clientFor(Table table) throws IOException, InterruptedException {
+    return table.spec().strategy().isOfSites() ? clientForAllSites(table) : client;
+  }
+
+  private synchronized SnapshotCalls clientForAllSites(Table table)
       throws IOException, InterruptedException {
-    if (!table.spec().strategy().isOfSites()) {
-      return client;
-    }
     if (ofAllSites == null) {
       ofAllSites = client.openForAllSites();
       List<Reply.MemberStatus> members = ofAllSites.responsiveMembers();

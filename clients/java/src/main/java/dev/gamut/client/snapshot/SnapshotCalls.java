@@ -24,6 +24,11 @@ public interface SnapshotCalls extends AutoCloseable {
     return new SecureRandom().nextLong();
   }
 
+  /// Returns the time in milliseconds since 1970.
+  default long currentMillis() {
+    return System.currentTimeMillis();
+  }
+
   /// Waits before a retry.
   default void sleep(long millis) throws InterruptedException {
     Thread.sleep(millis);

@@ -1,12 +1,13 @@
 package dev.gamut.backup.archive;
 
+import dev.gamut.base.Buggify.Limit;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// The outcome of the last attempts at one kind of scheduled work, and the pause before the next.
 /// One thread records outcomes while another reads them.
 final class Attempts {
-  private static final long RETRY_MILLIS_MIN = 5_000;
+  private static final Limit RETRY_MILLIS_MIN = new Limit("backup.retry-millis", 5_000, 200, 1000);
   private static final long RETRY_MILLIS_MAX = 3_600_000;
 
   private final LongSupplier nanos;
@@ -41,7 +42,7 @@ final class Attempts {
   /// @param failure empty after a success
   void ended(String failure) {
     isPostponed = false;
-    long backoff = Math.min(RETRY_MILLIS_MIN << Math.min(failures, 10), RETRY_MILLIS_MAX);
+    long backoff = Math.min(RETRY_MILLIS_MIN.get() << Math.min(failures, 10), RETRY_MILLIS_MAX);
     record(failure, failure.isEmpty() ? 0 : backoff);
   }
 

@@ -11,10 +11,8 @@ import dev.gamut.base.LogLine;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +23,9 @@ final class BackupWorker implements AutoCloseable {
   private final ScheduleHost host;
   private final BackupSchedule schedule;
   private final ScheduleMemory memory;
-  private final ExecutorService thread =
-      Executors.newSingleThreadExecutor(
-          Thread.ofPlatform().name("backup-worker").daemon().factory());
+  private final ExecutorService thread;
   private final Attempts backups;
-  private final Attempts prunes = new Attempts(System::nanoTime, "");
+  private final Attempts prunes;
   private @Nullable Future<?> running;
 
   /// Whether the last backup failed, rather than completed with or without omissions.
@@ -40,7 +36,9 @@ final class BackupWorker implements AutoCloseable {
     this.memory = memory;
     this.host = host;
     this.schedule = schedule;
-    this.backups = new Attempts(System::nanoTime, error);
+    this.thread = host.platform().newThreads("backup-worker", 1);
+    this.backups = new Attempts(host.platform()::nanoTime, error);
+    this.prunes = new Attempts(host.platform()::nanoTime, "");
   }
 
   boolean isBusy() {
@@ -115,7 +113,7 @@ final class BackupWorker implements AutoCloseable {
     var hasReread = new AtomicBoolean();
     String omissions;
     try (ClusterClient client = host.connect(Priority.BATCH);
-        Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.BACKUP)) {
+        Backups repository = host.openRepository(schedule, BackupStorage.Access.BACKUP, true)) {
       memory.requireForBackup(repository.storage());
       BackupJob.Done done =
           new BackupJob(client, repository, options, _ -> hasReread.set(true)).run(owner);
@@ -159,9 +157,9 @@ final class BackupWorker implements AutoCloseable {
   }
 
   private String runPrune(Retention.Policy policy) {
-    try (Backups repository = ScheduleRepository.reopen(schedule, BackupStorage.Access.PRUNE)) {
+    try (Backups repository = host.openRepository(schedule, BackupStorage.Access.PRUNE, true)) {
       memory.requireForPrune(repository.storage());
-      PruneRun.Plan plan = new PruneRun(repository, policy, _ -> {}).run(InstantSource.system());
+      PruneRun.Plan plan = new PruneRun(repository, policy, _ -> {}).run(host.platform());
       host.info(
           LogLine.of(
               "backups-pruned",

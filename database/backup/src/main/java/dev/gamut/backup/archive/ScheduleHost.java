@@ -2,12 +2,39 @@ package dev.gamut.backup.archive;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.Platform;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.storage.BackupStorage.Access;
+import dev.gamut.backup.storage.FolderStorage;
+import dev.gamut.backup.storage.Secret;
+import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
+import java.io.IOException;
+import java.nio.file.Path;
 
 /// The node that runs a backup schedule. Thread-safe.
 public interface ScheduleHost {
   /// Returns the node's name.
   String name();
+
+  default Platform platform() {
+    return Platform.SYSTEM;
+  }
+
+  /// Opens the repository of a schedule. Reads the key file each time, so that it can be replaced
+  /// without a restart.
+  ///
+  /// @param mustExist prevents a new repository below an empty mount point, which would be lost
+  ///   with the node
+  default Backups openRepository(BackupSchedule schedule, Access access, boolean mustExist)
+      throws IOException {
+    if (mustExist && !Backups.isS3(schedule.location())) {
+      FolderStorage.requireRepository(Path.of(schedule.location()));
+    }
+    Secret secret =
+        schedule.keyFile().isEmpty() ? null : Secret.ofFile(Path.of(schedule.keyFile()));
+    return Backups.open(schedule.location(), access, secret, _ -> {});
+  }
 
   /// Opens a connection with all privileges. The caller closes it.
   ClusterClient connect(Priority priority);

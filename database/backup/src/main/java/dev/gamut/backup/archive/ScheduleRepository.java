@@ -6,15 +6,12 @@ import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.Backups.Saved;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.storage.BackupStorage.Access;
-import dev.gamut.backup.storage.FolderStorage;
 import dev.gamut.backup.storage.KeyRing;
 import dev.gamut.backup.storage.Layout;
-import dev.gamut.backup.storage.Secret;
 import dev.gamut.model.BackupSchedule;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.ClosedByInterruptException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,6 +20,7 @@ import java.util.stream.Stream;
 /// The repository of a schedule, as the node that runs it knows it. Used by one thread.
 final class ScheduleRepository implements AutoCloseable {
 
+  private final ScheduleHost host;
   private final BackupSchedule schedule;
   private final Map<String, Saved> outlines = new TreeMap<>();
   private final ScheduleMemory memory = new ScheduleMemory();
@@ -30,26 +28,11 @@ final class ScheduleRepository implements AutoCloseable {
   private List<String> keyFiles = List.of();
 
   /// @param isEstablished whether the schedule has already stored a backup
-  ScheduleRepository(BackupSchedule schedule, boolean isEstablished) throws IOException {
+  ScheduleRepository(ScheduleHost host, BackupSchedule schedule, boolean isEstablished)
+      throws IOException {
+    this.host = host;
     this.schedule = schedule;
-    this.backups =
-        isEstablished ? reopen(schedule, Access.ARCHIVE) : open(schedule, Access.ARCHIVE);
-  }
-
-  /// Reads the key file again, so that it can be replaced without a restart.
-  private static Backups open(BackupSchedule schedule, Access access) throws IOException {
-    Secret secret =
-        schedule.keyFile().isEmpty() ? null : Secret.ofFile(Path.of(schedule.keyFile()));
-    return Backups.open(schedule.location(), access, secret, _ -> {});
-  }
-
-  /// Opens an existing repository. A new one below an empty mount point would be lost with the
-  /// node.
-  static Backups reopen(BackupSchedule schedule, Access access) throws IOException {
-    if (!Backups.isS3(schedule.location())) {
-      FolderStorage.requireRepository(Path.of(schedule.location()));
-    }
-    return open(schedule, access);
+    this.backups = host.openRepository(schedule, Access.ARCHIVE, isEstablished);
   }
 
   Backups backups() {
@@ -93,7 +76,7 @@ final class ScheduleRepository implements AutoCloseable {
   void refreshKeys() throws IOException {
     List<String> now = KeyRing.files(backups.storage());
     if (!now.equals(keyFiles) || (now.isEmpty() && !schedule.keyFile().isEmpty())) {
-      Backups reopened = reopen(schedule, Access.ARCHIVE);
+      Backups reopened = host.openRepository(schedule, Access.ARCHIVE, true);
       backups.close();
       backups = reopened;
       keyFiles = now;

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.Platform;
 import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.read.ChangeCapture;
 import dev.gamut.backup.repository.Archive;
@@ -12,6 +13,7 @@ import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.RestorePoint;
 import dev.gamut.backup.repository.Retention;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.LogLine;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -23,7 +25,6 @@ import dev.gamut.wire.BackupChange;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -39,17 +40,22 @@ import org.jspecify.annotations.Nullable;
 /// Everything that a successor needs is in the repository. A node that keeps failing ends its run,
 /// so that another node, whose credentials or network may work, can try.
 public final class ScheduleRun {
-  public static final long POINT_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final Limit POINT_NANOS =
+      new Limit(
+          "backup.point-interval", TimeUnit.SECONDS.toNanos(10), 1_000_000_000L, 3_000_000_000L);
 
   /// A new table is tracked within about this time, and can then get its base backup.
   private static final long EARLY_POINT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final int EARLY_POINTS_MAX = 4;
-  private static final int FAILED_POINTS_MAX = 3;
-  private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(60);
+  private static final Limit FAILED_POINTS_MAX = new Limit("backup.failed-points", 3, 1, 2);
+  private static final Limit REFRESH_NANOS =
+      new Limit(
+          "backup.refresh-interval", TimeUnit.SECONDS.toNanos(60), 1_000_000_000L, 10_000_000_000L);
   private static final long POLL_MILLIS = 100;
 
   private final ScheduleHost host;
+  private final Platform platform;
   private final BackupSchedule schedule;
   private final ClusterClient client;
   private final ScheduleRepository repository;
@@ -64,8 +70,8 @@ public final class ScheduleRun {
   private String pointError;
   private String keyError = "";
   private long completeMillis;
-  private long nextPointNanos = System.nanoTime();
-  private long nextRefreshNanos = System.nanoTime();
+  private long nextPointNanos;
+  private long nextRefreshNanos;
   private int earlyPoints;
   private int failedPoints;
   private boolean hasPoint;
@@ -90,6 +96,9 @@ public final class ScheduleRun {
       BackupState state)
       throws IOException, InterruptedException {
     this.host = host;
+    this.platform = host.platform();
+    this.nextPointNanos = platform.nanoTime();
+    this.nextRefreshNanos = nextPointNanos;
     this.schedule = schedule;
     this.client = client;
     this.repository = repository;
@@ -110,8 +119,8 @@ public final class ScheduleRun {
             lineage.archive(),
             last,
             host::millis,
-            new SecureRandom()::nextLong,
-            ChangeCapture.PAGE_COUNT);
+            platform::randomLong,
+            ChangeCapture.PAGE_COUNT.getInt());
     for (Backups.Saved base : repository.archive(lineage).bases()) {
       requireNonNull(base.manifest().link()).readUntil().values().forEach(archiver::advanceTo);
     }
@@ -132,7 +141,7 @@ public final class ScheduleRun {
       throws InterruptedException {
     try (ClusterClient client = host.connect(Priority.INTERACTIVE)) {
       try (ScheduleRepository repository =
-          new ScheduleRepository(schedule, state.status().backupMillis() > 0)) {
+          new ScheduleRepository(host, schedule, state.status().backupMillis() > 0)) {
         admit(host, schedule, client, repository);
         new ScheduleRun(host, schedule, client, repository, state).loop();
       } catch (IOException | RuntimeException | LinkageError | OutOfMemoryError e) {
@@ -175,30 +184,31 @@ public final class ScheduleRun {
     try (worker) {
       report();
       while (host.isCurrent()
-          && (worker.isBusy() || (failedPoints < FAILED_POINTS_MAX && !worker.isFailing()))) {
+          && (worker.isBusy()
+              || (!FAILED_POINTS_MAX.isReachedBy(failedPoints) && !worker.isFailing()))) {
         if (worker.hasEnded()) {
           refreshBackups();
           // A table whose base has just been taken is restorable from the next point on.
-          nextPointNanos = needsBase || needsFirstBase ? System.nanoTime() : nextPointNanos;
+          nextPointNanos = needsBase || needsFirstBase ? platform.nanoTime() : nextPointNanos;
           needsBase = false;
           needsFirstBase &= lastBackupMillis == earlierBackupMillis;
         }
-        if (schedule.isContinuous() && System.nanoTime() - nextPointNanos >= 0) {
+        if (schedule.isContinuous() && platform.nanoTime() - nextPointNanos >= 0) {
           takePoint();
         }
-        if (System.nanoTime() - nextRefreshNanos >= 0) {
+        if (platform.nanoTime() - nextRefreshNanos >= 0) {
           refresh();
         }
         startWork();
         report();
-        Thread.sleep(POLL_MILLIS);
+        platform.sleep(POLL_MILLIS);
       }
     }
   }
 
   private void takePoint() throws InterruptedException {
-    long started = System.nanoTime();
-    nextPointNanos = started + POINT_NANOS;
+    long started = platform.nanoTime();
+    nextPointNanos = started + POINT_NANOS.get();
     String error;
     try {
       RestorePoint point = archiver.takePoint(repository.backups().storage(), host::requireCurrent);
@@ -258,7 +268,7 @@ public final class ScheduleRun {
   }
 
   private void refresh() {
-    nextRefreshNanos = System.nanoTime() + REFRESH_NANOS;
+    nextRefreshNanos = platform.nanoTime() + REFRESH_NANOS.get();
     try {
       repository.refreshKeys();
       refreshBackups();
@@ -270,7 +280,7 @@ public final class ScheduleRun {
       unverified.clear();
       keyError = "";
     } catch (IOException | BackupException e) {
-      nextRefreshNanos = System.nanoTime() + POINT_NANOS;
+      nextRefreshNanos = platform.nanoTime() + POINT_NANOS.get();
       keyError = describe(e);
     }
   }

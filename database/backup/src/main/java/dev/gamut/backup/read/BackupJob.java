@@ -18,7 +18,6 @@ import dev.gamut.model.Flag;
 import dev.gamut.model.LastBackup;
 import dev.gamut.wire.CatalogChange;
 import java.io.IOException;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +90,7 @@ public final class BackupJob {
     Catalog catalog = client.catalog();
     Snapshots.requireNoRestore(catalog);
     var _ = history(catalog);
-    Lease.forBackup(backups.storage(), InstantSource.system()).close();
+    Lease.forBackup(backups.storage(), client.platform()).close();
     identify(catalog);
   }
 
@@ -104,7 +103,7 @@ public final class BackupJob {
             backups.storage(),
             history,
             requireNonNullElse(verify, PieceWriter.Verify.checksum),
-            InstantSource.system())) {
+            client.platform())) {
       identify(catalog);
       PieceWriter pieces = writer.pieces();
       pieces.beforeEachNewPiece(owner::requireMemory);
@@ -154,7 +153,7 @@ public final class BackupJob {
   /// Gives the cluster an instance id before cluster version 1, if the user may do that.
   private void identify(Catalog catalog) throws InterruptedException {
     if (Lineage.of(catalog).instance().isEmpty()) {
-      Reply _ = setFlag(Lineage.newInstanceFlag());
+      Reply _ = setFlag(Lineage.newInstanceFlag(client.platform().randomLong()));
     }
   }
 

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.Platform;
 import dev.gamut.backup.item.ItemLines;
 import dev.gamut.backup.repository.KnownPartitions.Known;
 import dev.gamut.backup.repository.Manifest;
@@ -14,7 +15,8 @@ import dev.gamut.backup.repository.Manifest.Validity;
 import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.repository.RegionCutter;
 import dev.gamut.backup.repository.Tracking;
-import dev.gamut.backup.storage.Concurrently;
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.ClusterSnapshot;
@@ -37,7 +39,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -65,9 +66,11 @@ public final class BackupRun {
   private static final int READER_BYTES = 20 << 20;
 
   /// The partitions that are read at a time: few, to leave the cluster's capacity to its clients.
-  private static final int AT_A_TIME = Concurrently.fittingHeap(READER_BYTES, 3);
+  private static final int AT_A_TIME = 3;
 
-  private static final int ATTEMPTS_MAX = 10;
+  private static final Limit ATTEMPTS_MAX = new Limit("backup.attempts", 10, 1, 5);
+  private static final RarePath VIEW_LOST = new RarePath("backup.view-lost");
+  private static final RarePath UNKNOWN_PARTITION = new RarePath("backup.unknown-partition");
 
   private final ClusterClient client;
   private final PieceWriter pieces;
@@ -146,7 +149,7 @@ public final class BackupRun {
         Snapshots.requireNoRestore(reader.catalog());
         List<Table> tables = ClusterSnapshot.selected(reader.catalog(), wanted);
         tables.forEach(table -> selected.put(table.name(), table));
-        String loss = read(reader, unsaved(reader, tables), attempt == ATTEMPTS_MAX);
+        String loss = read(reader, unsaved(reader, tables), ATTEMPTS_MAX.isReachedBy(attempt));
         if (loss == null) {
           warnOfFailovers(tables, progress);
           return manifest(reader, tables, names.isEmpty());
@@ -193,7 +196,9 @@ public final class BackupRun {
   /// Saves tables, and returns why another attempt is needed, or null.
   private @Nullable String read(ClusterSnapshot reader, List<Table> tables, boolean isLast)
       throws IOException, InterruptedException {
-    ExecutorService readers = Executors.newFixedThreadPool(AT_A_TIME);
+    Platform platform = client.platform();
+    ExecutorService readers =
+        platform.newThreads("backup-reader", platform.fittingHeap(READER_BYTES, AT_A_TIME));
     Map<Table, List<Future<SavedPart>>> parts = new LinkedHashMap<>();
     Map<Table, Tracking> trackings = new HashMap<>();
     long openedMillis = clock.getAsLong();
@@ -288,13 +293,16 @@ public final class BackupRun {
       throws IOException, InterruptedException {
     ClusterSnapshot.Contents contents = part.contents();
     Known known = contents == null ? null : pieces.partitions().find(table.spec(), contents);
-    if (known != null && pieces.areIntact(known.regions())) {
+    if (known != null && pieces.areIntact(known.regions()) && !UNKNOWN_PARTITION.isTaken()) {
       return new SavedPart(known.regions(), null, known.validity());
     }
     RegionCutter cutter = new RegionCutter(pieces, table.name());
     boolean expires = table.spec().ttlMillis() > 0;
     long[] firstDeadline = {Long.MAX_VALUE};
     try {
+      if (VIEW_LOST.isTaken()) {
+        throw new ViewLostException("a view of table " + table.name() + " was lost");
+      }
       part.read(
           row -> {
             if (isAbandoned) {

@@ -1,6 +1,7 @@
 package dev.gamut.backup.read;
 
 import dev.gamut.backup.Calls;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -32,13 +33,15 @@ import java.util.function.Function;
 /// @param pageCount the number of changes or keys in one request
 public record ChangeCapture(
     Calls calls, List<Reply.PartitionView> views, List<NodeId> down, int pageCount, Sink sink) {
-  public static final int PAGE_COUNT = 2_000;
+  public static final Limit PAGE_COUNT = new Limit("backup.capture-page-count", 2_000, 1, 8);
 
   /// The size of the responses that are requested together.
-  private static final int ROUND_BYTES = 8 * RowPages.PAGE_BYTES;
+  private static final Limit ROUND_BYTES =
+      new Limit("backup.capture-round-bytes", 8 * RowPages.PAGE_BYTES, 1, 2_000);
 
   /// Most partitions have few changes, so small first pages let one round cover many partitions.
-  static final int FIRST_PAGE_BYTES = RowPages.PAGE_BYTES / 8;
+  static final Limit FIRST_PAGE_BYTES =
+      new Limit("backup.capture-page-bytes", RowPages.PAGE_BYTES / 8, 1, 500);
 
   /// Receives changed items. A later item of the same key replaces an earlier one.
   public interface Sink {
@@ -101,7 +104,8 @@ public record ChangeCapture(
     while (!running.isEmpty() || waiting.hasNext()) {
       Map<PartitionCapture, Integer> counts = new LinkedHashMap<>();
       List<Call> all = new ArrayList<>();
-      for (int bytes = 0; bytes < ROUND_BYTES && (!running.isEmpty() || waiting.hasNext()); ) {
+      for (int bytes = 0;
+          !ROUND_BYTES.isReachedBy(bytes) && (!running.isEmpty() || waiting.hasNext()); ) {
         PartitionCapture capture = running.isEmpty() ? waiting.next() : running.remove();
         List<Call> next = capture.next();
         if (!next.isEmpty()) {

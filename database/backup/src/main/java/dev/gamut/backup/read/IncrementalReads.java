@@ -8,6 +8,7 @@ import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.repository.Tracking;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.snapshot.ClusterSnapshot;
 import dev.gamut.client.snapshot.ReplicaScans;
@@ -22,16 +23,17 @@ import org.jspecify.annotations.Nullable;
 /// possible and worthwhile.
 public final class IncrementalReads {
   /// A smaller table is read completely, which is quick and keeps its item count exact.
-  static final long ITEMS_MIN = 10_000;
+  private static final Limit ITEMS_MIN = new Limit("backup.incremental-items", 10_000, 1, 10);
 
   /// A table is read completely once its changes reach this fraction of its size.
-  private static final int CHANGED_PARTS_MAX = 3;
+  private static final Limit CHANGED_PARTS_MAX = new Limit("backup.incremental-divisor", 3, 1, 1);
 
   /// Or once they take this many chunks more than its regions.
-  private static final int EXTRA_CHUNKS_MAX = 100;
+  private static final Limit EXTRA_CHUNKS_MAX = new Limit("backup.incremental-chunks", 100, 0, 5);
 
   /// Or after this time. A full read also verifies the checksums of the stored chunks.
-  private static final long FULL_READ_MILLIS = 7 * 86_400_000L;
+  private static final Limit FULL_READ_MILLIS =
+      new Limit("backup.full-read-millis", 7 * 86_400_000L, 10_000, 60_000);
 
   private final PieceWriter pieces;
   private final List<Manifest> earlier;
@@ -89,9 +91,11 @@ public final class IncrementalReads {
         base != null
             && base.name().equals(table.name())
             && !base.tracking().positions().isEmpty()
-            && base.items() >= ITEMS_MIN
-            && Math.abs(reader.cutMillis() - base.tracking().readMillis()) < FULL_READ_MILLIS
-            && base.tracking().changes().size() < base.regions().size() + EXTRA_CHUNKS_MAX
+            && ITEMS_MIN.isReachedBy(base.items())
+            && !FULL_READ_MILLIS.isReachedBy(
+                Math.abs(reader.cutMillis() - base.tracking().readMillis()))
+            && !EXTRA_CHUNKS_MAX.isReachedBy(
+                base.tracking().changes().size() - base.regions().size())
             && reader.missing(table.name()).isEmpty()
             && pieces.areIntact(base, verify);
     return isUsable ? base : null;
@@ -103,8 +107,8 @@ public final class IncrementalReads {
     ChangeWriter writer = new ChangeWriter(pieces::write);
     long[] count = {base.tracking().count()};
     long[] bytes = {base.tracking().bytes()};
-    long countMax = base.items() / CHANGED_PARTS_MAX;
-    long bytesMax = base.bytes() / CHANGED_PARTS_MAX;
+    long countMax = base.items() / CHANGED_PARTS_MAX.get();
+    long bytesMax = base.bytes() / CHANGED_PARTS_MAX.get();
     try {
       Captured captured =
           changes(
@@ -137,7 +141,7 @@ public final class IncrementalReads {
     Calls calls = (ClusterClient) scans.clientFor(table);
     return Objects.requireNonNull(
         new ChangeCapture(
-                calls, reader.viewsOf(table), scans.down(), ChangeCapture.PAGE_COUNT, sink)
+                calls, reader.viewsOf(table), scans.down(), ChangeCapture.PAGE_COUNT.getInt(), sink)
             .read(List.of(table), _ -> positions)
             .get(table.id()));
   }

@@ -1,5 +1,6 @@
 package dev.gamut.backup.read;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
@@ -29,9 +30,10 @@ import java.util.TreeSet;
 /// older than what was returned before.
 final class ReplicaCapture implements PartitionCapture {
   /// Items are read once this many pages of keys have been collected.
-  private static final int PAGES_MAX = 8;
+  private static final Limit PAGES_MAX = new Limit("backup.capture-key-pages", 8, 1, 2);
 
-  private static final int REQUEST_BYTES = 128 << 10;
+  private static final Limit REQUEST_BYTES =
+      new Limit("backup.capture-key-bytes", 128 << 10, 1, 100);
 
   private enum Phase {
     START,
@@ -99,7 +101,8 @@ final class ReplicaCapture implements PartitionCapture {
       phase = Phase.values()[phase.ordinal() + 1];
       enterPhase();
     }
-    if (!keys.isEmpty() && (reading.isEmpty() || keys.size() >= PAGES_MAX * capture.pageCount())) {
+    if (!keys.isEmpty()
+        && (reading.isEmpty() || PAGES_MAX.isReachedBy(keys.size() / capture.pageCount()))) {
       return List.of(readItems());
     }
     askedKeys = List.of();
@@ -122,7 +125,7 @@ final class ReplicaCapture implements PartitionCapture {
   }
 
   private int keyPageBytes() {
-    return hasBacklog ? RowPages.PAGE_BYTES : ChangeCapture.FIRST_PAGE_BYTES;
+    return hasBacklog ? RowPages.PAGE_BYTES : ChangeCapture.FIRST_PAGE_BYTES.getInt();
   }
 
   /// The pages of all replicas are in memory until the slowest has answered.
@@ -152,7 +155,7 @@ final class ReplicaCapture implements PartitionCapture {
     List<Bytes> batch = new ArrayList<>();
     int bytes = 0;
     for (Bytes key : keys) {
-      if (batch.size() == capture.pageCount() || bytes >= REQUEST_BYTES) {
+      if (batch.size() == capture.pageCount() || REQUEST_BYTES.isReachedBy(bytes)) {
         break;
       }
       batch.add(key);

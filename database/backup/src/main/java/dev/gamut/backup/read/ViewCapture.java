@@ -64,7 +64,7 @@ final class ViewCapture implements PartitionCapture {
 
   @Override
   public int requestedBytes() {
-    return isFirst ? ChangeCapture.FIRST_PAGE_BYTES : RowPages.PAGE_BYTES;
+    return isFirst ? ChangeCapture.FIRST_PAGE_BYTES.getInt() : RowPages.PAGE_BYTES;
   }
 
   @Override

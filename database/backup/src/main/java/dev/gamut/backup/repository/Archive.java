@@ -10,6 +10,7 @@ import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Concurrently;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -36,11 +37,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param bases the oldest first; outlines are sufficient
 public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
-  private static final int POINTS_READ_AHEAD = 256;
+  private static final Limit POINTS_READ_AHEAD = new Limit("restore.read-ahead-points", 256, 1, 3);
   private static final int DAMAGED_POINTS_MAX = 3;
 
   /// Searched for the last point, before everything since the last base backup.
-  private static final long RECENT_MILLIS = 600_000;
+  private static final Limit RECENT_MILLIS = new Limit("restore.recent-millis", 600_000, 1, 5_000);
 
   /// Returns the archives on which the given backups build, the most recently used last.
   public static List<Archive> of(Backups backups, List<Saved> all) {
@@ -104,7 +105,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
 
   /// Returns the id of the last point before a time, or null if none follows a base backup.
   public @Nullable String lastBefore(long toMillis) throws IOException {
-    long recent = Math.min(toMillis, System.currentTimeMillis()) - RECENT_MILLIS;
+    long recent = Math.min(toMillis, backups.storage().platform().millis()) - RECENT_MILLIS.get();
     String last = bases.isEmpty() ? "" : extent(recent, toMillis).lastPoint();
     for (int i = bases.size() - 1; i >= 0 && last.isEmpty(); i--) {
       long from = Layout.millis(follows(bases.get(i)));
@@ -305,7 +306,9 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
       if (!ahead.containsKey(id)) {
         ahead =
             readAhead(
-                listed.headSet(id, true).reversed().stream().limit(POINTS_READ_AHEAD).toList());
+                listed.headSet(id, true).reversed().stream()
+                    .limit(POINTS_READ_AHEAD.get())
+                    .toList());
       }
       RestorePoint point = ahead.containsKey(id) ? requireNonNull(ahead.get(id)) : read(id);
       for (Replay replay : needing) {
@@ -323,6 +326,7 @@ public record Archive(Backups backups, Lineage lineage, List<Saved> bases) {
   private Map<String, RestorePoint> readAhead(List<String> ids) throws IOException {
     Map<String, RestorePoint> points = new HashMap<>();
     Concurrently.map(
+            backups.storage(),
             ids,
             id -> {
               try {

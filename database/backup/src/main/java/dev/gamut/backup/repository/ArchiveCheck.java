@@ -3,6 +3,7 @@ package dev.gamut.backup.repository;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.storage.Concurrently;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Buggify.Limit;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +12,7 @@ import java.util.function.IntConsumer;
 
 /// Verifies the restore points of an archive, and the chunks of their changes.
 public final class ArchiveCheck {
-  private static final int BATCH = 256;
+  private static final Limit BATCH = new Limit("backup.check-batch", 256, 1, 4);
 
   private ArchiveCheck() {}
 
@@ -30,10 +31,11 @@ public final class ArchiveCheck {
     if (!archive.has(Archive.follows(base))) {
       faults.add(Layout.point(archive.name(), Archive.follows(base)) + " is missing");
     }
-    for (int start = 0; start < ids.size(); start += BATCH) {
+    for (int start = 0; start < ids.size(); start += BATCH.getInt()) {
       progress.accept(start);
       Concurrently.map(
-              ids.subList(start, Math.min(start + BATCH, ids.size())),
+              archive.backups().storage(),
+              ids.subList(start, start + BATCH.cap(ids.size() - start)),
               id -> faults(archive, id, from, existing))
           .forEach(faults::addAll);
     }

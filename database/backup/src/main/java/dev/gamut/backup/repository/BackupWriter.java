@@ -4,6 +4,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Manifest.Piece;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Text;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -18,7 +19,7 @@ import java.util.Set;
 /// Adds one backup to a repository, under a [Lease]: first its pieces, then its manifest.
 public final class BackupWriter implements AutoCloseable {
   /// Earlier backups that are searched for regions to reuse.
-  private static final int HISTORY_MAX = 30;
+  private static final Limit HISTORY_MAX = new Limit("backup.history", 30, 1, 4);
 
   /// A file size that no piece matches.
   private static final Long ABSENT = Long.MIN_VALUE;
@@ -77,7 +78,7 @@ public final class BackupWriter implements AutoCloseable {
       }
       if (lineage.descendsFrom(id, each) || lineage.isRelatedTo(each.lineage())) {
         own.add(withoutSuperseded(each, hasCompleteCopy));
-        if (own.size() == HISTORY_MAX || (each.isOfCluster() && each.isComplete())) {
+        if (HISTORY_MAX.isReachedBy(own.size()) || (each.isOfCluster() && each.isComplete())) {
           break;
         }
       } else if (otherCluster == null && !each.tables().isEmpty()) {

@@ -2,6 +2,7 @@ package dev.gamut.backup.repository;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import dev.gamut.backup.item.ItemLines;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.client.core.Reply;
@@ -19,7 +20,8 @@ import java.util.TreeMap;
 /// Writes changed items into chunks. A line is `TABLE KEY ITEM`: the table's id, the encoded key in
 /// Base64, and the item's line, which is absent for a deletion. Later lines override earlier ones.
 public final class ChangeWriter {
-  private static final int CHUNK_CHARACTERS = 2 << 20;
+  private static final Limit CHUNK_CHARACTERS =
+      new Limit("backup.change-chunk-size", 2 << 20, 200, 2_000);
 
   private final Target target;
   private final StringBuilder text = new StringBuilder();
@@ -59,7 +61,7 @@ public final class ChangeWriter {
     Totals totals = unwritten.computeIfAbsent(table.id().value(), _ -> new Totals());
     totals.count++;
     totals.bytes += length;
-    if (text.length() >= CHUNK_CHARACTERS) {
+    if (CHUNK_CHARACTERS.isReachedBy(text.length())) {
       flush();
     }
     return length;

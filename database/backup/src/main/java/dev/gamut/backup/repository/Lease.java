@@ -19,10 +19,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -56,8 +52,7 @@ public final class Lease implements AutoCloseable {
   private final BackupStorage storage;
   private final InstantSource clock;
   private final String command;
-  private final ScheduledExecutorService renewals =
-      Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().factory());
+  private Runnable stopRenewals = () -> {};
 
   /// Changed only by the thread that runs the command, while it holds the monitor.
   private String file;
@@ -86,7 +81,7 @@ public final class Lease implements AutoCloseable {
     this.storage = storage;
     this.clock = clock;
     this.command = command;
-    this.file = Layout.lease(command, UUID.randomUUID());
+    this.file = Layout.lease(command, storage.platform().randomUuid());
     this.renewed = clock.instant();
   }
 
@@ -106,8 +101,7 @@ public final class Lease implements AutoCloseable {
   }
 
   private Lease keepRenewed() {
-    long period = RENEWAL.toSeconds();
-    var _ = renewals.scheduleWithFixedDelay(this::tryRenew, period, period, TimeUnit.SECONDS);
+    stopRenewals = storage.platform().repeat(RENEWAL, this::tryRenew);
     return this;
   }
 
@@ -151,7 +145,7 @@ public final class Lease implements AutoCloseable {
     String previous = file;
     if (condemned.isEmpty() && !files.isEmpty()) {
       // A paused prune may be about to remove the old file, as expired and protecting nothing.
-      file = Layout.lease(command, UUID.randomUUID());
+      file = Layout.lease(command, storage.platform().randomUuid());
     }
     condemned = List.copyOf(files);
     try {
@@ -279,7 +273,7 @@ public final class Lease implements AutoCloseable {
   @Override
   public synchronized void close() {
     isReleased = true;
-    renewals.shutdown();
+    stopRenewals.run();
     if (condemned.isEmpty()) {
       tryDelete(file);
     }

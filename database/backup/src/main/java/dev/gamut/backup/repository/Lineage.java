@@ -10,7 +10,6 @@ import dev.gamut.model.Flag;
 import dev.gamut.model.InstanceFlag;
 import dev.gamut.model.LastBackup;
 import java.nio.charset.StandardCharsets;
-import java.security.SecureRandom;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -77,8 +76,8 @@ public record Lineage(String cluster, String instance, List<Ancestor> ancestors)
   }
 
   /// Returns a flag that gives a cluster an instance, unless it has one.
-  public static Flag newInstanceFlag() {
-    return Flag.on(INSTANCE_PREFIX + HexFormat.of().toHexDigits(new SecureRandom().nextLong()));
+  public static Flag newInstanceFlag(long random) {
+    return Flag.on(INSTANCE_PREFIX + HexFormat.of().toHexDigits(random));
   }
 
   /// @param ancestors the value of the flag

@@ -6,6 +6,7 @@ import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Concurrently;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Buggify.Limit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -23,16 +24,15 @@ import org.jspecify.annotations.Nullable;
 /// verified; otherwise the region is written again from the items just read. Thread-safe.
 public final class PieceWriter {
   /// A region is rewritten once its changes reach this fraction of its size.
-  private static final int CHANGED_PARTS_MAX = 3;
+  private static final Limit CHANGED_PARTS_MAX = new Limit("backup.region-divisor", 3, 1, 1);
 
   /// A region is rewritten once it has this many pieces.
-  private static final int PIECES_MAX = 8;
+  private static final Limit PIECES_MAX = new Limit("backup.region-chunks", 8, 2, 4);
 
   private static final int GZIP_TIME_OFFSET = 4;
 
   /// Verifying a chunk takes its size twice: encrypted and decrypted.
-  private static final int VERIFIERS =
-      Concurrently.fittingHeap(2 * RegionCutter.BYTES_MAX, Concurrently.REQUESTS);
+  private static final long VERIFIER_BYTES = 2 * RegionCutter.BYTES_MAX;
 
   /// How an existing piece is verified.
   public enum Verify {
@@ -121,9 +121,10 @@ public final class PieceWriter {
     List<Piece> pieces = new ArrayList<>();
     table.regions().forEach(region -> pieces.addAll(region.pieces()));
     table.tracking().changes().forEach(changes -> pieces.add(changes.piece()));
+    int verifiers = storage.platform().fittingHeap(VERIFIER_BYTES, Concurrently.REQUESTS);
     return areListed(pieces)
         && (how == Verify.size
-            || !Concurrently.map(pieces, VERIFIERS, this::isIntact).contains(false));
+            || !Concurrently.map(storage, pieces, verifiers, this::isIntact).contains(false));
   }
 
   /// Stores consecutive lines.
@@ -186,7 +187,7 @@ public final class PieceWriter {
     // Release 0.4.0 wrote regions that are too large to read in a small node. The first piece
     // keeps that size when its region shrinks.
     long bytesMax = bytes + RegionCutter.BYTES_MAX / 2;
-    if (known.pieces().size() >= PIECES_MAX || known.bytes() > bytesMax) {
+    if (PIECES_MAX.isReachedBy(known.pieces().size()) || known.bytes() > bytesMax) {
       return null;
     }
     List<String> before;
@@ -198,7 +199,7 @@ public final class PieceWriter {
     }
     known.pieces().forEach(piece -> intact.add(piece.file()));
     byte[] changes = Pieces.join(Pieces.changes(before, lines));
-    List<Piece> pieces = changes.length < bytes / CHANGED_PARTS_MAX ? reuse(known) : null;
+    List<Piece> pieces = changes.length < bytes / CHANGED_PARTS_MAX.get() ? reuse(known) : null;
     if (pieces != null) {
       pieces.add(write(Compression.fast(changes)));
     }

@@ -49,6 +49,10 @@ public final class Pieces {
     this.storage = storage;
   }
 
+  public BackupStorage storage() {
+    return storage;
+  }
+
   /// Returns the lines of a region.
   ///
   /// @throws BackupException if a piece is missing or damaged

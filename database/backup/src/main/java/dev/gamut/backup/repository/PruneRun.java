@@ -9,6 +9,7 @@ import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.BackupStorage.Stored;
 import dev.gamut.backup.storage.Concurrently;
 import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Text;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -37,8 +38,9 @@ import java.util.function.Consumer;
 /// See `docs/internals/formats/backup.md`.
 public final class PruneRun {
   /// Files that are condemned together.
-  private static final int BATCH = 500;
+  private static final Limit BATCH = new Limit("backup.prune-batch", 500, 1, 10);
 
+  private final int batchSize = BATCH.getInt();
   private final Backups backups;
   private final BackupStorage storage;
   private final Retention.Policy policy;
@@ -171,7 +173,7 @@ public final class PruneRun {
         floor.millis(),
         file -> {
           batch.add(file.name());
-          if (batch.size() == BATCH) {
+          if (batch.size() == batchSize) {
             deleteAndClear(batch, days, lease);
           }
         });
@@ -184,11 +186,12 @@ public final class PruneRun {
   /// @param days receives the directories of the files
   private void deleteAndClear(List<String> files, Set<String> days, Lease lease)
       throws IOException {
-    for (int from = 0; from < files.size(); from += BATCH) {
+    for (int from = 0; from < files.size(); from += batchSize) {
       lease.requireHeld();
       var _ =
           Concurrently.map(
-              files.subList(from, Math.min(from + BATCH, files.size())),
+              storage,
+              files.subList(from, Math.min(from + batchSize, files.size())),
               name -> {
                 storage.delete(name);
                 return name;
@@ -211,10 +214,10 @@ public final class PruneRun {
     Set<String> kept = new HashSet<>();
     plan.decision().kept().forEach(each -> kept.add(each.id()));
     List<String> garbage = plan.garbage().stream().map(Stored::name).toList();
-    for (int from = 0; from < garbage.size(); from += BATCH) {
-      deleteBatch(garbage.subList(from, Math.min(from + BATCH, garbage.size())), kept, lease);
-      if (from + BATCH < garbage.size()) {
-        progress.accept(Text.format("deleted %,d of %,d files", from + BATCH, garbage.size()));
+    for (int from = 0; from < garbage.size(); from += batchSize) {
+      deleteBatch(garbage.subList(from, Math.min(from + batchSize, garbage.size())), kept, lease);
+      if (from + batchSize < garbage.size()) {
+        progress.accept(Text.format("deleted %,d of %,d files", from + batchSize, garbage.size()));
       }
     }
     lease.condemnNothing();

@@ -1,6 +1,7 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.repository.Manifest.Region;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.model.Key;
 import dev.gamut.model.Token;
@@ -13,11 +14,10 @@ import java.util.Map;
 /// Cuts the lines of a table into regions, which begin at keys that their hash chooses. So a region
 /// begins where it did in the last backup, whatever was added or removed elsewhere.
 public final class RegionCutter {
-  private static final long BYTES = 2 << 20;
-  private static final long BYTES_MIN = 256 << 10;
+  private static final Limit BYTES = new Limit("backup.region-bytes", 2 << 20, 200, 4_000);
 
   /// A node that runs a backup schedule holds several copies of a region in its heap.
-  static final long BYTES_MAX = 4 << 20;
+  static final long BYTES_MAX = 2 * BYTES.production();
 
   /// Above [#BYTES], this many times more keys begin a region, so that few regions reach
   /// [#BYTES_MAX]. A boundary at that limit moves whenever an item before it changes its size.
@@ -39,7 +39,8 @@ public final class RegionCutter {
 
   public void add(Key key, String line) throws IOException {
     long hash = Token.of(Bytes.concat(key.partitionKey(), key.sortKey()));
-    if (bytes >= BYTES_MAX || (bytes >= BYTES_MIN && beginsRegion(hash, line.length()))) {
+    if (BYTES.isReachedBy(bytes / 2)
+        || (BYTES.isReachedBy(8 * bytes) && beginsRegion(hash, line.length()))) {
       finish();
     }
     first = lines.isEmpty() ? hash : first;
@@ -49,8 +50,8 @@ public final class RegionCutter {
 
   /// The probability grows with the item's size, which is rounded so that most edits keep it.
   private boolean beginsRegion(long hash, int size) {
-    long factor = bytes < BYTES ? 1 : LATE_FACTOR;
-    return Long.remainderUnsigned(hash, BYTES) < factor * Integer.highestOneBit(size);
+    long factor = BYTES.isReachedBy(bytes) ? LATE_FACTOR : 1;
+    return Long.remainderUnsigned(hash, BYTES.get()) < factor * Integer.highestOneBit(size);
   }
 
   /// Stores what is left.

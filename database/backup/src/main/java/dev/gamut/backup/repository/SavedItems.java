@@ -4,6 +4,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.storage.Concurrently;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -16,10 +17,12 @@ import org.jspecify.annotations.Nullable;
 /// Reads the items of a saved table in key order: those of its regions, with its changes applied.
 /// The same table is always divided into the same batches. Without changes, each is one region.
 public final class SavedItems implements AutoCloseable {
-  private static final long SORT_MEMORY_BYTES = 32 << 20;
-  private static final long BATCH_BYTES = 2 << 20;
-  private static final long READ_AHEAD_BYTES = 8 << 20;
-  private static final int READ_AHEAD_CHUNKS = 256;
+  private static final Limit SORT_MEMORY_BYTES =
+      new Limit("restore.sort-bytes", 32 << 20, 1_000, 5_000);
+  private static final Limit BATCH_BYTES = new Limit("restore.merge-bytes", 2 << 20, 1, 1_000);
+  private static final Limit READ_AHEAD_BYTES =
+      new Limit("restore.read-ahead-bytes", 8 << 20, 1, 2_000);
+  private static final Limit READ_AHEAD_CHUNKS = new Limit("restore.read-ahead-chunks", 256, 1, 4);
 
   private final Pieces pieces;
   private final TableBackup table;
@@ -51,7 +54,7 @@ public final class SavedItems implements AutoCloseable {
   /// @param progress receives the number of changes that have been read
   public static SavedItems open(Pieces pieces, TableBackup table, LongConsumer progress)
       throws IOException {
-    return open(pieces, table, SORT_MEMORY_BYTES, progress);
+    return open(pieces, table, SORT_MEMORY_BYTES.get(), progress);
   }
 
   static SavedItems open(Pieces pieces, TableBackup table, long memoryBytes, LongConsumer progress)
@@ -71,12 +74,14 @@ public final class SavedItems implements AutoCloseable {
     long count = 0;
     for (int start = 0, end = 0; start < all.size(); start = end) {
       for (long bytes = 0;
-          end < all.size() && end - start < READ_AHEAD_CHUNKS && bytes < READ_AHEAD_BYTES;
+          end < all.size()
+              && !READ_AHEAD_CHUNKS.isReachedBy(end - start)
+              && !READ_AHEAD_BYTES.isReachedBy(bytes);
           end++) {
         bytes += all.get(end).bytes();
       }
       for (List<SortedChanges.Change> chunk :
-          Concurrently.map(all.subList(start, end), this::read)) {
+          Concurrently.map(pieces.storage(), all.subList(start, end), this::read)) {
         for (SortedChanges.Change each : chunk) {
           sorted.add(each);
         }
@@ -124,7 +129,7 @@ public final class SavedItems implements AutoCloseable {
     List<ExportedItem> items = new ArrayList<>();
     List<Bytes> texts = new ArrayList<>();
     long bytes = 0;
-    while (bytes < BATCH_BYTES) {
+    while (!BATCH_BYTES.isReachedBy(bytes)) {
       Line line = merged();
       if (line == null) {
         break;

@@ -1,5 +1,6 @@
 package dev.gamut.backup.repository;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// written to temporary files, which are removed even if the process is killed.
 final class SortedChanges implements AutoCloseable {
   /// This many files of one size are merged into one.
-  private static final int MERGED_FILES = 32;
+  private static final Limit MERGED_FILES = new Limit("restore.merged-files", 32, 2, 3);
 
   private static final int ENTRY_OVERHEAD = 128;
   private static final int BUFFER_BYTES = 64 << 10;
@@ -63,9 +64,9 @@ final class SortedChanges implements AutoCloseable {
     runs.add(write(inMemory(), 0));
     newest.clear();
     newestBytes = 0;
-    while (runs.size() >= MERGED_FILES
-        && runs.get(runs.size() - MERGED_FILES).level() == runs.getLast().level()) {
-      List<Run> last = runs.subList(runs.size() - MERGED_FILES, runs.size());
+    while (MERGED_FILES.isReachedBy(runs.size())
+        && runs.get(runs.size() - MERGED_FILES.getInt()).level() == runs.getLast().level()) {
+      List<Run> last = runs.subList(runs.size() - MERGED_FILES.getInt(), runs.size());
       Run merged = write(merge(cursors(last)), runs.getLast().level() + 1);
       for (Run run : last) {
         run.file().close();

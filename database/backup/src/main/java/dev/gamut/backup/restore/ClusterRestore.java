@@ -153,7 +153,7 @@ public final class ClusterRestore {
     if (!unfinished.isEmpty()) {
       run.note("removed an unfinished restore from " + RestoreRun.backupOf(unfinished.getFirst()));
     }
-    long token = RestoredFences.firstNewToken(manifest.tables());
+    long token = RestoredFences.firstNewToken(calls, manifest.tables());
     Manifest.Numbers last = manifest.numbers();
     calls.change(
         new CatalogChange.CountFrom(

@@ -2,6 +2,9 @@ package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.Platform;
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -16,17 +19,21 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Sends the calls of a restore. All of them are idempotent, so each is retried after a transient
 /// failure or an unknown outcome.
 public record RestoreCalls(ClusterClient client) {
   /// A call is retried for this many timeouts.
-  private static final int TIMEOUTS_MAX = 6;
+  private static final Limit TIMEOUTS_MAX = new Limit("restore.timeouts", 6, 1, 2);
 
-  private static final int IN_FLIGHT_MAX = 16;
+  private static final Limit IN_FLIGHT_MAX = new Limit("restore.in-flight", 16, 1, 4);
   private static final long PAUSE_MILLIS = 100;
+  private static final RarePath REPLY_LOST = new RarePath("restore.reply-lost");
+
+  Platform platform() {
+    return client.platform();
+  }
 
   public long timeoutNanos() {
     return client.timeoutNanos();
@@ -51,7 +58,7 @@ public record RestoreCalls(ClusterClient client) {
   /// because they are cut off from the catalog.
   List<NodeId> unavailableReplicas(Table table) throws InterruptedException {
     long version = catalog().version();
-    long startNanos = System.nanoTime();
+    long startNanos = platform().nanoTime();
     while (true) {
       List<NodeId> unavailable = new ArrayList<>();
       boolean isLagging = false;
@@ -64,10 +71,10 @@ public record RestoreCalls(ClusterClient client) {
           isLagging |= status != null;
         }
       }
-      if (!isLagging || System.nanoTime() - startNanos >= timeoutNanos()) {
+      if (!isLagging || platform().nanoTime() - startNanos >= timeoutNanos()) {
         return unavailable;
       }
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      platform().sleep(PAUSE_MILLIS);
     }
   }
 
@@ -85,7 +92,8 @@ public record RestoreCalls(ClusterClient client) {
     List<Reply> replies = new ArrayList<>();
     ArrayDeque<CompletableFuture<Reply>> inFlight = new ArrayDeque<>();
     while (replies.size() < calls.size()) {
-      while (inFlight.size() < IN_FLIGHT_MAX && replies.size() + inFlight.size() < calls.size()) {
+      while (!IN_FLIGHT_MAX.isReachedBy(inFlight.size())
+          && replies.size() + inFlight.size() < calls.size()) {
         inFlight.add(client.submit(calls.get(replies.size() + inFlight.size())));
       }
       Reply reply = retried(calls.get(replies.size()), inFlight.remove().join());
@@ -99,10 +107,11 @@ public record RestoreCalls(ClusterClient client) {
   }
 
   private Reply retried(Call call, Reply first) throws InterruptedException {
-    long startNanos = System.nanoTime();
+    long startNanos = platform().nanoTime();
     Reply reply = first;
-    while (isTransient(reply) && (System.nanoTime() - startNanos) / TIMEOUTS_MAX < timeoutNanos()) {
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+    while ((isTransient(reply) || REPLY_LOST.isTaken())
+        && (platform().nanoTime() - startNanos) / TIMEOUTS_MAX.get() < timeoutNanos()) {
+      platform().sleep(PAUSE_MILLIS);
       reply = client.ask(call);
     }
     return reply;

@@ -7,6 +7,7 @@ import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 /// All state is in the cluster. A rerun, from any machine, skips what is done, and never writes to
 /// a published table.
 public final class RestoreRun {
-  private static final int ENTRY_BYTES = 256 << 10;
+  private static final Limit ENTRY_BYTES = new Limit("restore.entry-bytes", 256 << 10, 1, 500);
   private static final long INDEX_POLL_MILLIS = 100;
 
   /// The build of a global index may pause this long, while another node takes it over.
@@ -290,7 +291,7 @@ public final class RestoreRun {
   }
 
   private StagedTable staged(Table table) {
-    return new StagedTable(table, ENTRY_BYTES, calls.timeoutNanos());
+    return new StagedTable(table, ENTRY_BYTES.getInt(), calls.timeoutNanos());
   }
 
   /// Local indexes are written with the items. A global index is built from the loaded table, so
@@ -345,18 +346,18 @@ public final class RestoreRun {
           TableRestore.target(table.spec()) + rows.name().substring(table.name().length());
       output.progressInPlace("building the global index " + index);
       Item progress = null;
-      long progressedNanos = System.nanoTime();
+      long progressedNanos = calls.platform().nanoTime();
       while (!isBuilt(read(rows, IndexRows.STATE))) {
         Item latest = read(rows, IndexRows.PROGRESS);
         if (!Objects.equals(latest, progress)) {
           progress = latest;
-          progressedNanos = System.nanoTime();
-        } else if (System.nanoTime() - progressedNanos > INDEX_STALL_NANOS) {
+          progressedNanos = calls.platform().nanoTime();
+        } else if (calls.platform().nanoTime() - progressedNanos > INDEX_STALL_NANOS) {
           throw BackupException.unavailable(
               "the build of the global index " + index + " makes no progress",
               "`gamut status` shows what is unavailable.");
         }
-        TimeUnit.MILLISECONDS.sleep(INDEX_POLL_MILLIS);
+        calls.platform().sleep(INDEX_POLL_MILLIS);
       }
     }
   }

@@ -77,8 +77,8 @@ public final class RestoredFences {
   }
 
   /// Returns a token above all that the backed-up cluster can have issued.
-  static long firstNewToken(Collection<TableBackup> tables) {
-    return Math.max(System.currentTimeMillis(), highest(tables) + 1);
+  static long firstNewToken(RestoreCalls calls, Collection<TableBackup> tables) {
+    return Math.max(calls.platform().millis(), highest(tables) + 1);
   }
 
   private static boolean isForeign(long token) {
@@ -188,7 +188,7 @@ public final class RestoredFences {
       return LocksTable.tokensFrom(locks.partitions().getFirst().origin()) >= highest;
     }
     try {
-      calls.take(new RestoreStep.RaiseTokens(firstNewToken(tables)));
+      calls.take(new RestoreStep.RaiseTokens(firstNewToken(calls, tables)));
       return true;
     } catch (BackupException failure) {
       if (failure.refusal() == Refusal.FORBIDDEN) {

@@ -7,6 +7,7 @@ import dev.gamut.backup.item.KeptValue;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
 import dev.gamut.backup.repository.SavedItems;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// staged table, so that any later run continues from there.
 final class TableLoader {
   /// Items are sent, and the progress is saved, once this many bytes have been read.
-  private static final long BATCH_BYTES = 8 << 20;
+  private static final Limit BATCH_BYTES = new Limit("restore.batch-bytes", 8 << 20, 1, 1_500);
 
   private static final long SHOWN_NANOS = 500_000_000L;
 
@@ -167,7 +168,7 @@ final class TableLoader {
     Map<Key, Item> items = new LinkedHashMap<>();
     long values = from.values();
     int next = from.batches();
-    for (long bytes = 0; bytes < BATCH_BYTES; next++) {
+    for (long bytes = 0; !BATCH_BYTES.isReachedBy(bytes); next++) {
       SavedItems.Batch batch = source.next();
       if (batch == null) {
         break;

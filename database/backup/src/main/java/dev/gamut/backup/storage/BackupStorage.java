@@ -1,6 +1,7 @@
 package dev.gamut.backup.storage;
 
 import dev.gamut.backup.BackupException;
+import dev.gamut.backup.Platform;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -42,6 +43,10 @@ public interface BackupStorage extends AutoCloseable {
 
   /// Returns the location as the user specified it.
   String location();
+
+  default Platform platform() {
+    return Platform.SYSTEM;
+  }
 
   /// Returns the contents of a file, or no bytes if it is larger than any valid file of its kind.
   ///

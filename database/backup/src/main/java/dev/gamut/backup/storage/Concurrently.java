@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /// Overlaps storage requests, whose time is mostly latency.
@@ -21,18 +20,15 @@ public final class Concurrently {
     R send(T input) throws IOException;
   }
 
-  /// Returns how many tasks of a size fit into a quarter of the heap, between 1 and `max`.
-  public static int fittingHeap(long bytesEach, int max) {
-    return Math.clamp(Runtime.getRuntime().maxMemory() / 4 / bytesEach, 1, max);
-  }
-
   /// Returns the results in the order of the inputs, or throws the first failure.
-  public static <T, R> List<R> map(List<T> inputs, Request<T, R> request) throws IOException {
-    return map(inputs, REQUESTS, request);
+  public static <T, R> List<R> map(BackupStorage storage, List<T> inputs, Request<T, R> request)
+      throws IOException {
+    return map(storage, inputs, REQUESTS, request);
   }
 
-  /// Like [#map(List, Request)], with at most `inFlight` requests at a time.
-  public static <T, R> List<R> map(List<T> inputs, int inFlight, Request<T, R> request)
+  /// Like [#map(BackupStorage, List, Request)], with at most `inFlight` requests at a time.
+  public static <T, R> List<R> map(
+      BackupStorage storage, List<T> inputs, int inFlight, Request<T, R> request)
       throws IOException {
     List<R> results = new ArrayList<>(inputs.size());
     if (inputs.size() == 1) {
@@ -40,8 +36,7 @@ public final class Concurrently {
       return results;
     }
     ArrayDeque<Future<R>> pending = new ArrayDeque<>();
-    try (ExecutorService threads =
-        Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory())) {
+    try (ExecutorService threads = storage.platform().newThreads("backup-storage", inFlight)) {
       while (results.size() < inputs.size()) {
         while (pending.size() < inFlight && results.size() + pending.size() < inputs.size()) {
           T input = inputs.get(results.size() + pending.size());

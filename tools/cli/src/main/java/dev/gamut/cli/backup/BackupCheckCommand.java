@@ -266,7 +266,7 @@ final class BackupCheckCommand extends RepositoryCommand {
             .map(Tracking.Changes::piece)
             .filter(checkedChanges::add)
             .toList();
-    List<Boolean> areIntact = Concurrently.map(chunks, pieces::isIntact);
+    List<Boolean> areIntact = Concurrently.map(pieces.storage(), chunks, pieces::isIntact);
     for (int i = 0; i < chunks.size(); i++) {
       if (!areIntact.get(i)) {
         checkedChanges.remove(chunks.get(i));
