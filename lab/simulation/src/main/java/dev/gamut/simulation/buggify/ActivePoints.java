@@ -19,6 +19,7 @@ public final class ActivePoints implements Buggify.Controller {
   /// The share of the points that a run activates. A path that is always taken hides the others.
   private static final double[] SHARES = {0, 0.1, 0.25, 0.25, 0.5};
 
+  private static final double PREFERRED_SHARE = 0.7;
   private static final double[] PATH_PROBABILITIES = {0.01, 0.05, 0.25};
 
   private final SeededRandom random;
@@ -26,6 +27,7 @@ public final class ActivePoints implements Buggify.Controller {
   private final double share;
   private final BooleanSupplier isInjectingFaults;
   private final Map<String, State> states = new HashMap<>();
+  private List<String> preferred = List.of();
 
   private static final class State {
     final SeededRandom random;
@@ -45,6 +47,11 @@ public final class ActivePoints implements Buggify.Controller {
     this.prefixes = List.copyOf(prefixes);
     this.share = SHARES[random.below(SHARES.length)];
     this.isInjectingFaults = isInjectingFaults;
+  }
+
+  /// Lets the seed select most of the points whose names start with one of the prefixes.
+  public void prefer(List<String> namePrefixes) {
+    preferred = List.copyOf(namePrefixes);
   }
 
   /// Runs a simulation with these points.
@@ -102,7 +109,8 @@ public final class ActivePoints implements Buggify.Controller {
 
   private State draw(Point point) {
     State state = new State(random.purpose(point.name()));
-    boolean isSelected = state.random.fraction() < share;
+    boolean isPreferred = preferred.stream().anyMatch(point.name()::startsWith);
+    boolean isSelected = state.random.fraction() < (isPreferred ? PREFERRED_SHARE : share);
     boolean isActive =
         prefixes.isEmpty() ? isSelected : prefixes.stream().anyMatch(point.name()::startsWith);
     switch (point) {
