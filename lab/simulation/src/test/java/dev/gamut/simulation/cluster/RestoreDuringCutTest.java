@@ -1,5 +1,13 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.client.core.AdminCall;
+import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.wire.RestoreStep;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSwap;
+import dev.gamut.model.Table;
+import java.util.Objects;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -80,7 +88,34 @@ final class RestoreDuringCutTest {
     assertTrue(sites.world.nowNanos() - startNanos < 10 * SECOND);
   }
 
-  private static Manifest.TableBackup saveTable(BackupStorage storage) throws IOException {
+  @Test void aRepeatedSwapOrUndoIsNotInForceWhileASiteServesThePreviousTable() throws Exception {
+ProgramClient client = sites.clientNear(new NodeId(2));
+RestoreCalls calls = new RestoreCalls(new Command(client));
+TableSpec spec = TableSpec.multiLeader("t").withPartitions(1).withReplicas(1);
+calls.change(new CatalogChange.CreateTable(spec));
+calls.take(new RestoreStep.Stage(spec, null, "b/t"));
+Table staged = Objects.requireNonNull(TableRestore.stagedFor(calls.catalog(), "t"));
+var _ = calls.client().askAll(new StagedTable(staged, 64, 3 * SECOND).open(staged.partitions().getFirst()));
+
+assertRepeatNeedsAllSites(client, new RestoreStep.Swap(List.of(staged.id())));
+calls.take(new RestoreStep.End(List.of(staged.id())));
+long number = TableSwap.all(calls.catalog()).toList().getLast().number();
+assertRepeatNeedsAllSites(client, new RestoreStep.Undo(number, List.of("t")));
+}
+
+/// Force leaves the same state as a network partition that starts just before the commit.
+private void assertRepeatNeedsAllSites(ProgramClient client, RestoreStep step) {
+CatalogChange change = new CatalogChange.OfRestore(step);
+NetworkPartition cut = sites.isolate(ISOLATED);
+var _ = ThreeSites.expect(Reply.Confirmed.class, client, new AdminCall(change, true, 30 * SECOND));
+
+Call repeat = new AdminCall(change, false, 30 * SECOND);
+assertFalse(ThreeSites.expect(Reply.Confirmed.class, client, repeat).isInForce());
+sites.heal(cut);
+assertTrue(ThreeSites.expect(Reply.Confirmed.class, client, repeat).isInForce());
+}
+
+private static Manifest.TableBackup saveTable(BackupStorage storage) throws IOException {
     byte[] line = "{\"key\":\"k\",\"value\":\"saved\",\"version\":\"1-2-3\"}\n".getBytes(UTF_8);
     Manifest.Piece piece =
         new PieceWriter(storage, PieceWriter.Verify.size, Set.of(), List.of())

@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import java.util.stream.Stream;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.ClusterVersion;
@@ -144,6 +145,9 @@ final class NameChange {
   }
 
   private void commit(Asked step) {
+// A repeat changes nothing, but unreachable nodes may have missed the earlier commit.
+Stream<Table> renamed = NameChanges.alreadyRenamed(change, catalog()).stream().filter(table -> !NameSafety.isLockable(table.spec()));
+serving = Stream.concat(serving.stream(), renamed).toList();
     calls.commit(
         step,
         change,
