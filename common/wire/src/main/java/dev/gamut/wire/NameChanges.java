@@ -34,15 +34,28 @@ public final class NameChanges {
   }
 
   /// Returns the user tables that have already lost their names by the same replacement or undo.
-public static List<Table> alreadyRenamed(CatalogChange change, Catalog catalog) {
-Stream<Table> tables = switch (change) {
-case CatalogChange.OfRestore(RestoreStep.Swap step) -> step.tables().stream().flatMap(id -> Stream.ofNullable(catalog.table(id))).flatMap(table -> Stream.ofNullable(TableSwap.thatPublished(table))).flatMap(swap -> Stream.ofNullable(catalog.table(swap.kept())));
-case CatalogChange.OfRestore(RestoreStep.Undo step) -> catalog.userTables().stream().filter(table -> TableSwap.of(table).anyMatch(swap -> swap.number() == step.number() && swap.isUndone(catalog)));
-default -> Stream.empty();
-};
-return tables.toList(); }
+  public static List<Table> alreadyRenamed(CatalogChange change, Catalog catalog) {
+    Stream<Table> tables =
+        switch (change) {
+          case CatalogChange.OfRestore(RestoreStep.Swap step) ->
+              step.tables().stream()
+                  .flatMap(id -> Stream.ofNullable(catalog.table(id)))
+                  .flatMap(table -> Stream.ofNullable(TableSwap.thatPublished(table)))
+                  .flatMap(swap -> Stream.ofNullable(catalog.table(swap.kept())));
+          case CatalogChange.OfRestore(RestoreStep.Undo step) ->
+              catalog.userTables().stream()
+                  .filter(
+                      table ->
+                          TableSwap.of(table)
+                              .anyMatch(
+                                  swap ->
+                                      swap.number() == step.number() && swap.isUndone(catalog)));
+          default -> Stream.empty();
+        };
+    return tables.toList();
+  }
 
-private static Stream<String> targets(Catalog catalog, List<TableId> staged) {
+  private static Stream<String> targets(Catalog catalog, List<TableId> staged) {
     return staged.stream()
         .flatMap(id -> Stream.ofNullable(catalog.table(id)))
         .map(Table::spec)

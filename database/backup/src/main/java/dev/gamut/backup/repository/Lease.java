@@ -124,7 +124,7 @@ public final class Lease implements AutoCloseable {
                 "format",
                 1,
                 "pid",
-                ProcessHandle.current().pid(),
+                storage.platform().processId(),
                 "processSpace",
                 PROCESS_SPACE,
                 "renewed",
@@ -236,7 +236,9 @@ public final class Lease implements AutoCloseable {
     JsonNode lease = parse(Backups.readChecked(storage, name, bytes -> parse(bytes).isObject()));
     long pid = lease.path("pid").asLong(0);
     boolean isLocal =
-        !PROCESS_SPACE.isEmpty() && PROCESS_SPACE.equals(lease.path("processSpace").asString(""));
+        pid != 0
+            && !PROCESS_SPACE.isEmpty()
+            && PROCESS_SPACE.equals(lease.path("processSpace").asString(""));
     return new Other(
         name,
         "process " + pid + (isLocal ? " on this host" : " on another host"),

@@ -14,7 +14,7 @@ import java.util.Map;
 /// Cuts the lines of a table into regions, which begin at keys that their hash chooses. So a region
 /// begins where it did in the last backup, whatever was added or removed elsewhere.
 public final class RegionCutter {
-  private static final Limit BYTES = new Limit("backup.region-bytes", 2 << 20, 200, 4_000);
+  private static final Limit BYTES = new Limit("backup.region-bytes", 2 << 20, 200, 2_000);
 
   /// A node that runs a backup schedule holds several copies of a region in its heap.
   static final long BYTES_MAX = 2 * BYTES.production();

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// staged table, so that any later run continues from there.
 final class TableLoader {
   /// Items are sent, and the progress is saved, once this many bytes have been read.
-  private static final Limit BATCH_BYTES = new Limit("restore.batch-bytes", 8 << 20, 1, 1_500);
+  private static final Limit BATCH_BYTES = new Limit("restore.batch-bytes", 8 << 20, 1, 800);
 
   private static final long SHOWN_NANOS = 500_000_000L;
 

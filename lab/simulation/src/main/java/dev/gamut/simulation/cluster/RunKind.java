@@ -1,5 +1,6 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.simulation.backup.BackupSimulation;
 import dev.gamut.simulation.contract.ContractSimulation;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
@@ -17,7 +18,9 @@ public enum RunKind {
   CONTRACT(8),
 
   /// Every Redis command against a model, and concurrent Redis clients.
-  REDIS(2);
+  REDIS(2),
+  /// Backups, restore points, prunes and restores.
+  BACKUP(2);
 
   private final int weight;
 
@@ -43,6 +46,7 @@ public enum RunKind {
       case CLUSTER -> new ClusterRun(seed, strategies, faults);
       case CONTRACT -> new ContractSimulation(seed);
       case REDIS -> new RedisRun(seed);
+      case BACKUP -> new BackupSimulation(seed);
     };
   }
 }

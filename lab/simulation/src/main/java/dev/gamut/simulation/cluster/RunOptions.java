@@ -52,6 +52,7 @@ public record RunOptions(
   public RunReport run(Simulation simulation) {
     SimulatedWorld world = simulation.world();
     ActivePoints active = new ActivePoints(world.seed(), points, world::isInjectingFaults);
+    active.prefer(simulation.preferredPoints());
     return active.during(simulation::run).withPoints(active.firedPoints());
   }
 

@@ -1,16 +1,9 @@
 package dev.gamut.simulation.cluster;
 
-import dev.gamut.client.core.AdminCall;
-import dev.gamut.jobs.copy.StagedTable;
-import dev.gamut.wire.RestoreStep;
-import dev.gamut.model.TableRestore;
-import dev.gamut.model.TableSwap;
-import dev.gamut.model.Table;
-import java.util.Objects;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,18 +20,25 @@ import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.FolderStorage;
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.jobs.copy.StagedTable;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.TableSwap;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.RestoreStep;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -88,34 +88,39 @@ final class RestoreDuringCutTest {
     assertTrue(sites.world.nowNanos() - startNanos < 10 * SECOND);
   }
 
-  @Test void aRepeatedSwapOrUndoIsNotInForceWhileASiteServesThePreviousTable() throws Exception {
-ProgramClient client = sites.clientNear(new NodeId(2));
-RestoreCalls calls = new RestoreCalls(new Command(client));
-TableSpec spec = TableSpec.multiLeader("t").withPartitions(1).withReplicas(1);
-calls.change(new CatalogChange.CreateTable(spec));
-calls.take(new RestoreStep.Stage(spec, null, "b/t"));
-Table staged = Objects.requireNonNull(TableRestore.stagedFor(calls.catalog(), "t"));
-var _ = calls.client().askAll(new StagedTable(staged, 64, 3 * SECOND).open(staged.partitions().getFirst()));
+  @Test
+  void aRepeatedSwapOrUndoIsNotInForceWhileASiteServesThePreviousTable() throws Exception {
+    ProgramClient client = sites.clientNear(new NodeId(2));
+    RestoreCalls calls = new RestoreCalls(new Command(client));
+    TableSpec spec = TableSpec.multiLeader("t").withPartitions(1).withReplicas(1);
+    calls.change(new CatalogChange.CreateTable(spec));
+    calls.take(new RestoreStep.Stage(spec, null, "b/t"));
+    Table staged = Objects.requireNonNull(TableRestore.stagedFor(calls.catalog(), "t"));
+    var _ =
+        calls
+            .client()
+            .askAll(new StagedTable(staged, 64, 3 * SECOND).open(staged.partitions().getFirst()));
 
-assertRepeatNeedsAllSites(client, new RestoreStep.Swap(List.of(staged.id())));
-calls.take(new RestoreStep.End(List.of(staged.id())));
-long number = TableSwap.all(calls.catalog()).toList().getLast().number();
-assertRepeatNeedsAllSites(client, new RestoreStep.Undo(number, List.of("t")));
-}
+    assertRepeatNeedsAllSites(client, new RestoreStep.Swap(List.of(staged.id())));
+    calls.take(new RestoreStep.End(List.of(staged.id())));
+    long number = TableSwap.all(calls.catalog()).toList().getLast().number();
+    assertRepeatNeedsAllSites(client, new RestoreStep.Undo(number, List.of("t")));
+  }
 
-/// Force leaves the same state as a network partition that starts just before the commit.
-private void assertRepeatNeedsAllSites(ProgramClient client, RestoreStep step) {
-CatalogChange change = new CatalogChange.OfRestore(step);
-NetworkPartition cut = sites.isolate(ISOLATED);
-var _ = ThreeSites.expect(Reply.Confirmed.class, client, new AdminCall(change, true, 30 * SECOND));
+  /// Force leaves the same state as a network partition that starts just before the commit.
+  private void assertRepeatNeedsAllSites(ProgramClient client, RestoreStep step) {
+    CatalogChange change = new CatalogChange.OfRestore(step);
+    NetworkPartition cut = sites.isolate(ISOLATED);
+    var _ =
+        ThreeSites.expect(Reply.Confirmed.class, client, new AdminCall(change, true, 30 * SECOND));
 
-Call repeat = new AdminCall(change, false, 30 * SECOND);
-assertFalse(ThreeSites.expect(Reply.Confirmed.class, client, repeat).isInForce());
-sites.heal(cut);
-assertTrue(ThreeSites.expect(Reply.Confirmed.class, client, repeat).isInForce());
-}
+    Call repeat = new AdminCall(change, false, 30 * SECOND);
+    assertFalse(ThreeSites.expect(Reply.Confirmed.class, client, repeat).isInForce());
+    sites.heal(cut);
+    assertTrue(ThreeSites.expect(Reply.Confirmed.class, client, repeat).isInForce());
+  }
 
-private static Manifest.TableBackup saveTable(BackupStorage storage) throws IOException {
+  private static Manifest.TableBackup saveTable(BackupStorage storage) throws IOException {
     byte[] line = "{\"key\":\"k\",\"value\":\"saved\",\"version\":\"1-2-3\"}\n".getBytes(UTF_8);
     Manifest.Piece piece =
         new PieceWriter(storage, PieceWriter.Verify.size, Set.of(), List.of())

@@ -94,15 +94,15 @@ final class RestoreUndo {
     List<String> earlier = all.stream().filter(this::followsAnother).map(TableSwap::name).toList();
     fields.put("replacedEarlier", earlier);
     String notes = describeAbsent(absent) + describeEarlier(earlier);
-if (!isDryRun) {
-    if (!skipsFences) {
-      for (TableSwap swap : pending) {
-        transferFences(swap);
+    if (!isDryRun) {
+      if (!skipsFences) {
+        for (TableSwap swap : pending) {
+          transferFences(swap);
+        }
       }
+      // A repeat verifies that no unreachable site still serves the restored tables.
+      calls.take(new RestoreStep.Undo(named.getFirst().number(), names));
     }
-// A repeat verifies that no unreachable site still serves the restored tables.
-calls.take(new RestoreStep.Undo(named.getFirst().number(), names));
-}
     if (pending.isEmpty() || isDryRun) {
       String state = pending.isEmpty() ? " is already undone" : " would be undone";
       output.say(what + state + "; nothing was changed" + notes, fields);

@@ -1,6 +1,5 @@
 package dev.gamut.client.core.call;
 
-import java.util.stream.Stream;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.ClusterVersion;
@@ -21,6 +20,7 @@ import dev.gamut.wire.NameChanges;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Drops, renames or replaces tables so that no quorum continues to serve them by their old names.
@@ -145,9 +145,11 @@ final class NameChange {
   }
 
   private void commit(Asked step) {
-// A repeat changes nothing, but unreachable nodes may have missed the earlier commit.
-Stream<Table> renamed = NameChanges.alreadyRenamed(change, catalog()).stream().filter(table -> !NameSafety.isLockable(table.spec()));
-serving = Stream.concat(serving.stream(), renamed).toList();
+    // A repeat changes nothing, but unreachable nodes may have missed the earlier commit.
+    Stream<Table> renamed =
+        NameChanges.alreadyRenamed(change, catalog()).stream()
+            .filter(table -> !NameSafety.isLockable(table.spec()));
+    serving = Stream.concat(serving.stream(), renamed).toList();
     calls.commit(
         step,
         change,

@@ -1,0 +1,372 @@
+package dev.gamut.simulation.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.repository.Archive;
+import dev.gamut.backup.repository.ArchiveCheck;
+import dev.gamut.backup.repository.BackupSelector;
+import dev.gamut.backup.repository.BackupSelector.Incomplete;
+import dev.gamut.backup.repository.BackupSelector.Selection;
+import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Backups.Saved;
+import dev.gamut.backup.repository.BaseFallback;
+import dev.gamut.backup.repository.Manifest;
+import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.repository.RecoveryWindows;
+import dev.gamut.backup.repository.Retention;
+import dev.gamut.backup.storage.BackupStorage;
+import dev.gamut.backup.storage.Layout;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.RandomSource;
+import dev.gamut.model.BackupStatus;
+import dev.gamut.model.Key;
+import dev.gamut.simulation.backup.WriteHistory.Period;
+import java.io.IOException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that every backup and restore point that was reported is readable for as long as the
+/// retention policy requires, with contents that the history permits.
+final class RepositoryChecks {
+  /// The archiver never uses a time twice, so its clock can be slightly ahead.
+  private static final long ARCHIVER_AHEAD_MILLIS = 10;
+
+  private final Backups backups;
+  private final WriteHistory history;
+  private final Map<String, Manifest> manifests = new TreeMap<>();
+  private final Map<String, Period> reported = new TreeMap<>();
+
+  /// The start of each reported restore point, by its time.
+  private final NavigableMap<Long, Long> points = new TreeMap<>();
+
+  /// The time before which the schedule may delete what later times do not need.
+  private final LongSupplier horizon;
+
+  /// Deletes at least as much as any manual prune so far.
+  private Retention.Policy policy = new Retention.Policy(Integer.MAX_VALUE, Set.of(), Set.of());
+
+  private interface Check {
+    void run() throws IOException;
+  }
+
+  RepositoryChecks(SimulatedRepository repository, WriteHistory history, LongSupplier horizon) {
+    this.backups = repository.inspect();
+    this.history = history;
+    this.horizon = horizon;
+  }
+
+  void allow(Retention.Policy next) {
+    Set<String> forgotten = new TreeSet<>(policy.forgottenTables());
+    forgotten.addAll(next.forgottenTables());
+    policy = new Retention.Policy(next.keep(), forgotten, Set.of());
+  }
+
+  long lastPointMillis() {
+    return points.isEmpty() ? 0 : points.lastEntry().getValue();
+  }
+
+  @Override
+  public String toString() {
+    return reported.size() + " backups, " + points.size() + " restore points";
+  }
+
+  /// Throws an error, because commands and the schedule would retry after an exception.
+  private static void require(Check check) {
+    try {
+      check.run();
+    } catch (IOException | RuntimeException e) {
+      throw new AssertionError("a retained backup or restore point is readable: " + e, e);
+    }
+  }
+
+  void backupReported(String id, Period period) {
+    require(
+        () -> {
+          // A command that was paused after its commit can report a backup that has been replaced.
+          if (!backups.ids().contains(id) && backups.ids().getLast().compareTo(id) > 0) {
+            return;
+          }
+          reported.put(id, period);
+          var _ = manifest(id);
+          checkContents(withId(id));
+        });
+  }
+
+  void pointReported(long millis) {
+    require(
+        () -> {
+          if (millis > 0 && !points.containsKey(millis) && isRetained(startOf(millis))) {
+            Selection point = at(millis);
+            points.put(millis, point.startedMillis());
+            checkContents(point);
+          }
+        });
+  }
+
+  /// Returns when the restore point with a time started, or that time if it has been deleted.
+  private long startOf(long millis) throws IOException {
+    for (Archive archive : Archive.of(backups, stored())) {
+      for (String id : archive.ids(millis, millis + 1)) {
+        return archive.read(id).startedMillis();
+      }
+    }
+    return millis;
+  }
+
+  private Selection withId(String id) throws IOException {
+    return new BackupSelector(backups, id, Incomplete.ALLOW).forCluster();
+  }
+
+  private Selection at(long millis) throws IOException {
+    ZonedDateTime time = Instant.ofEpochMilli(millis).atZone(ZoneOffset.UTC);
+    Selection point = new BackupSelector(backups, null, time, Incomplete.REJECT).forCluster();
+    Invariant.check(
+        point.manifest().cut() == millis && point.missing().isEmpty(),
+        "the time of a complete restore point selects it: %s, %s",
+        time,
+        point.id());
+    return point;
+  }
+
+  /// Returns whether a restore point that started at this time must still exist.
+  private boolean isRetained(long startedMillis) throws IOException {
+    return startedMillis > horizon.getAsLong() - BackupStatus.GAP_MILLIS
+        && stored().stream()
+                .map(each -> each.manifest().link())
+                .filter(
+                    link ->
+                        link != null
+                            && link.readUntil().values().stream()
+                                .anyMatch(each -> each >= startedMillis))
+                .count()
+            < policy.keep();
+  }
+
+  Period periodOf(Selection selection) {
+    return selection.isPoint()
+        ? new Period(selection.startedMillis() - ARCHIVER_AHEAD_MILLIS, selection.manifest().cut())
+        : requireNonNull(reported.get(selection.id()));
+  }
+
+  /// Returns a random backup or restore point that was reported and is retained, or null.
+  @Nullable Selection draw(RandomSource random) throws IOException {
+    var point =
+        points.isEmpty()
+            ? null
+            : points.ceilingEntry(random.between(points.firstKey(), points.lastKey()));
+    if (point != null && random.chance(0.6) && isRetained(point.getValue())) {
+      return at(point.getKey());
+    }
+    List<String> ids = backups.ids().stream().filter(reported::containsKey).toList();
+    return ids.isEmpty() ? null : withId(ids.get(random.below(ids.size())));
+  }
+
+  Map<Key, List<KeptValue>> read(Selection selection, String name) throws IOException {
+    Dataset data = history.lastBinding(name).table.data;
+    Map<Key, List<KeptValue>> items = new LinkedHashMap<>();
+    new BaseFallback(
+            backups,
+            line -> {
+              throw new AssertionError(line);
+            })
+        .read(
+            selection,
+            name,
+            (item, _) -> {
+              List<KeptValue> values =
+                  item.values().stream()
+                      .flatMap(each -> data.writtenValues(each).stream())
+                      .toList();
+              Invariant.check(
+                  items.put(item.key(), values) == null, "a backup has each key once: %s", item);
+            });
+    return items;
+  }
+
+  private void checkContents(Selection selection) throws IOException {
+    Manifest manifest = selection.manifest();
+    Period period = periodOf(selection);
+    Invariant.check(
+        !manifest.isOfCluster()
+            || manifest.tableNames().containsAll(history.namesThroughout(period)),
+        "a backup has all tables: %s has %s",
+        selection.id(),
+        manifest.tableNames());
+    Map<String, Map<Key, List<KeptValue>>> tables = new TreeMap<>();
+    List<String> ofOneMoment = new ArrayList<>();
+    long moment = period.fromMillis();
+    for (TableBackup table : manifest.tables()) {
+      if (table.isComplete() && history.names().contains(table.name())) {
+        Map<Key, List<KeptValue>> items = read(selection, table.name());
+        tables.put(table.name(), items);
+        if (table.spec().strategy().ordersWrites() && table.spec().strategy().isReplicated()) {
+          ofOneMoment.add(table.name());
+          moment = Math.max(moment, history.latestStart(items));
+        }
+      }
+    }
+    for (var table : tables.entrySet()) {
+      String violation =
+          history.violation(
+              table.getKey(),
+              table.getValue(),
+              ofOneMoment.contains(table.getKey())
+                  ? new Period(moment, period.toMillis())
+                  : period);
+      Invariant.check(
+          violation == null,
+          "a backup has the preceding writes: %s, %s",
+          selection.id(),
+          String.valueOf(violation));
+    }
+  }
+
+  /// Checks that only replaced backups were deleted, and that the others have their chunks.
+  void checkRetention() {
+    require(
+        () -> {
+          List<Saved> remaining = stored();
+          Set<String> chunks = files(Layout.PIECES);
+          for (String id : reported.keySet()) {
+            if (backups.ids().contains(id)) {
+              manifest(id)
+                  .pieces()
+                  .forEach(
+                      piece ->
+                          Invariant.check(
+                              chunks.contains(piece.file()),
+                              "a retained backup has its chunks: %s",
+                              id));
+            } else {
+              List<Manifest> newer =
+                  remaining.stream()
+                      .filter(other -> other.id().compareTo(id) > 0)
+                      .map(Saved::manifest)
+                      .toList();
+              Invariant.check(
+                  isReplaced(manifest(id), newer), "prune deletes only replaced backups: %s", id);
+            }
+          }
+        });
+  }
+
+  private boolean isReplaced(Manifest deleted, List<Manifest> newer) {
+    List<String> needed =
+        deleted.tables().stream()
+            .filter(TableBackup::isComplete)
+            .map(TableBackup::name)
+            .filter(name -> !policy.forgottenTables().contains(name))
+            .toList();
+    Predicate<Manifest> covers =
+        each ->
+            (each.isOfCluster() || !deleted.isOfCluster())
+                && needed.stream()
+                    .map(each::table)
+                    .allMatch(table -> table != null && table.isComplete());
+    return newer.stream().filter(covers).count() >= policy.keep()
+        || newer.stream()
+            .anyMatch(
+                each ->
+                    each.cut() <= horizon.getAsLong()
+                        && (covers.test(each) || (each.isOfCluster() && each.isComplete())));
+  }
+
+  /// Checks the whole repository, which must have a complete backup.
+  void checkAll() {
+    checkRetention();
+    require(
+        () -> {
+          for (var point : points.entrySet()) {
+            if (isRetained(point.getValue())) {
+              checkContents(at(point.getKey()));
+            }
+          }
+          for (Archive archive : Archive.of(backups, stored())) {
+            checkArchive(archive);
+          }
+          Selection latest = new BackupSelector(backups, null, Incomplete.REJECT).forCluster();
+          Invariant.check(
+              latest.manifest().cut() >= lastPointMillis(),
+              "the default is the newest state: %s",
+              latest.id());
+        });
+  }
+
+  private void checkArchive(Archive archive) throws IOException {
+    List<String> faults = ArchiveCheck.after(archive, archive.bases().getLast(), _ -> {}).faults();
+    Invariant.check(faults.isEmpty(), "the archive is intact: %s", faults);
+    RecoveryWindows windows = RecoveryWindows.of(archive);
+    for (RecoveryWindows.Window window : windows.ofCluster()) {
+      checkContents(at(window.fromMillis()));
+      checkContents(at(window.toMillis()));
+    }
+    for (String id : archive.ids(0, Long.MAX_VALUE)) {
+      if (!points.containsKey(Layout.millis(id)) && isRetained(archive.read(id).startedMillis())) {
+        checkContents(withId(id));
+      }
+    }
+  }
+
+  /// Checks the result of a prune that keeps one backup and forgets all former tables.
+  ///
+  /// @param hasRemovedBase whether it has deleted a base backup, and therefore restore points
+  void checkFreed(boolean hasRemovedBase) throws IOException {
+    List<Saved> remaining = stored();
+    Set<String> garbage = files(Layout.PIECES);
+    garbage.addAll(files(Layout.LEASES));
+    for (Saved each : remaining) {
+      each.manifest().pieces().forEach(piece -> garbage.remove(piece.file()));
+      if (each.manifest().link() == null && !each.equals(remaining.getLast())) {
+        garbage.add(each.id());
+      }
+    }
+    for (Archive archive : Archive.of(backups, remaining)) {
+      List<Saved> bases = archive.bases();
+      if (bases.getLast().manifest().isComplete()
+          && bases
+              .getLast()
+              .manifest()
+              .tableNames()
+              .containsAll(remaining.getLast().manifest().tableNames())) {
+        bases.subList(0, bases.size() - 1).forEach(each -> garbage.add(each.id()));
+      }
+      long first =
+          bases.stream().map(Archive::follows).mapToLong(Layout::millis).min().orElseThrow();
+      archive.files(0, hasRemovedBase ? first : 0).forEach(file -> garbage.add(file.name()));
+    }
+    Invariant.check(garbage.isEmpty(), "prune deletes what is not needed: %s", garbage);
+  }
+
+  private List<Saved> stored() throws IOException {
+    List<Saved> all = new ArrayList<>();
+    for (String id : backups.ids()) {
+      all.add(new Saved(id, manifest(id)));
+    }
+    return all;
+  }
+
+  private Manifest manifest(String id) throws IOException {
+    if (!manifests.containsKey(id)) {
+      manifests.put(id, backups.read(id));
+    }
+    return requireNonNull(manifests.get(id));
+  }
+
+  private Set<String> files(String directory) throws IOException {
+    return new TreeSet<>(
+        backups.storage().list(directory).stream().map(BackupStorage.Stored::name).toList());
+  }
+}

@@ -1,0 +1,153 @@
+package dev.gamut.simulation.backup;
+
+import dev.gamut.backup.BackupException;
+import dev.gamut.backup.ClusterClient;
+import dev.gamut.backup.ProgressListener;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.RandomSource;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.Defects;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.core.call.ClientCore;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.ClientApi;
+import dev.gamut.wire.CopyRequest;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// A process that uses the cluster and the repository. It can be killed or paused at any request.
+final class SimulatedCommand implements ClusterClient, ProgressListener {
+  static final long TIMEOUT_NANOS = 2_000_000_000L;
+
+  private final SimulatedPlatform platform;
+  private final SimulatedWorld world;
+  private final ClientCore core;
+  private final double interruptionRate;
+
+  /// Blocking work, which may fail while faults are injected.
+  interface Work {
+    void run(SimulatedCommand command) throws IOException, InterruptedException;
+  }
+
+  SimulatedCommand(SimulatedProcess process, ClientConfig config, double interruptionRate) {
+    this.platform = new SimulatedPlatform(process);
+    this.world = process.machine().world();
+    this.interruptionRate = interruptionRate;
+    this.core =
+        new ClientCore(
+            new ClientCore.Dependencies(
+                platform.loop(),
+                process.clock(),
+                process.entropy(),
+                process.dialer(),
+                process.steps(),
+                _ -> {}),
+            config,
+            process.machine().id() == null ? ClientApi.JAVA : ClientApi.NODE,
+            Defects.ESCAPE);
+  }
+
+  ClientCore core() {
+    return core;
+  }
+
+  RandomSource random() {
+    return platform.process().entropy();
+  }
+
+  /// Returns the expected failure of some work, or null if it succeeded.
+  @Nullable String attempt(Work work) {
+    try {
+      work.run(this);
+      return null;
+    } catch (IOException | BackupException e) {
+      progress("failed: " + e.getMessage());
+      return e.toString();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("the simulator interrupts no thread", e);
+    }
+  }
+
+  /// Sometimes kills or pauses the process.
+  void beforeRequest() {
+    if (world.isInjectingFaults() && random().chance(interruptionRate)) {
+      interrupt();
+    }
+  }
+
+  private static boolean savesProgress(Call call) {
+    return (call instanceof TableBoundCall(_, Call bound) ? bound : call)
+            instanceof
+            CopyCall.AskOfCopy(_, _, _, CopyRequest.NoteProgress(_, _, Bytes progress), _)
+        && !progress.isEmpty();
+  }
+
+  private void interrupt() {
+    SimulatedMachine machine = platform.process().machine();
+    world.after(
+        random().below(2_000_000L),
+        () -> {
+          if (random().chance(0.3)) {
+            machine.pause(random().below(2 * TIMEOUT_NANOS));
+          } else {
+            machine.kill();
+            machine.restart();
+          }
+        });
+  }
+
+  @Override
+  public SimulatedPlatform platform() {
+    return platform;
+  }
+
+  @Override
+  public CompletableFuture<Reply> submit(Call call) {
+    CompletableFuture<Reply> reply = platform.newFuture();
+    if (platform.process().isAlive()) {
+      beforeRequest();
+      // Few random interruptions would fall between the batches of a restore.
+      if (savesProgress(call) && random().chance(0.08)) {
+        interrupt();
+      }
+      platform.loop().post(() -> core.submit(call, reply::complete));
+    }
+    return reply;
+  }
+
+  @Override
+  public Reply ask(Call call) {
+    return submit(call).join();
+  }
+
+  @Override
+  public long timeoutNanos() {
+    return TIMEOUT_NANOS;
+  }
+
+  @Override
+  public ClusterClient openForAllSites() {
+    return this;
+  }
+
+  @Override
+  public void close() {}
+
+  @Override
+  public void progress(String line) {
+    world.note(platform.process().machine().name() + ": " + line);
+  }
+
+  /// Ignores the status, which depends on real time.
+  @Override
+  public void progressInPlace(String line) {}
+
+  @Override
+  public void endProgress() {}
+}
