@@ -7,6 +7,7 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -27,9 +28,21 @@ final class RedisLoad {
   private final List<RedisCaller> busy = new ArrayList<>();
   private long lastId;
 
+  /// The optional clients.
+  enum Clients {
+    QUEUES,
+    PIPELINES,
+    SHARED_COUNTER,
+    BATCHES,
+    CHANNELS,
+    CLAIMS,
+    NATIVE_WRITES,
+    EXPIRATIONS
+  }
+
   /// @param isPartitioned whether the second database has no executor
   /// @param pauseMillis the longest pause of a model client; the others together are as active
-  RedisLoad(SimulatedWorld world, boolean isPartitioned, long pauseMillis) {
+  RedisLoad(SimulatedWorld world, Set<Clients> selected, boolean isPartitioned, long pauseMillis) {
     this.pauseMillis = pauseMillis;
     this.world = world;
     this.random = world.entropy("redis load");
@@ -37,18 +50,21 @@ final class RedisLoad {
     this.queues = new Queues(random.chance(0.4));
     Counters counters = new Counters();
     Claims claims = new Claims();
-    hasQueues = select(List.of(it -> () -> queues.produce(it)));
-    select(List.of(counters::pipelined, it -> () -> counters.observe(it)));
-    select(List.of(it -> () -> counters.share(it)));
-    select(List.of(it -> () -> counters.batch(it)));
-    select(List.of(it -> () -> channels.publish(it), channels::subscriber));
-    select(List.of(it -> () -> claims.compete(it)));
-    select(List.of(it -> () -> NativeWrites.race(it)));
-    select(List.of(it -> () -> Expirations.expire(it, () -> world.nowNanos() / 1_000_000)));
-  }
-
-  private boolean select(List<Function<RedisCaller, Runnable>> clients) {
-    return random.chance(0.4) && workloads.addAll(clients);
+    hasQueues = selected.contains(Clients.QUEUES);
+    for (Clients clients : selected) {
+      workloads.addAll(
+          switch (clients) {
+            case QUEUES -> List.of(it -> () -> queues.produce(it));
+            case PIPELINES -> List.of(counters::pipelined, it -> () -> counters.observe(it));
+            case SHARED_COUNTER -> List.of(it -> () -> counters.share(it));
+            case BATCHES -> List.of(it -> () -> counters.batch(it));
+            case CHANNELS -> List.of(it -> () -> channels.publish(it), channels::subscriber);
+            case CLAIMS -> List.of(it -> () -> claims.compete(it));
+            case NATIVE_WRITES -> List.of(it -> () -> NativeWrites.race(it));
+            case EXPIRATIONS ->
+                List.of(it -> () -> Expirations.expire(it, () -> world.nowNanos() / 1_000_000));
+          });
+    }
   }
 
   /// Starts the clients of a new process.

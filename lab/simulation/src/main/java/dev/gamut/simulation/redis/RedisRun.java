@@ -86,11 +86,11 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
 
   /// Prepares a seed with the faults that it selects.
   public RedisRun(long seed) {
-    this(seed, drawFaults(seed), 120);
+    this(seed, drawFaults(seed), null);
   }
 
-  /// @param pauseMillis between the steps of a client, for each node
-  RedisRun(long seed, FaultMix mix, long pauseMillis) {
+  /// @param only the optional clients; null to let the seed select them
+  RedisRun(long seed, FaultMix mix, RedisLoad.@Nullable Clients only) {
     world = new SimulatedWorld(seed, mix);
     random = world.entropy("redis");
     int dice = random.below(10);
@@ -107,7 +107,9 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
             (random.chance(0.5) ? 20 : 500) << 10,
             (random.chance(0.5) ? 2 : 32) << 10,
             Database.COMMAND_BYTES_MAX);
-    load = new RedisLoad(world, partitions > 1, pauseMillis * cluster.machines().size());
+    Set<RedisLoad.Clients> clients = EnumSet.allOf(RedisLoad.Clients.class);
+    clients.removeIf(it -> only == null ? random.chance(0.6) : it != only);
+    load = new RedisLoad(world, clients, partitions > 1, 120L * cluster.machines().size());
   }
 
   private static FaultMix drawFaults(long seed) {
@@ -148,7 +150,7 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
               Text.format(
                   "Redis, %d nodes, %s, second database %s an executor, log entries of %d bytes",
                   cluster.machines().size(),
-                  mode == null ? "consensus" : mode,
+                  mode == null ? "consensus" : Text.label(mode.mode()),
                   partitions == 1 ? "with" : "without",
                   tuning.entryBytes());
           RunReport report =

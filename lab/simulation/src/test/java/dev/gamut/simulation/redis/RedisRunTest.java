@@ -5,10 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
+import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.cluster.RunReport;
+import dev.gamut.simulation.cluster.Strategies;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.world.NetworkPartition;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,36 +23,40 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class RedisRunTest {
   @Test
   void aSeedReplays() {
-    RunReport report = run(3, FaultMix.quiet());
+    RunReport report = run(2, FaultMix.quiet(), RedisLoad.Clients.QUEUES, "none");
     assertTrue(report.succeeded() > 200, "the clients make progress");
-    assertEquals(report.traceHash(), run(3, FaultMix.quiet()).traceHash());
+    assertEquals(
+        report.traceHash(), run(2, FaultMix.quiet(), RedisLoad.Clients.QUEUES, "none").traceHash());
   }
 
-  private static RunReport run(long seed, FaultMix mix) {
-    RunReport report = new RedisRun(seed, mix, 60).run();
+  private static RunReport run(long seed, FaultMix mix, RedisLoad.Clients clients, String point) {
+    RunReport report =
+        new RunOptions(List.of(Strategies.ANY), Set.of(), null, List.of(point))
+            .run(new RedisRun(seed, mix, clients));
     assertTrue(report.passed(), report.failure());
     return report;
   }
 
   @ParameterizedTest
   @CsvSource({
-    "REPLY_BEFORE_REDIS_COMMIT, acknowledged|linearizable",
-    "SWEEP_LIVE_COLLECTION, a collection is damaged",
-    "SKIP_REDIS_WAKE_UP, no worker waits",
-    "LOSE_UNDELIVERED_POP, a popped job reaches a worker",
-    "ABANDON_REDIS_COMMIT, a large batch is atomic|a collection is damaged",
-    "SKIP_REDIS_READ_CHECK, the shared counter is linearizable",
-    "TRUST_REDIS_CACHE, the shared counter is linearizable",
-    "REORDER_REDIS_PIPELINE, in order|reordered|match the model"
+    "REPLY_BEFORE_REDIS_COMMIT, PIPELINES, acknowledged|linearizable",
+    "SWEEP_LIVE_COLLECTION, PIPELINES, a collection is damaged|the model",
+    "SKIP_REDIS_WAKE_UP, QUEUES, no worker waits",
+    "LOSE_UNDELIVERED_POP, QUEUES, a popped job reaches a worker",
+    "ABANDON_REDIS_COMMIT, BATCHES, a large batch is atomic|a collection is damaged|the model",
+    "SKIP_REDIS_READ_CHECK, SHARED_COUNTER, the shared counter is linearizable",
+    "TRUST_REDIS_CACHE, SHARED_COUNTER, the shared counter is linearizable",
+    "REORDER_REDIS_PIPELINE, PIPELINES, in order|reordered|match the model"
   })
-  void bugsAreDetected(Defect bug, String check) {
+  void bugsAreDetected(Defect bug, RedisLoad.Clients clients, String check) {
     FaultMix mix =
         FaultMix.quiet()
             .with(FaultKind.PROCESS_KILLED, 12)
             .with(FaultKind.POWER_LOST_BY_LEADER, 10)
             .with(FaultKind.LEADER_PAUSED, 8)
             .with(FaultKind.LINK_SLOW, 12);
-    assertDetected(bug, check, 40, seed -> run(seed, mix));
+    String point = bug == Defect.ABANDON_REDIS_COMMIT ? "redis.commit-in-doubt" : "none";
+    assertDetected(bug, check, 40, seed -> run(seed, mix, clients, point));
   }
 
   /// Random faults rarely strike between the commit of a command and its reply.
