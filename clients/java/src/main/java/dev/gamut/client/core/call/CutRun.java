@@ -361,7 +361,9 @@ final class CutRun {
           .forEach(each -> gap(each, CHANGED, false));
       for (Partition partition : plan.viewed) {
         String failure = failures.get(partition.id());
-        if (!remaining.contains(partition.id()) || isRevealed(partition, after)) {
+        if (!remaining.contains(partition.id())
+            || isRenamed(partition, after)
+            || isRevealed(partition, after)) {
           gap(partition, CHANGED, false);
         } else if (failure != null) {
           gap(partition, failure, down.contains(partition.id()));
@@ -369,6 +371,12 @@ final class CutRun {
           verifyHomes(partition, homesOf.getOrDefault(partition.id(), List.of()));
         }
       }
+    }
+
+    /// A view may have writes that followed the rename, and must not show them under the old name.
+    private boolean isRenamed(Partition partition, CutPlan after) {
+      Table now = after.catalog.table(partition.table().id());
+      return now != null && !now.name().equals(partition.table().name());
     }
 
     /// Returns whether the plan has placeholders for split points that the user may read by now.
