@@ -5,10 +5,9 @@ import dev.gamut.base.Text;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.storage.Store;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +22,8 @@ final class LatestRecords {
   private final int countMax;
   private final TreeMap<Long, Bytes> records = new TreeMap<>();
 
-  /// Only looked up.
-  private final Set<Bytes> values = new HashSet<>();
+  /// The number of records with each value. Never iterated.
+  private final Map<Bytes, Integer> values = new HashMap<>();
 
   /// @param name whose records these are; `name/x`, with a first digit, for a part of them. Nodes
   ///   of the first releases refuse a snapshot with a name that they do not know
@@ -41,12 +40,15 @@ final class LatestRecords {
   }
 
   void put(long number, Bytes value, Store.Batch batch) {
-    records.put(number, value);
-    values.add(value);
+    Bytes replaced = records.put(number, value);
+    if (replaced != null) {
+      release(replaced);
+    }
+    values.merge(value, 1, Integer::sum);
     batch.put(key(number), value);
     if (records.size() > countMax) {
       Map.Entry<Long, Bytes> oldest = records.pollFirstEntry();
-      values.remove(oldest.getValue());
+      release(oldest.getValue());
       batch.delete(key(oldest.getKey()));
     }
   }
@@ -55,10 +57,14 @@ final class LatestRecords {
   @Nullable Bytes remove(long number, Store.Batch batch) {
     Bytes value = records.remove(number);
     if (value != null) {
-      values.remove(value);
+      release(value);
       batch.delete(key(number));
     }
     return value;
+  }
+
+  private void release(Bytes value) {
+    values.computeIfPresent(value, (_, count) -> count == 1 ? null : count - 1);
   }
 
   /// All of them, by their numbers.
@@ -67,7 +73,7 @@ final class LatestRecords {
   }
 
   boolean contains(Bytes value) {
-    return values.contains(value);
+    return values.containsKey(value);
   }
 
   /// The value with the greatest number up to this one.
@@ -112,7 +118,7 @@ final class LatestRecords {
     for (Store.Entry record : found) {
       String number = record.key().slice(begin, record.key().length()).toUtf8();
       records.put(Long.parseUnsignedLong(number, 16), record.value());
-      values.add(record.value());
+      values.merge(record.value(), 1, Integer::sum);
     }
   }
 }

@@ -219,6 +219,17 @@ final class SingleLeaderStateMachineTest {
   }
 
   @Test
+  void aWriteThatWasRetriedTwiceIsNotLostWhileItsLaterRecordIsRetained() {
+    write(2, put(id(1), "a").repeated());
+    write(2, put(id(1), "a").repeated());
+    for (long sequence = 2; sequence <= 10_000; sequence++) {
+      write(2, put(new OperationId(9, sequence, sequence, NEVER), "b").repeated());
+    }
+    apply(2, had(4, put(id(1), "a")).asLost());
+    assertEquals(List.of(), losses());
+  }
+
+  @Test
   void aRepetitionThatWasRefusedSavesNoWrite() {
     failOver(1);
     failOver(2);
