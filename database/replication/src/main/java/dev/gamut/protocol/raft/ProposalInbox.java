@@ -4,6 +4,7 @@ import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.LogClock;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.raft.log.Entries;
 import dev.gamut.protocol.raft.log.Entry;
@@ -147,23 +148,17 @@ final class ProposalInbox {
     return new Entry(index, state.term, time, Entry.Kind.COMMAND, proposal.payload());
   }
 
-  /// The times that a leader gives its entries. They rise, and follow the time of day that the node
-  /// goes by. A log that is ahead of that, because clocks were wrong once, runs at half speed until
-  /// the time has caught up: if it stood still, so would all that expires by it.
+  /// Assigns timestamps to a leader's entries.
   static final class EntryTimes {
-    private static final long NANOS_A_LOG_MILLI = 2_000_000;
-
     private final RaftState state;
-    private long beginMillis;
-    private long beginNanos;
+    private final LogClock clock = new LogClock();
 
     EntryTimes(RaftState state) {
       this.state = state;
     }
 
     void beginLeading() {
-      beginMillis = state.log.lastTime().millis();
-      beginNanos = state.nowNanos();
+      clock.reset(state.log.lastTime(), state.nowNanos());
     }
 
     /// Of the first of some entries.
@@ -172,8 +167,7 @@ final class ProposalInbox {
     }
 
     HybridTime after(HybridTime last) {
-      long least = beginMillis + (state.nowNanos() - beginNanos) / NANOS_A_LOG_MILLI;
-      return last.next(Math.max(least, state.now.wallMillis()));
+      return clock.next(last, state.now.wallMillis(), state.nowNanos());
     }
   }
 }

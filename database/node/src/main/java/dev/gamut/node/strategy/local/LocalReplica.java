@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.local;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.LogClock;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
@@ -57,6 +58,7 @@ public final class LocalReplica implements Replica {
   private final ArrayDeque<NodeCall> arrived = new ArrayDeque<>();
   private final Map<Long, NodeCall> unanswered = new HashMap<>();
   private final List<NodeCall> earlyReads = new ArrayList<>();
+  private final LogClock clock = new LogClock();
   private final long recoveredIndex;
   private PartitionDescriptor descriptor;
   private long lastIndex;
@@ -89,6 +91,7 @@ public final class LocalReplica implements Replica {
     LogEntry last = recovered.isEmpty() ? null : recovered.getLast();
     lastIndex = last == null ? applied.index() : last.index();
     lastTime = last == null ? applied.time() : last.time();
+    clock.reset(lastTime, host.monotonicNanos());
     recoveredIndex = lastIndex;
     firstIndex = applied.index() + 1;
     applier.add(recovered);
@@ -181,7 +184,7 @@ public final class LocalReplica implements Replica {
               descriptor.epoch(),
               call.request().envelope().operation(),
               call.request().operation());
-      lastTime = lastTime.next(host.wallMillis());
+      lastTime = clock.next(lastTime, host.wallMillis(), now);
       LogEntry entry = new LogEntry(++lastIndex, 1, lastTime, command.encode());
       unanswered.put(entry.index(), call);
       call.waitsFor(Wait.LOG, now);

@@ -2,11 +2,13 @@ package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.LogClock;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.wire.Result;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Time to live (TTL): determines which items of a replica have expired.
@@ -25,52 +27,68 @@ import org.jspecify.annotations.Nullable;
 public final class Expiry {
   private final ReplicaHost host;
   private final @Nullable PartitionDescriptor partition;
-  private final LongSupplier logMillis;
+  private final Supplier<HybridTime> logTime;
   private final Consumer<NodeCall> writes;
+  private final LogClock clock = new LogClock();
+  private @Nullable HybridTime lastApplied;
 
   private Expiry(
       ReplicaHost host,
       @Nullable PartitionDescriptor partition,
-      LongSupplier logMillis,
+      Supplier<HybridTime> logTime,
       Consumer<NodeCall> writes) {
     this.host = host;
     this.partition = partition;
-    this.logMillis = logMillis;
+    this.logTime = logTime;
     this.writes = writes;
   }
 
   /// By this node's clock alone.
   public static Expiry byClock(ReplicaHost host) {
-    return new Expiry(host, null, () -> 0, _ -> {});
+    return new Expiry(host, null, () -> HybridTime.ZERO, _ -> {});
   }
 
   /// By the clock and a log.
   ///
-  /// @param logMillis the time of the last entry that was applied
+  /// @param logTime the time of the last entry that was applied
   /// @param writes takes a write to the log
   public static Expiry byLog(
       ReplicaHost host,
       PartitionDescriptor partition,
-      LongSupplier logMillis,
+      Supplier<HybridTime> logTime,
       Consumer<NodeCall> writes) {
-    return new Expiry(host, partition, logMillis, writes);
+    return new Expiry(host, partition, logTime, writes);
   }
 
+  /// Returns the time at which reads evaluate deadlines.
   public long now() {
-    long millis = logMillis.getAsLong();
-    return Defect.EXPIRE_BY_LOG_ALONE.isPlanted() ? millis : Math.max(host.wallMillis(), millis);
+    HybridTime applied = logTime.get();
+    if (Defect.EXPIRE_BY_LOG_ALONE.isPlanted()) {
+      return applied.millis();
+    }
+    if (partition == null) {
+      return host.wallMillis();
+    }
+    // The log's time also advances between entries. Measuring from after the last entry was applied
+    // keeps this estimate at or below the timestamp of its leader's next entry.
+    long nanos = host.monotonicNanos();
+    if (!applied.equals(lastApplied)) {
+      lastApplied = applied;
+      clock.reset(applied, nanos);
+    }
+    return Math.max(host.wallMillis(), clock.earliestMillis(nanos));
   }
 
   /// Whether no leader to come shows the item again.
   boolean isSettled(Item expired) {
-    return partition == null || expired.deadlineMillis() <= logMillis.getAsLong();
+    return partition == null || expired.deadlineMillis() <= logTime.get().millis();
   }
 
   /// Tells a simulation that a linearizable read omits an item.
   void reportOmitted(Bytes encodedKey, Item expired) {
     ReplicaObserver probe = host.probe();
     if (probe != null && partition != null) {
-      probe.steps().omitting(partition.id(), encodedKey, expired, logMillis.getAsLong());
+      probe.steps().omitting(partition.id(), encodedKey, expired, logTime.get().millis());
     }
   }
 

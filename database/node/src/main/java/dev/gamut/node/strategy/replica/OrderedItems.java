@@ -45,8 +45,7 @@ public final class OrderedItems {
                 descriptor.table(),
                 changes,
                 throughLog(host, descriptor, writes, isLeader, changes));
-    Expiry expiry =
-        Expiry.byLog(host, descriptor, () -> appliers.get().position().time().millis(), writes);
+    Expiry expiry = Expiry.byLog(host, descriptor, () -> appliers.get().position().time(), writes);
     Transactions transactions = machine.transactions();
     if (transactions != null) {
       transactions.locks().readersGoBy(expiry::now);
