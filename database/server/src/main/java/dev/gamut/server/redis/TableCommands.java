@@ -1,7 +1,5 @@
 package dev.gamut.server.redis;
 
-import static org.junit.jupiter.api.Assertions.fail;
-
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
