@@ -9,6 +9,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// Small records of a partition under rising numbers, of which the latest are kept: replicated
@@ -40,16 +42,29 @@ final class LatestRecords {
   }
 
   void put(long number, Bytes value, Store.Batch batch) {
+    put(number, value, batch, _ -> false, _ -> {});
+  }
+
+  /// Adds a record, and passes the value of each record that it evicts to `evicted`.
+  ///
+  /// @param isTooMany an additional limit on the number of records
+  void put(
+      long number,
+      Bytes value,
+      Store.Batch batch,
+      IntPredicate isTooMany,
+      Consumer<Bytes> evicted) {
     Bytes replaced = records.put(number, value);
     if (replaced != null) {
       release(replaced);
     }
     values.merge(value, 1, Integer::sum);
     batch.put(key(number), value);
-    if (records.size() > countMax) {
+    while (records.size() > countMax || isTooMany.test(records.size())) {
       Map.Entry<Long, Bytes> oldest = records.pollFirstEntry();
       release(oldest.getValue());
       batch.delete(key(oldest.getKey()));
+      evicted.accept(oldest.getValue());
     }
   }
 
@@ -80,6 +95,11 @@ final class LatestRecords {
   @Nullable Bytes upTo(long number) {
     Map.Entry<Long, Bytes> found = records.floorEntry(number);
     return found == null ? null : found.getValue();
+  }
+
+  /// Returns the smallest number. There must be a record.
+  long first() {
+    return records.firstKey();
   }
 
   /// The greatest number; 0 for none.

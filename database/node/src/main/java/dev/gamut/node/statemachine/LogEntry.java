@@ -25,11 +25,17 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
   /// @param hasLostLog it cannot say any more what that was
   /// @param known of a new leader: it has everything that was acknowledged before
   /// @param voters of a new leader: who may have led before; empty for those of the catalog
-  public record Joined(NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters) {
+  /// @param isUpgraded of a new leader: whether the cluster version is at least 0.6.0
+  public record Joined(
+      NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters, boolean isUpgraded) {
+    public Joined(NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters) {
+      this(node, hasLostLog, known, voters, false);
+    }
+
     public Bytes encode() {
       ByteWriter out = new ByteWriter(20).u8(JOINED).varint(node.value());
       out.u8(hasLostLog ? 1 : 0).i64(known.value());
-      return out.list(voters, voter -> out.varint(voter.value())).take();
+      return out.list(voters, voter -> out.varint(voter.value())).bool(isUpgraded).take();
     }
   }
 
@@ -81,7 +87,8 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
         new NodeId(in.natural()),
         in.u8() == 1,
         new HybridTime(in.i64()),
-        in.list(1, each -> new NodeId(each.natural())));
+        in.list(1, each -> new NodeId(each.natural())),
+        in.bool());
   }
 
   /// Returns whether the payload is a [Command].

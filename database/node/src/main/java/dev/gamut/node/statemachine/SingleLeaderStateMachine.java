@@ -43,10 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// Writes with a condition are never among them, since they are acknowledged only once they are
 /// committed. One whose caller got no answer, and repeated it, is not lost when that took effect.
 public final class SingleLeaderStateMachine implements StateMachine {
-  private static final int TERMS_MAX = 1_000;
-  private static final int REPEATED_MAX = 10_000;
   private static final Limit DELETES_MAX = new Limit("state.recent-deletes", 10_000, 1, 4);
-  private static final int NOTED_MAX = 100_000;
 
   /// The number of log entries between attempts to delete obsolete records of deletes.
   private static final Limit TRIM_INTERVAL = new Limit("state.watch-trim-entries", 1_024, 1, 32);
@@ -56,19 +53,10 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private final Store store;
   private final PartitionDescriptor descriptor;
   private final ConflictLedger ledger;
-
-  /// The term of entries from an index on.
-  private final LatestRecords terms;
-
-  /// Names of writes that took effect here and that an earlier leader may have had, too, by the
-  /// index of the entry.
-  private final LatestRecords repeated;
+  private final LossEvidence evidence;
 
   /// The time and key of the latest deletes. Release 0.5.0 reads only these records.
   private final LatestRecords deletes;
-
-  /// Index and term of what was noted as lost, by the index of the entry that said so.
-  private final LatestRecords noted;
 
   private final FormerLeaders formerLeaders;
   private Runnable onWritten = () -> {};
@@ -94,10 +82,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
     this.descriptor = descriptor;
     this.table = table;
     this.acknowledgement = acknowledgement;
-    this.terms = new LatestRecords(descriptor, "term", TERMS_MAX);
-    this.repeated = new LatestRecords(descriptor, "repeated/0", REPEATED_MAX);
+    this.evidence = new LossEvidence(store, descriptor);
     this.deletes = new LatestRecords(descriptor, "repeated/d", DELETES_MAX.getInt());
-    this.noted = new LatestRecords(descriptor, "noted", NOTED_MAX);
     this.formerLeaders = new FormerLeaders(descriptor);
     this.ledger =
         new ConflictLedger(
@@ -183,23 +169,27 @@ public final class SingleLeaderStateMachine implements StateMachine {
     AppliedPosition before = new AppliedPosition(lastIndex, lastTerm, logTime);
     logTime = entry.time();
     lastIndex = entry.index();
+    LogEntry.Joined joined = joinedWith(entry);
+    if (joined != null) {
+      evidence.joined(joined, entry.time(), batch);
+    }
     if (entry.term() != lastTerm) {
       lastTerm = entry.term();
-      terms.put(entry.index(), new ByteWriter(10).varint(entry.term()).take(), batch);
+      evidence.addTerm(entry, batch);
     }
     if (lastIndex % TRIM_INTERVAL.getInt() == 0 && lossRanges(logTime.millis()).isEmpty()) {
       ledger.trimWatches(batch);
+      evidence.trim(logTime, batch);
     }
-    LogEntry.Joined joined = joinedWith(entry);
     LogEntry lost = lostBy(entry);
     if (joined != null || lost != null) {
       table.outcomes().timeIs(entry.time());
       if (joined != null) {
         formerLeaders.joined(joined, entry, before, batch);
+        done.result(new Result.Missing());
       } else {
-        note(entry, requireNonNull(lost), batch);
+        examine(entry, requireNonNull(lost), batch, () -> done.result(new Result.Missing()));
       }
-      done.result(new Result.Missing());
       return;
     }
     boolean isInDoubt = formerLeaders.areAway();
@@ -238,12 +228,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
   /// Keeps what is needed to tell later that a write is not lost, or that nobody wants it back.
   private void tookEffect(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
     Command command = Command.of(entry);
-    // Callers over HTTP do not say that they repeat a write, and do so soon or never: the first
-    // writes of a term are kept, and take the room of those of earlier ones.
-    if (command.isRepeated()
-        || (isInDoubt && command.id().client() != 0 && !repeated.isFullFrom(terms.last()))) {
-      repeated.put(entry.index(), name(command.id()), batch);
-    }
+    evidence.addWrite(entry.index(), command, isInDoubt, batch);
     if (command.operation() instanceof Operation.Delete delete) {
       ByteWriter out = new ByteWriter().i64(entry.time().value()).raw(delete.encodedKey());
       deletes.put(entry.index(), out.take(), batch);
@@ -279,26 +264,39 @@ public final class SingleLeaderStateMachine implements StateMachine {
     }
   }
 
-  private void note(LogEntry by, LogEntry lost, Store.Batch batch) {
-    if (lost.payload().isEmpty() || joinedWith(lost) != null || isHere(lost)) {
-      return;
-    }
-    Command command = Command.of(lost);
-    if (!(command.operation() instanceof Operation.Write write)
+  private void examine(LogEntry by, LogEntry lost, Store.Batch batch, Runnable done) {
+    Command command = lost.isCommand() ? Command.of(lost) : null;
+    if (command == null
+        || !(command.operation() instanceof Operation.Write write)
         || write.isConditional()
         || command.isRepeated()) {
       // It was never acknowledged before it was committed.
+      done.run();
       return;
     }
-    Bytes place = new ByteWriter(20).varint(lost.index()).varint(lost.term()).take();
-    if (noted.contains(place)) {
-      return;
-    }
-    noted.put(by.index(), place, batch);
+    evidence.isSettled(
+        lost,
+        isSettled -> {
+          if (isSettled) {
+            done.run();
+            return;
+          }
+          evidence.addReport(by.index(), lost, batch);
+          evidence.hasWrite(
+              command.id(),
+              wasApplied -> {
+                note(by, lost, command, wasApplied, batch);
+                done.run();
+              });
+        });
+  }
+
+  private void note(
+      LogEntry by, LogEntry lost, Command command, boolean wasApplied, Store.Batch batch) {
+    Operation.Write write = (Operation.Write) command.operation();
     Outcome known = table.outcomes().find(command.id(), by.time());
     boolean isOfAnother = table.transactions().retries().isReused(command);
-    boolean isSaved =
-        !isOfAnother && (known instanceof Outcome.Applied || repeated.contains(name(command.id())));
+    boolean isSaved = !isOfAnother && (known instanceof Outcome.Applied || wasApplied);
     if (isSaved && !Defect.NOTE_SAVED_AS_LOST.isPlanted()) {
       return;
     }
@@ -319,20 +317,6 @@ public final class SingleLeaderStateMachine implements StateMachine {
     ledger.add(List.of(new LostValue(write.encodedKey(), sibling, winner)), true, batch);
   }
 
-  /// Whether the log has the entry after all: a replica that is far behind does not know.
-  private boolean isHere(LogEntry lost) {
-    Bytes term = terms.upTo(lost.index());
-    try {
-      return term != null && new ByteReader(term).varint() == lost.term();
-    } catch (MalformedException e) {
-      throw new IllegalStateException("a term cannot be read", e);
-    }
-  }
-
-  private static Bytes name(OperationId id) {
-    return new ByteWriter(20).varint(id.client()).varint(id.sequence()).take();
-  }
-
   @Override
   public void save(Store.Batch batch) {
     table.save(batch);
@@ -342,6 +326,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
   @Override
   public void written() {
     table.written();
+    evidence.written();
     writtenIndex = lastIndex;
     onWritten.run();
   }
@@ -361,11 +346,12 @@ public final class SingleLeaderStateMachine implements StateMachine {
                   done.run();
                 });
     Runnable losses = () -> ledger.load(last);
-    table.load(() -> LatestRecords.load(store, records(), losses));
+    evidence.load(() -> table.load(() -> LatestRecords.load(store, records(), losses)));
   }
 
   private List<LatestRecords> records() {
-    List<LatestRecords> records = new ArrayList<>(List.of(terms, repeated, deletes, noted));
+    List<LatestRecords> records = new ArrayList<>(evidence.records());
+    records.add(deletes);
     records.addAll(formerLeaders.records());
     return records;
   }
@@ -405,6 +391,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     List<Store.Range> ranges = new ArrayList<>(table.snapshotRanges());
     records().forEach(each -> ranges.add(each.range()));
     ranges.addAll(ledger.ranges());
+    ranges.add(evidence.range());
     return ranges;
   }
 }

@@ -3,6 +3,7 @@ package dev.gamut.protocol.raft;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogClock;
 import dev.gamut.base.NodeId;
@@ -45,7 +46,8 @@ final class ProposalInbox {
       return entry(Entry.Kind.NOOP, Bytes.EMPTY);
     }
     List<NodeId> voters = state.members.latest().members().voters();
-    return joined(new Joined(state.self, false, state.closed.time(), voters));
+    boolean isUpgraded = state.clusterVersion.get().isAtLeast(ClusterVersion.V0_6);
+    return joined(new Joined(state.self, false, state.closed.time(), voters, isUpgraded));
   }
 
   /// What a follower's latest answer gives rise to: an entry that says that it has joined this

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.protocol.raft.log.Entry;
@@ -42,6 +43,7 @@ import dev.gamut.protocol.raft.message.RaftMessage.TimeoutNow;
 import dev.gamut.protocol.raft.message.RaftTimer;
 import dev.gamut.protocol.raft.message.Role;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One replica of a Raft group, as a deterministic state machine: the same initial state and the
@@ -75,7 +77,14 @@ public final class Raft {
   private final Recovery recovery;
 
   public Raft(InitialState start, Now now, List<RaftEffect> effects) {
+    this(start, now, effects, () -> ClusterVersion.LATEST);
+  }
+
+  /// @param version returns the current cluster version, which selects the format of new entries
+  public Raft(
+      InitialState start, Now now, List<RaftEffect> effects, Supplier<ClusterVersion> version) {
     state = new RaftState(start, now);
+    state.clusterVersion = version;
     state.effects = effects;
     applier = new CommittedEntries(state, start.appliedIndex());
     LogRetention retention = new LogRetention(state);

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
@@ -27,6 +28,7 @@ import dev.gamut.protocol.raft.message.Role;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The state that all roles share: the state of figure 3.1 of Raft, the log, and the way out for
@@ -105,6 +107,8 @@ final class RaftState {
 
   /// See [Raft#setRoundTrip].
   long roundTripNanos;
+
+  Supplier<ClusterVersion> clusterVersion = () -> ClusterVersion.LATEST;
 
   /// When a follower or candidate campaigns.
   long electionDeadlineNanos;

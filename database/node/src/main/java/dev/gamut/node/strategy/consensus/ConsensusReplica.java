@@ -135,7 +135,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.applier = newApplier(origin.applied());
     reporter.started(origin.start());
     List<RaftEffect> effects = new ArrayList<>();
-    this.raft = new Raft(origin.start(), host.now(), effects);
+    this.raft = new Raft(origin.start(), host.now(), effects, host::clusterVersion);
     this.status = new RaftStatus(descriptor, raft);
     this.strangers = new StrangerFilter(host, descriptor.id(), origin.tuning().raft());
     this.relay = new CommitRelay(host, raft, this::sendIfOpen);

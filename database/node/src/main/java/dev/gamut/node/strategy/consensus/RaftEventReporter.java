@@ -131,7 +131,11 @@ final class RaftEventReporter {
         case JOINED -> {
           Joined joined = Joined.decode(entry.payload());
           yield new LogEntry.Joined(
-                  joined.node(), joined.hasLostLog(), joined.known(), joined.voters())
+                  joined.node(),
+                  joined.hasLostLog(),
+                  joined.known(),
+                  joined.voters(),
+                  joined.isUpgraded())
               .encode();
         }
       };

@@ -14,14 +14,20 @@ import java.util.List;
 ///
 /// `node varint · 1 if it has lost its own log u8 · time i64`, and of a new leader behind that the
 /// voters, a count (varint) and so many nodes (varint). Earlier releases do not write them, and
-/// skip them.
+/// skip them. A final byte 1 means `isUpgraded`.
 ///
 /// @param hasLostLog it cannot say any more what it held
 /// @param known of a new leader: everything that was acknowledged before is in its log, by the
 ///   clock of the leader before it; else [HybridTime#ZERO]
 /// @param voters of a new leader: who of the group may have led before; empty in entries of earlier
 ///   releases, whose groups kept the members that they began with
-public record Joined(NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters) {
+/// @param isUpgraded of a new leader: whether the cluster version is at least 0.6.0
+public record Joined(
+    NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters, boolean isUpgraded) {
+  public Joined(NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters) {
+    this(node, hasLostLog, known, voters, false);
+  }
+
   public Joined {
     voters = List.copyOf(voters);
   }
@@ -34,10 +40,10 @@ public record Joined(NodeId node, boolean hasLostLog, HybridTime known, List<Nod
   public Bytes encode() {
     ByteWriter out = new ByteWriter(20).varint(node.value()).u8(hasLostLog ? 1 : 0);
     out.i64(known.value());
-    if (!voters.isEmpty()) {
+    if (isUpgraded || !voters.isEmpty()) {
       out.list(voters, voter -> out.varint(voter.value()));
     }
-    return out.take();
+    return (isUpgraded ? out.bool(true) : out).take();
   }
 
   public static Joined decode(Bytes payload) throws MalformedException {
@@ -50,6 +56,7 @@ public record Joined(NodeId node, boolean hasLostLog, HybridTime known, List<Nod
         new NodeId(node),
         in.u8() == 1,
         new HybridTime(in.i64()),
-        in.remaining() == 0 ? List.of() : in.list(1, each -> new NodeId(each.natural())));
+        in.remaining() == 0 ? List.of() : in.list(1, each -> new NodeId(each.natural())),
+        in.remaining() > 0 && in.bool());
   }
 }

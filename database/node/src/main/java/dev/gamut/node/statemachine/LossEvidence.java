@@ -1,0 +1,275 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.WriteName;
+import dev.gamut.storage.Store;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// The replicated records which show that a reported entry is not a new loss: the log contains it,
+/// it was reported before, or a retry of its write was applied.
+///
+/// The latest records are in memory. From the first term that starts at cluster version 0.6.0,
+/// older ones are *spilled*: they remain in the store, where only reports read them. See
+/// `docs/internals/formats/store.md`.
+final class LossEvidence {
+  private static final Limit TERMS_MAX = new Limit("state.recent-terms", 1_000, 1, 2);
+  private static final Limit REPEATED_MAX = new Limit("state.recent-retries", 10_000, 1, 4);
+  private static final Limit NOTED_MAX = new Limit("state.recent-reports", 100_000, 0, 1);
+
+  /// Allows for clock offsets and delayed requests after a change of leader.
+  private static final long MARGIN_MILLIS = 10 * 60_000;
+
+  private static final int TERM = 1;
+  private static final int WRITE = 2;
+  private static final int REPORT = 4;
+
+  private final Store store;
+  private final Bytes stateKey;
+
+  /// Each term, by its first index.
+  private final LatestRecords terms;
+
+  /// The ids of applied writes that a former leader may also have received.
+  private final LatestRecords repeated;
+
+  /// The index and term of each reported write.
+  private final LatestRecords noted;
+
+  /// The spilled records of the current batch.
+  private final Map<Bytes, Bytes> unwritten = new HashMap<>();
+
+  private boolean isEnabled;
+
+  /// One bit for each kind of record that has been spilled.
+  private int spilledKinds;
+
+  /// The log time before which spilled writes are not deleted; 0 while writes are not spilled.
+  private long retainUntilMillis;
+
+  /// The voters that have not joined the current term. Even a follower may have entries to report.
+  private List<NodeId> awaited = List.of();
+
+  /// Whether the current batch deletes the spilled writes that are in the store.
+  private boolean isTrimming;
+
+  private int loads;
+
+  LossEvidence(Store store, PartitionDescriptor descriptor) {
+    this.store = store;
+    this.stateKey = StoreKeys.state(descriptor, "spilled");
+    this.terms = new LatestRecords(descriptor, "term", (int) TERMS_MAX.production());
+    this.repeated = new LatestRecords(descriptor, "repeated/0", (int) REPEATED_MAX.production());
+    this.noted = new LatestRecords(descriptor, "noted", (int) NOTED_MAX.production());
+  }
+
+  void joined(LogEntry.Joined joined, HybridTime time, Store.Batch batch) {
+    isEnabled |= joined.isUpgraded();
+    if (isEnabled) {
+      List<NodeId> voters = joined.voters().isEmpty() ? awaited : joined.voters();
+      awaited = voters.stream().filter(node -> !node.equals(joined.node())).toList();
+      retainUntilMillis = time.millis() + MARGIN_MILLIS;
+      saveState(batch);
+    }
+  }
+
+  void addTerm(LogEntry first, Store.Batch batch) {
+    terms.put(
+        first.index(),
+        encode(first.term()),
+        batch,
+        count -> spills(TERM) && TERMS_MAX.isExceededBy(count),
+        term -> spill(TERM, term, encode(terms.first()), batch));
+  }
+
+  void addReport(long index, LogEntry reported, Store.Batch batch) {
+    noted.put(
+        index,
+        encode(reported.index(), reported.term()),
+        batch,
+        count -> spills(REPORT) && NOTED_MAX.isExceededBy(count),
+        position -> spill(REPORT, position, Bytes.EMPTY, batch));
+  }
+
+  /// Records an applied write if it may be a retry.
+  ///
+  /// @param isInDoubt whether a former leader has yet to report
+  void addWrite(long index, Command command, boolean isInDoubt, Store.Batch batch) {
+    OperationId id = command.id();
+    boolean isCandidate = isInDoubt && id.client() != 0;
+    if (command.isRepeated() || (isCandidate && !repeated.isFullFrom(terms.last()))) {
+      repeated.put(
+          index,
+          encode(id.client(), id.sequence()),
+          batch,
+          count -> spills(WRITE) && REPEATED_MAX.isExceededBy(count),
+          name -> spill(WRITE, name, Bytes.EMPTY, batch));
+    } else if (isCandidate && mayBeUnmarkedRetry(id)) {
+      spill(WRITE, encode(id.client(), id.sequence()), Bytes.EMPTY, batch);
+    }
+  }
+
+  /// Applications that manage their own ids need not mark a retry. A former leader cannot have
+  /// received an id that was granted after it stopped leading.
+  private boolean mayBeUnmarkedRetry(OperationId id) {
+    return id.client() < WriteName.OWN_CLIENT_MIN
+        && OperationId.grantedMillis(id.expires()) < retainUntilMillis;
+  }
+
+  /// Determines whether a reported entry is in the log or was reported before.
+  void isSettled(LogEntry reported, Consumer<Boolean> done) {
+    Bytes position = encode(reported.index(), reported.term());
+    isInLog(
+        reported,
+        isInLog -> {
+          if (isInLog || noted.contains(position)) {
+            done.accept(true);
+          } else {
+            find(REPORT, position, found -> done.accept(found != null));
+          }
+        });
+  }
+
+  private void isInLog(LogEntry reported, Consumer<Boolean> done) {
+    Bytes term = encode(reported.term());
+    Bytes actual = terms.upTo(reported.index());
+    if (actual != null) {
+      done.accept(actual.equals(term));
+    } else {
+      find(TERM, term, end -> done.accept(end != null && reported.index() < decode(end)));
+    }
+  }
+
+  /// Determines whether [#addWrite] has recorded an id.
+  void hasWrite(OperationId id, Consumer<Boolean> done) {
+    Bytes name = encode(id.client(), id.sequence());
+    if (repeated.contains(name)) {
+      done.accept(true);
+    } else {
+      find(WRITE, name, found -> done.accept(found != null));
+    }
+  }
+
+  /// Deletes the spilled writes unless a voter may still report. Requires that no loss range is
+  /// open.
+  void trim(HybridTime now, Store.Batch batch) {
+    if (!spills(WRITE) || !awaited.isEmpty() || now.millis() < retainUntilMillis) {
+      return;
+    }
+    if ((spilledKinds & WRITE) != 0) {
+      Bytes prefix = key(WRITE, Bytes.EMPTY);
+      batch.deleteRange(prefix, StoreKeys.behind(prefix));
+      unwritten.keySet().removeIf(key -> key.get(stateKey.length()) == WRITE);
+      spilledKinds &= ~WRITE;
+      isTrimming = true;
+    }
+    retainUntilMillis = 0;
+    saveState(batch);
+  }
+
+  private boolean spills(int kind) {
+    return kind == WRITE ? retainUntilMillis != 0 : isEnabled;
+  }
+
+  private void spill(int kind, Bytes name, Bytes value, Store.Batch batch) {
+    if (!spills(kind)) {
+      return;
+    }
+    Bytes key = key(kind, name);
+    batch.put(key, value);
+    unwritten.put(key, value);
+    if ((spilledKinds & kind) == 0) {
+      spilledKinds |= kind;
+      saveState(batch);
+    }
+  }
+
+  private void find(int kind, Bytes name, Consumer<@Nullable Bytes> done) {
+    Bytes key = key(kind, name);
+    Bytes pending = unwritten.get(key);
+    if (pending != null || (spilledKinds & kind) == 0 || (kind == WRITE && isTrimming)) {
+      done.accept(pending);
+      return;
+    }
+    int loadsBefore = loads;
+    store.get(
+        key,
+        found -> {
+          // A snapshot may have replaced the state, and with it the entry that is being applied.
+          if (loads == loadsBefore) {
+            done.accept(found);
+          }
+        });
+  }
+
+  private Bytes key(int kind, Bytes name) {
+    return new ByteWriter(48).raw(stateKey).u8(kind).raw(name).take();
+  }
+
+  private static Bytes encode(long number) {
+    return new ByteWriter(10).varint(number).take();
+  }
+
+  private static Bytes encode(long first, long second) {
+    return new ByteWriter(20).varint(first).varint(second).take();
+  }
+
+  private static long decode(Bytes number) {
+    try {
+      return new ByteReader(number).varint();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("the end of a term cannot be read", e);
+    }
+  }
+
+  private void saveState(Store.Batch batch) {
+    ByteWriter out = new ByteWriter(24).u8(spilledKinds).varint(retainUntilMillis);
+    batch.put(stateKey, out.list(awaited, node -> out.varint(node.value())).take());
+  }
+
+  /// Called when the current batch is in the store.
+  void written() {
+    unwritten.clear();
+    isTrimming = false;
+  }
+
+  /// Loads everything except the [#records].
+  void load(Runnable done) {
+    loads++;
+    written();
+    store.get(
+        stateKey,
+        state -> {
+          isEnabled = state != null;
+          ByteReader in = new ByteReader(state == null ? Bytes.wrap(new byte[3]) : state);
+          try {
+            spilledKinds = in.u8();
+            retainUntilMillis = in.varint();
+            awaited = in.list(1, each -> new NodeId(each.natural()));
+          } catch (MalformedException e) {
+            throw new IllegalStateException("the state of spilled records cannot be read", e);
+          }
+          done.run();
+        });
+  }
+
+  List<LatestRecords> records() {
+    return List.of(terms, repeated, noted);
+  }
+
+  /// Returns the keys of everything except the [#records].
+  Store.Range range() {
+    return new Store.Range(stateKey, StoreKeys.behind(stateKey), Integer.MAX_VALUE, 1 << 20);
+  }
+}
