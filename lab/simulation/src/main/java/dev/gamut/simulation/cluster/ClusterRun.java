@@ -316,7 +316,10 @@ public final class ClusterRun implements Simulation {
       return unchecked;
     }
     String moving = settling.moves();
+    // Followers apply in batches, so replicas need not reach one position while writes continue.
+    load.setJobsSuspended(true);
     String lag = moving == null ? settling.lag() : moving;
+    load.setJobsSuspended(false);
     String difference = lag == null ? cluster.difference() : lag;
     if (difference != null) {
       return difference;

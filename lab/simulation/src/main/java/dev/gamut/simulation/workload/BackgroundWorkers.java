@@ -89,7 +89,9 @@ final class BackgroundWorkers extends LogicalProcess {
   }
 
   private void submitIfAlive(ClientCore core, Call call, Consumer<Reply> answer) {
-    if (core == client.get()) {
+    if (load.areJobsSuspended()) {
+      later(SECOND / 10, () -> submitIfAlive(core, call, answer));
+    } else if (core == client.get()) {
       core.submit(
           call,
           reply -> {

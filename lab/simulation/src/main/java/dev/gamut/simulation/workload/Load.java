@@ -72,6 +72,7 @@ public final class Load {
   @Nullable DirectedFaults faults;
 
   private boolean running = true;
+  private boolean areJobsSuspended;
   private boolean areOperatorsPaused;
   private boolean created;
   private long faultyNanos;
@@ -250,6 +251,15 @@ public final class Load {
 
   boolean isRunning() {
     return running;
+  }
+
+  /// Delays or resumes the calls of [BackgroundWorkers], which keep writing after the load stops.
+  public void setJobsSuspended(boolean isSuspended) {
+    areJobsSuspended = isSuspended;
+  }
+
+  boolean areJobsSuspended() {
+    return areJobsSuspended;
   }
 
   /// Calls of the client: a batch is one, and a page of a scan.
