@@ -4,14 +4,12 @@ import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
@@ -82,16 +80,14 @@ final class FormerLeaderRequestsTest {
   }
 
   @Test
-  void aCallerThatChoseTheOperationIdIsAskedForAnotherOne() {
+  void aReleasedTransactionStartsAgainWithTheOperationIdOfItsCaller() {
     createTables("consensus");
     var grant = (Reply.Granted) cluster.call(new Call.GrantClient(600_000, TIMEOUT_NANOS));
     OperationId id = new OperationId(grant.client(), 1, 1, grant.expires());
     Reply reply = replaceHomeDuring(new Call.Named(transaction("k"), id, AttemptAge.first(0)));
-    assertTrue(
-        reply instanceof Reply.Failed(Failure why)
-            && why.reason() == Failure.Reason.TRANSACTION_ABORTED,
-        reply::toString);
-    assertNull(cluster.read("other", "k"));
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertEquals("v", cluster.read("home", "k"));
+    assertEquals("v", cluster.read("other", "k"));
   }
 
   /// Transfers the leadership and replaces the table before the client can retry.
