@@ -6,6 +6,7 @@ import dev.gamut.model.StrategyKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -15,13 +16,14 @@ final class WorkloadTest {
   @ParameterizedTest
   @EnumSource
   void anyTwoAreDrawnTogetherBySomeSeedsAndApartByOthers(StrategyKind strategy) {
+    List<Set<Workload>> draws =
+        LongStream.range(0, SEEDS).mapToObj(seed -> Workload.drawnBy(seed, strategy)).toList();
     List<String> missing = new ArrayList<>();
     for (Workload one : Workload.values()) {
       for (Workload other : Workload.values()) {
         boolean isTogether = false;
         boolean isApart = one == other;
-        for (long seed = 0; seed < SEEDS && !(isTogether && isApart); seed++) {
-          Set<Workload> drawn = Workload.drawnBy(seed, strategy);
+        for (Set<Workload> drawn : draws) {
           isTogether |= drawn.contains(one) && drawn.contains(other);
           isApart |= drawn.contains(one) && !drawn.contains(other);
         }
