@@ -246,8 +246,8 @@ public sealed interface TransactionRequest {
   /// Does the steps that are prepared, or forgets them, and unlocks their keys.
   record Finish(TransactionId transaction, boolean isCommitted) implements TransactionRequest {}
 
-  /// Undoes the [Prepare] of an attempt that will never propose a [Decide], so that a retry can
-  /// prepare again. Has no effect if another attempt may rely on it. Requires cluster version 1.
+  /// Undoes the [Prepare] of an attempt that can no longer commit, so that a retry can prepare
+  /// again. Has no effect if another attempt may rely on it. Requires cluster version 1.
   record Release(TransactionId transaction, long attempt) implements TransactionRequest {}
 
   /// Ends transactions in a partition whose table was dropped: whatever is decided was decided

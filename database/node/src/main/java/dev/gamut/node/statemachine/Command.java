@@ -27,7 +27,7 @@ import dev.gamut.wire.TransactionRequest;
 /// | 7 | the start of a conversion whose copy records the table's identity |
 /// | 8 | as 6, of a prepare whose outcome is stored without a timestamp |
 /// | 9 | as 6 and 7, of a catalog change, when all nodes accept pending replicas |
-/// | 10 | as 6, of a finish whose TTLs count from the prepare |
+/// | 10 | as 6, of a finish whose TTLs count from the prepare, or a restartable decision |
 /// | 11 | the point at which every replica opens a view for a snapshot |
 ///
 /// In format 6 a repeated change is known whatever its table has become since, and a transaction is
@@ -54,7 +54,7 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
   /// See [dev.gamut.model.PendingReplicas].
   public static final int FORMAT_PENDING_REPLICAS = 9;
 
-  private static final int FORMAT_TTL_FROM_PREPARE = 10;
+  private static final int FORMAT_REVISED_STEP = 10;
   private static final int FORMAT_VIEW = 11;
 
   /// The last format that this release knows.
@@ -99,17 +99,26 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
     return format == FORMAT_UNTIMED_PREPARE;
   }
 
-  /// Returns this command in format 10 if it finishes a transaction.
-  public Command countingTtlFromPrepare() {
-    return operation instanceof Operation.OfTransaction(TransactionRequest.Finish _)
-        ? new Command(epoch, id, operation, FORMAT_TTL_FROM_PREPARE)
+  /// Returns this command in format 10 if it decides or finishes a two-phase commit.
+  public Command asRevisedStep() {
+    return operation instanceof Operation.OfTransaction(var step)
+            && (step instanceof TransactionRequest.Finish
+                || (step instanceof TransactionRequest.Decide decide && !decide.others().isEmpty()))
+        ? new Command(epoch, id, operation, FORMAT_REVISED_STEP)
         : this;
+  }
+
+  /// Returns whether a cutover or a drop rejects this step without aborting its transaction.
+  boolean isRestartable() {
+    return operation instanceof Operation.OfTransaction(var step)
+        && ((step instanceof TransactionRequest.Prepare prepare && prepare.attempt() != 0)
+            || (step instanceof TransactionRequest.Decide && format == FORMAT_REVISED_STEP));
   }
 
   /// Returns whether the expiring values that an entry writes have the time of their prepare. A
   /// fault can delay a finish until long after the transaction was acknowledged.
   static boolean countsTtlFromPrepare(LogEntry entry) {
-    return entry.payload().get(0) == FORMAT_TTL_FROM_PREPARE;
+    return entry.payload().get(0) == FORMAT_REVISED_STEP;
   }
 
   /// Returns whether replicas open a view after an entry, without decoding it.

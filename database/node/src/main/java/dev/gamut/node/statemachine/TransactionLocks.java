@@ -32,6 +32,11 @@ public final class TransactionLocks {
       Result.Refused.forNow(
           Result.Reason.OVERLOADED, "a transaction has locked the key for a moment");
 
+  /// The result of a step of two-phase commit that meets the lock of a cutover. Nothing is stored.
+  public static final Result.Refused IN_CUTOVER =
+      Result.Refused.forNow(
+          Result.Reason.RECOVERING, "the table is locked for the cutover of an online migration");
+
   /// A reader that is let through now looks at the clock later, when the store has answered.
   private static final long READ_MILLIS_MAX = 10_000;
 

@@ -158,6 +158,10 @@ public final class Transactions {
     if (!(command.operation() instanceof Operation.OfTransaction(TransactionRequest request))) {
       throw Invariant.unreachable("nothing of a transaction: " + command);
     }
+    if ((isClosed || locks.isAllLocked()) && command.isRestartable()) {
+      done.result(isClosed ? Result.Refused.ALTERED : TransactionLocks.IN_CUTOVER);
+      return;
+    }
     switch (request) {
       case TransactionRequest.Close _ -> {
         // The record implies both, whatever the format of this command. Otherwise noteFormat would

@@ -48,7 +48,7 @@ final class CommandFormatTest {
     Operation finish =
         new Operation.OfTransaction(
             new TransactionRequest.Finish(new TransactionId(300, 5, 9), true));
-    Command command = new Command(2, OperationId.NONE, finish).countingTtlFromPrepare();
+    Command command = new Command(2, OperationId.NONE, finish).asRevisedStep();
     assertEquals(sample, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(sample))));
   }

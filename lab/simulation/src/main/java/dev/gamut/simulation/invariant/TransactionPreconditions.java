@@ -5,6 +5,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.TransactionId;
@@ -78,7 +79,9 @@ final class TransactionPreconditions {
         }
       }
       case TransactionRequest.Decide decide -> {
-        decided(step, branch);
+        if (!TransactionLocks.IN_CUTOVER.equals(step.result())) {
+          decided(step, branch);
+        }
         if (step.tookEffect()) {
           commit(step, branch, decide.others());
         }

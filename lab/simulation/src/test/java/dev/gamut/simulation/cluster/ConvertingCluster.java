@@ -47,7 +47,7 @@ class ConvertingCluster {
   static final long SECOND = 1_000_000_000L;
   static final long TIMEOUT_NANOS = 10 * SECOND;
 
-  final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
+  final SimulatedWorld world;
   final SimulatedCluster cluster;
   final ProgramClient client;
   final ProgramClient copier;
@@ -56,7 +56,12 @@ class ConvertingCluster {
   BiFunction<Call, Reply, Reply> workerReplies = (_, reply) -> reply;
 
   ConvertingCluster(int nodes) {
+    this(nodes, 1, FaultMix.quiet());
+  }
+
+  ConvertingCluster(int nodes, long seed, FaultMix mix) {
     this(
+        new SimulatedWorld(seed, mix),
         new RunParameters(
             nodes,
             1,
@@ -74,6 +79,11 @@ class ConvertingCluster {
   }
 
   ConvertingCluster(RunParameters shape) {
+    this(new SimulatedWorld(1, FaultMix.quiet()), shape);
+  }
+
+  private ConvertingCluster(SimulatedWorld world, RunParameters shape) {
+    this.world = world;
     cluster = new SimulatedCluster(world, shape, (_, _, _) -> {});
     cluster.start();
     client = new ProgramClient(world, "client", ClientConfig.of(cluster.addresses()), _ -> {});

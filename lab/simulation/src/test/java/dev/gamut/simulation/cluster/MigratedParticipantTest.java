@@ -3,7 +3,6 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.client.core.AttemptAge;
@@ -89,7 +88,6 @@ final class MigratedParticipantTest {
     }
   }
 
-  /// A transaction can conflict with the locks of the cutover.
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void duringTheCutover(int tableCount) {
@@ -101,8 +99,8 @@ final class MigratedParticipantTest {
       while (cluster.table(migrated).id().equals(before.id())) {
         Reply reply =
             writer.await(named(increment(TABLES.subList(0, tableCount)), AttemptAge.first(0)));
-        assertFalse(reply instanceof Reply.Failed, reply::toString);
-        count += isCommitted(reply) ? 1 : 0;
+        assertTrue(isCommitted(reply), reply::toString);
+        count++;
       }
       assertEquals(Integer.toString(count), cluster.read(migrated, "n"));
     }

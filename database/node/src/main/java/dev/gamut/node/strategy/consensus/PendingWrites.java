@@ -176,9 +176,7 @@ final class PendingWrites {
     if (command.operation() instanceof CatalogChange) {
       return command.trackingPending();
     }
-    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        ? command.countingTtlFromPrepare()
-        : command;
+    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? command.asRevisedStep() : command;
   }
 
   private Stream<NodeCall> unapplied() {

@@ -16,10 +16,11 @@ import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt to commit a transaction, which either proposes the commit or releases its prepares,
-/// but never both.
+/// One attempt to commit a transaction, which releases its prepares only if it cannot commit: it
+/// has proposed no decision, or the log has applied the decision without effect.
 ///
 /// A commit that a leader proposes without a majority stays in doubt, and keeps the participants
 /// locked, until the majority returns. The leader therefore confirms its leadership while they
@@ -36,6 +37,11 @@ final class CommitAttempt {
   private final long number;
 
   private final Set<PartitionId> participants = new TreeSet<>();
+
+  /// The participants that may have reserved or locked keys for this attempt.
+  private final Set<PartitionId> holders = new TreeSet<>();
+
+  private Runnable onReleased = () -> {};
   private @Nullable Runnable proposal;
   private boolean isConfirmed;
   private boolean isReleased;
@@ -54,8 +60,34 @@ final class CommitAttempt {
       home.confirmLeadership.accept(this::confirmed);
     }
     participants.add(participant);
+    holders.add(participant);
     return new TransactionRequest.Prepare(
         home.partition(), id.request(), steps, fingerprints, number);
+  }
+
+  TransactionRequest.AwaitTurn awaitTurn(PartitionId participant, List<Step> steps) {
+    holders.add(participant);
+    return TransactionRequest.AwaitTurn.of(id.request(), steps);
+  }
+
+  /// Returns whether a restart would leave no locks, except in partitions that are gone.
+  boolean canRestart(Predicate<PartitionId> isGone) {
+    return number != 0 || holders.stream().allMatch(isGone);
+  }
+
+  /// Releases the participants of an attempt that cannot commit, and waits for them for a limited
+  /// time: after a cutover, the retry has another ID and would conflict with these locks.
+  ///
+  /// @param done may run more than once
+  void restart(Runnable done) {
+    if (number == 0 || holders.isEmpty()) {
+      done.run();
+    } else {
+      onReleased = done;
+      home.host.loop().schedule(home.host.monotonicNanos() + home.log.answerNanos(), done);
+    }
+    proposal = null;
+    release();
   }
 
   private void confirmed() {
@@ -81,7 +113,7 @@ final class CommitAttempt {
   void release() {
     if (!isReleased && !mayCommit()) {
       isReleased = true;
-      participants.forEach(this::releaseIfEnded);
+      List.copyOf(holders).forEach(this::releaseIfEnded);
     }
   }
 
@@ -103,7 +135,9 @@ final class CommitAttempt {
               result instanceof Result.Missing
                   || result.equals(OtherPartitions.DROPPED)
                   || result.equals(Refusals.REPLACED);
-          if (!isDone && retries > 0) {
+          if (isDone && holders.remove(participant) && holders.isEmpty()) {
+            onReleased.run();
+          } else if (!isDone && retries > 0) {
             long next = home.host.monotonicNanos() + RETRY_NANOS.get();
             home.host.loop().schedule(next, () -> send(participant, retries - 1));
           }

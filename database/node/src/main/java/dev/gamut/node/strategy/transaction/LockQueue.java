@@ -246,6 +246,10 @@ public final class LockQueue {
   }
 
   private boolean isOvertaken(TransactionId id, List<KeyUse> keys) {
+    if (locks != null && locks.isAllLocked()) {
+      // A cutover changes no item.
+      return false;
+    }
     List<KeyUse> read =
         keys.stream()
             .filter(KeyUse::isRead)
@@ -289,6 +293,14 @@ public final class LockQueue {
       left.answer.accept(COLLISION);
     }
     proceed();
+  }
+
+  /// Ends the reservation of a released attempt. A turn that still waits may be that of a retry.
+  void release(TransactionId id) {
+    Turn turn = turns.get(id);
+    if (turn != null && turn.isHeld) {
+      leave(id);
+    }
   }
 
   /// Lets go on who is no longer kept waiting.

@@ -1,13 +1,15 @@
 package dev.gamut.node.strategy.transaction;
 
-import static dev.gamut.node.strategy.transaction.TransactionResults.IN_CUTOVER;
+import static dev.gamut.node.statemachine.TransactionLocks.IN_CUTOVER;
 import static dev.gamut.node.strategy.transaction.TransactionResults.TOO_MANY;
 import static dev.gamut.node.strategy.transaction.TransactionResults.TOO_MANY_UNFINISHED;
 import static dev.gamut.node.strategy.transaction.TransactionResults.UNDECIDED;
 import static dev.gamut.node.strategy.transaction.TransactionResults.isCommitted;
+import static dev.gamut.node.strategy.transaction.TransactionResults.isDecidedInOtherFormat;
 import static dev.gamut.node.strategy.transaction.TransactionResults.isFinal;
 import static dev.gamut.node.strategy.transaction.TransactionResults.isReused;
 import static dev.gamut.node.strategy.transaction.TransactionResults.rejected;
+import static dev.gamut.node.strategy.transaction.TransactionResults.restartAfter;
 import static dev.gamut.node.strategy.transaction.TransactionResults.unprepared;
 import static java.time.Duration.ofMillis;
 
@@ -41,7 +43,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction over several partitions at the leader of its home, from its request to its
@@ -85,8 +87,8 @@ final class PendingTransaction {
   /// applied that shows nothing of before.
   private SessionMark locked = SessionMark.NONE;
 
-  /// The participants that may have reserved or locked keys for this attempt.
-  private final Set<PartitionId> holders = new TreeSet<>();
+  /// Why the client must send the transaction again, unless another participant aborts it.
+  private Result.@Nullable Refused restartReason;
 
   private boolean isOutdated;
   private boolean isAwaitingTurns;
@@ -145,7 +147,7 @@ final class PendingTransaction {
     if (isContended || !located.inCutover().isEmpty()) {
       untilNanos = halfOfTheTimeLeft();
       isAwaitingTurns = true;
-      hasMetCutover = home.state.locks().isAllLocked();
+      hasMetCutover = !located.inCutover().isEmpty() || home.state.locks().isAllLocked();
       awaitTurns(List.copyOf(isContended ? parts.keySet() : located.inCutover()));
     } else {
       prepareAll();
@@ -179,21 +181,23 @@ final class PendingTransaction {
       home.queue.await(id, LockQueue.keys(steps), untilNanos, result -> tookTurn(left, result));
       home.schedule();
     } else {
-      holders.add(next);
       home.others.ask(
           next,
           operation(),
-          TransactionRequest.AwaitTurn.of(id.request(), steps),
+          attempt.awaitTurn(next, steps),
           untilNanos - now,
           result -> tookTurn(left, result));
     }
   }
 
   private void tookTurn(List<PartitionId> left, Result result) {
-    if (!isAwaitingTurns || restartsAfterMigration(left.getFirst(), result)) {
+    if (!isAwaitingTurns) {
       return;
     }
-    if (result.equals(LockQueue.COLLISION)) {
+    Result.Refused reason = restartAfter(result);
+    if (reason != null && mayRestart(left.getFirst())) {
+      restart(reason);
+    } else if (result.equals(LockQueue.COLLISION)) {
       noteConflict();
       stopWaiting(Outcome.Aborted.COLLISION);
     } else if (result.equals(LockQueue.FREE) || result.equals(LockQueue.FREED)) {
@@ -215,20 +219,23 @@ final class PendingTransaction {
     }
   }
 
-  /// Rejects this attempt without storing an abort if a participant's table has just been replaced,
-  /// so that a retry can commit. Keys that it holds in any other table require the abort.
-  private boolean restartsAfterMigration(PartitionId partition, Result result) {
-    boolean isGone = result.equals(Refusals.REPLACED) || result.equals(OtherPartitions.DROPPED);
-    if (!isGone
-        || isOutdated
-        || tableOf(partition).equals(home.table())
-        || !holders.stream().map(this::tableOf).allMatch(tableOf(partition)::equals)
-        || home.state.retries().hasFingerprint(operation(), id.request())) {
-      return false;
-    }
-    abandon(Result.Refused.ALTERED);
+  private boolean mayRestart(PartitionId gone) {
+    return !isOutdated
+        && !hasOutcome()
+        && attempt.canRestart(holder -> tableOf(holder).equals(tableOf(gone)));
+  }
+
+  private boolean hasOutcome() {
+    return Stream.concat(Stream.of(id.request()), fingerprints.stream())
+        .anyMatch(each -> home.state.retries().hasFingerprint(operation(), each));
+  }
+
+  /// Rejects this attempt without storing an abort, so that a retry with its ID can commit.
+  private void restart(Result.Refused why) {
+    isAwaitingTurns = false;
+    decision = null;
     home.queue.leave(id);
-    return true;
+    attempt.restart(() -> end(why, null));
   }
 
   private TableId tableOf(PartitionId partition) {
@@ -237,11 +244,8 @@ final class PendingTransaction {
 
   /// Stores no abort because of a cutover, so that a retry can commit if the cutover fails.
   private void stopWaiting(Outcome.Aborted why) {
-    if ((hasMetCutover || home.state.locks().isAllLocked())
-        && !home.state.retries().hasFingerprint(operation(), id.request())) {
-      isAwaitingTurns = false;
-      home.queue.leave(id);
-      end(IN_CUTOVER, null);
+    if ((hasMetCutover || home.state.locks().isAllLocked()) && !hasOutcome()) {
+      restart(IN_CUTOVER);
     } else {
       abort(why);
     }
@@ -260,8 +264,6 @@ final class PendingTransaction {
                 halfOfTheTimeLeft(),
                 first.deadlineNanos() - home.host.withRoundTrips(DECISION_NANOS, 4)));
     awaited.addAll(parts.keySet());
-    holders.addAll(parts.keySet());
-    holders.remove(home.partition());
     // One that is led here may answer much later: once all replicas have what a table wants so.
     timeUp = home.host.loop().schedule(untilNanos, this::timeIsUp);
     parts.forEach(
@@ -293,7 +295,11 @@ final class PendingTransaction {
 
   private void prepared(PartitionId partition, TransactionRequest.Prepare request, Result result) {
     attempt.releaseIfEnded(partition);
-    if (awaited.contains(partition) && restartsAfterMigration(partition, result)) {
+    Result.Refused reason = restartAfter(result);
+    if (reason != null) {
+      restartReason = reason;
+      note(partition, result);
+      answered(partition, mayRestart(partition) ? null : missing(partition));
       return;
     }
     switch (result) {
@@ -308,10 +314,6 @@ final class PendingTransaction {
           answered(partition, unprepared(cause));
       case Result.Refused refused when isFinal(refused) ->
           answered(partition, isReused(refused) ? Outcome.Aborted.REUSED : rejected(refused));
-      case Result.Refused refused when refused.equals(Refusals.REPLACED) -> {
-        note(partition, refused);
-        answered(partition, missing(partition));
-      }
       case Result.Refused refused when refused.equals(RedisLocks.LOCKED) && yieldsTo(partition) ->
           answered(partition, Outcome.Aborted.COLLISION);
       default -> {
@@ -341,7 +343,7 @@ final class PendingTransaction {
         partition, parts.getOrDefault(partition, List.of()), troubles.get(partition));
   }
 
-  /// @param why the participant is not prepared; null if it is
+  /// @param why the participant aborts the transaction; null if it does not
   private void answered(PartitionId partition, Outcome.@Nullable Aborted why) {
     if (!awaited.remove(partition)) {
       return;
@@ -358,10 +360,12 @@ final class PendingTransaction {
       if (timeUp != null) {
         timeUp.cancel();
       }
-      if (fault == null) {
-        attempt.commit(this::decide);
-      } else {
+      if (fault != null) {
         abort(fault);
+      } else if (restartReason != null) {
+        restart(restartReason);
+      } else {
+        attempt.commit(this::decide);
       }
     }
   }
@@ -389,7 +393,10 @@ final class PendingTransaction {
 
   private void decided(Result result, @Nullable Receipt receipt) {
     home.hold.decided(parts.keySet());
-    if (result instanceof Result.Refused refused && !isReused(result)) {
+    Result.Refused reason = restartAfter(result);
+    if (reason != null && attempt.canRestart(_ -> false)) {
+      restart(reason);
+    } else if (result instanceof Result.Refused refused && !isReused(result)) {
       abort(Outcome.Aborted.unavailable(-1, refused.message()));
     } else if (TOO_MANY.equals(result)) {
       // That is not remembered: asked for again later, it could be committed without those who
@@ -428,16 +435,6 @@ final class PendingTransaction {
     return new TransactionRequest.Abort(id.request(), why, fingerprints);
   }
 
-  /// Whether the stored outcome belongs to this transaction, under its checksum in the other
-  /// command format. A new leader can receive a retry before it has applied the earlier decision.
-  private boolean isDecidedInOtherFormat() {
-    return first.request().operation()
-            instanceof Operation.OfTransaction(TransactionRequest.Commit commit)
-        && IntStream.of(commit.checksum(), commit.asAsked().checksum())
-            .filter(checksum -> checksum != id.request())
-            .anyMatch(checksum -> home.state.retries().hasFingerprint(operation(), checksum));
-  }
-
   private void settled(Result result, @Nullable Receipt receipt) {
     end(forCallers(result), receipt);
     boolean isOpen =
@@ -454,7 +451,7 @@ final class PendingTransaction {
 
   /// Replaces a result that is not the last word on the operation id with one that causes a retry.
   private Result forCallers(Result result) {
-    if (isReused(result) && isDecidedInOtherFormat()) {
+    if (isReused(result) && isDecidedInOtherFormat(first.request(), id, home.state.retries())) {
       // The next retry adopts the id of the stored outcome, and receives that outcome.
       return TransactionCoordinator.LEADER_CHANGED;
     }

@@ -11,9 +11,9 @@ import dev.gamut.base.Version;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.CommitRecord;
 import dev.gamut.node.statemachine.Prepared;
+import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OtherPartitions;
@@ -166,7 +166,10 @@ public final class TransactionCoordinator {
       case TransactionRequest.Prepare prepare -> prepare(call, prepare);
       case TransactionRequest.Finish(TransactionId id, boolean isCommitted) ->
           finish(call, id, isCommitted);
-      case TransactionRequest.Release _ -> log.end(call);
+      case TransactionRequest.Release release -> {
+        log.end(call);
+        queue.release(release.transaction());
+      }
       case TransactionRequest.Abort abort ->
           resolve(call, TransactionId.of(operation, abort.request()));
       case TransactionRequest.Close _ when state.isClosed() -> call.answer(closed(), null);
@@ -217,7 +220,8 @@ public final class TransactionCoordinator {
     TransactionId id = TransactionId.of(call.request().envelope().operation(), prepare.request());
     List<KeyUse> keys = LockQueue.keys(prepare.steps());
     if (queue.isBusy(id, keys)) {
-      call.answer(LockQueue.COLLISION, null);
+      boolean restarts = prepare.attempt() != 0 && state.locks().isAllLocked();
+      call.answer(restarts ? TransactionLocks.IN_CUTOVER : LockQueue.COLLISION, null);
       return;
     }
     queue.locking(id, keys);
@@ -322,10 +326,6 @@ public final class TransactionCoordinator {
 
   PartitionId partition() {
     return descriptor.id();
-  }
-
-  TableId table() {
-    return descriptor.table();
   }
 
   /// Returns true only for the first attempt that addresses a replaced table. Clients up to 0.5.0,

@@ -3,10 +3,18 @@ package dev.gamut.node.strategy.transaction;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Outcome;
+import dev.gamut.node.statemachine.RetryMatcher;
+import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.strategy.replica.OtherPartitions;
+import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
+import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Interprets the results that a coordinator receives from its participants and its log.
@@ -20,10 +28,6 @@ final class TransactionResults {
   static final Result.Refused UNDECIDED =
       Result.Refused.forNow(
           Result.Reason.NOT_LEADER, "the transaction's coordinator could not log a decision");
-
-  static final Result.Refused IN_CUTOVER =
-      Result.Refused.forNow(
-          Result.Reason.RECOVERING, "the table is locked for the cutover of an online migration");
 
   private TransactionResults() {}
 
@@ -44,6 +48,28 @@ final class TransactionResults {
         : new Outcome.Aborted(-1, why.message());
   }
 
+  /// Returns the response that makes a client send its transaction again, if a partition's table is
+  /// in a cutover, replaced or dropped; otherwise null.
+  static Result.@Nullable Refused restartAfter(Result result) {
+    if (result.equals(TransactionLocks.IN_CUTOVER)) {
+      return TransactionLocks.IN_CUTOVER;
+    }
+    boolean isGone =
+        result.equals(Refusals.REPLACED)
+            || result.equals(OtherPartitions.DROPPED)
+            || result.equals(Result.Refused.ALTERED);
+    return isGone ? Result.Refused.ALTERED : null;
+  }
+
+  /// Whether the stored outcome belongs to this transaction, under its checksum in the other
+  /// command format. A new leader can receive a retry before it has applied the earlier decision.
+  static boolean isDecidedInOtherFormat(Request request, TransactionId id, RetryMatcher retries) {
+    return request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)
+        && IntStream.of(commit.checksum(), commit.asAsked().checksum())
+            .filter(checksum -> checksum != id.request())
+            .anyMatch(checksum -> retries.hasFingerprint(request.envelope().operation(), checksum));
+  }
+
   static boolean isFinal(Result.Refused refused) {
     return !refused.reason().isRetryable() && refused.reason() != Result.Reason.TOO_LATE;
   }
@@ -61,6 +87,9 @@ final class TransactionResults {
   /// Returns the abort for a partition that was not ready in time, attributed to its first step.
   static Outcome.Aborted missing(
       PartitionId partition, List<Step> steps, Result.@Nullable Refused trouble) {
+    if (OtherPartitions.DROPPED.equals(trouble)) {
+      return Outcome.Aborted.DROPPED;
+    }
     return Outcome.Aborted.unavailable(
         steps.isEmpty() ? -1 : steps.getFirst().number(),
         // A redirect means that the request could not be forwarded to the leader.

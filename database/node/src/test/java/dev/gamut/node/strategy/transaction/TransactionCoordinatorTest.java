@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
@@ -20,7 +21,6 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.Receipt;
 import dev.gamut.model.TableId;
 import dev.gamut.model.Value;
 import dev.gamut.node.Requests;
@@ -30,6 +30,7 @@ import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.RetryMatcher;
 import dev.gamut.node.statemachine.TableStateMachine;
+import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.replica.LoggedCall;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -113,26 +114,6 @@ final class TransactionCoordinatorTest {
     }
   }
 
-  /// A call that hears where in the log its answer comes from, as those of single-leader tables do.
-  private record Caller(
-      Request request, long deadlineNanos, List<Long> places, List<Result> answers)
-      implements LoggedCall {
-    @Override
-    public void appended(long index, long term, HybridTime time) {
-      places.add(index);
-    }
-
-    @Override
-    public boolean isRepeated() {
-      return false;
-    }
-
-    @Override
-    public void answer(Result result, @Nullable Receipt receipt) {
-      answers.add(result);
-    }
-  }
-
   private static Step step(int number, TableId table) {
     return step(number, table, "a");
   }
@@ -154,11 +135,7 @@ final class TransactionCoordinatorTest {
   private Caller commit(long deadlineNanos, Step remote) {
     var commit = new TransactionRequest.Commit(List.of(step(0, HOME.table()), remote));
     earlierChecksum = commit.checksum();
-    Operation operation = new Operation.OfTransaction(commit);
-    Request request = Requests.to(HOME.id()).named(Requests.name(9, 2, 2)).asks(operation);
-    Caller caller = new Caller(request, deadlineNanos, new ArrayList<>(), new ArrayList<>());
-    coordinator.handle(caller, commit);
-    return caller;
+    return send(commit, deadlineNanos);
   }
 
   private static TransactionRequest requestOf(NodeCall call) {
@@ -274,9 +251,30 @@ final class TransactionCoordinatorTest {
         new TransactionRequest.TransactionId(0, 1, 0),
         LockQueue.keys(List.of(step(0, HOME.table()))));
     coordinator.queue.tableReplaced();
-    commit(loop.monotonicNanos() + 60_000_000_000L);
-    assertEquals(1, log.size());
-    assertEquals(Outcome.Aborted.unavailable(0, Refusals.REPLACED.message()), aborted());
+    assertEquals(List.of(Result.Refused.ALTERED), commit().answers());
+    assertEquals(List.of(), log);
+  }
+
+  @Test
+  void aRestartWaitsForItsReleasesForALimitedTime() {
+    whenPrepared = APPLIED;
+    Caller caller = commit();
+    whenPrepared = null;
+    log.removeLast().answer(TransactionLocks.IN_CUTOVER, null);
+    assertInstanceOf(TransactionRequest.Release.class, asked.getLast());
+    assertEquals(List.of(), caller.answers());
+    loop.pass(coordinator.log.answerNanos() + 1);
+    assertEquals(List.of(TransactionLocks.IN_CUTOVER), caller.answers());
+    assertEquals(List.of(), log);
+  }
+
+  @Test
+  void anAttemptFromBeforeTheUpgradeCannotRestart() {
+    host.clusterVersion = ClusterVersion.V0_5;
+    whenPrepared = APPLIED;
+    commit();
+    log.getLast().answer(TransactionLocks.IN_CUTOVER, null);
+    assertTrue(aborted().isUnavailable());
   }
 
   @Test
@@ -331,8 +329,7 @@ final class TransactionCoordinatorTest {
         Requests.to(HOME.id())
             .named(Requests.name(9, 3, 3))
             .asks(new Operation.OfTransaction(other));
-    coordinator.handle(
-        new Caller(request, Long.MAX_VALUE, new ArrayList<>(), new ArrayList<>()), other);
+    coordinator.handle(new Caller(request, Long.MAX_VALUE), other);
     assertInstanceOf(TransactionRequest.Prepare.class, asked.getLast());
   }
 
@@ -468,11 +465,13 @@ final class TransactionCoordinatorTest {
   }
 
   private Caller send(TransactionRequest step) {
-    Request request =
-        Requests.to(HOME.id())
-            .named(Requests.name(9, 2, 2))
-            .asks(new Operation.OfTransaction(step));
-    Caller caller = new Caller(request, Long.MAX_VALUE, new ArrayList<>(), new ArrayList<>());
+    return send(step, Long.MAX_VALUE);
+  }
+
+  private Caller send(TransactionRequest step, long deadlineNanos) {
+    Operation operation = new Operation.OfTransaction(step);
+    Request request = Requests.to(HOME.id()).named(Requests.name(9, 2, 2)).asks(operation);
+    Caller caller = new Caller(request, deadlineNanos);
     coordinator.handle(caller, step);
     return caller;
   }
