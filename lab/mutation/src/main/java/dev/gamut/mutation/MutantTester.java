@@ -8,9 +8,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// Repeats the reference runs that reach a mutant, fastest first, until one of them fails.
 final class MutantTester implements AutoCloseable {
+  static final int PROGRESS_SEEDS = 10;
   private static final int SLOWDOWN_MAX = 10;
 
   private final Class<?> main;
@@ -35,7 +37,8 @@ final class MutantTester implements AutoCloseable {
     this.worker = WorkerProcess.forMutants(main, directory);
   }
 
-  MutantResult test(Mutant mutant) throws IOException, InterruptedException {
+  MutantResult test(Mutant mutant, Consumer<String> progress)
+      throws IOException, InterruptedException {
     List<ReferenceRun> reaching = new ArrayList<>();
     for (ReferenceRun reference : references) {
       if (reference.reaches(mutant)) {
@@ -47,7 +50,12 @@ final class MutantTester implements AutoCloseable {
     }
     worker.define(mutant.className(), MutantGenerator.classFile(mutant));
     int changed = 0;
-    for (ReferenceRun reference : reaching) {
+    for (int done = 0; done < reaching.size(); done++) {
+      if (done > 0 && done % PROGRESS_SEEDS == 0) {
+        progress.accept(
+            Text.format("  %s: %d of %d seeds", mutant.location(), done, reaching.size()));
+      }
+      ReferenceRun reference = reaching.get(done);
       SeedResult result = repeat(reference);
       if (!result.passed()) {
         restore(mutant);

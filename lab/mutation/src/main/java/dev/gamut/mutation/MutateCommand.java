@@ -44,7 +44,6 @@ public final class MutateCommand implements Callable<Integer> {
   static final int INCOMPLETE = 4;
 
   private static final Duration WARM_UP = Duration.ofMinutes(1);
-  private static final int PROGRESS_SEEDS = 10;
 
   private enum Format {
     text,
@@ -206,7 +205,7 @@ public final class MutateCommand implements Callable<Integer> {
     List<ReferenceRun> runs = new ArrayList<>();
     try (WorkerProcess worker = WorkerProcess.forCoverage(WorkerMain.class, work)) {
       for (int done = 0; done < seeds; done++) {
-        if (done % PROGRESS_SEEDS == 0) {
+        if (done % MutantTester.PROGRESS_SEEDS == 0) {
           progress(Text.format("measuring coverage: %,d of %,d seeds", done, seeds));
         }
         ReferenceRun run = ReferenceRun.of(firstSeed + done, worker);
@@ -227,7 +226,7 @@ public final class MutateCommand implements Callable<Integer> {
     progress("saving results in " + sample.file());
     try (MutantTester tester = new MutantTester(WorkerMain.class, work, WARM_UP, references)) {
       for (int i = 0; i < drawn.size(); i++) {
-        MutantResult result = tester.test(drawn.get(i));
+        MutantResult result = tester.test(drawn.get(i), this::progress);
         sample.append(result.toLine());
         progress(Text.format("%d of %d: %s", tested + i + 1, mutants, result.text()));
       }

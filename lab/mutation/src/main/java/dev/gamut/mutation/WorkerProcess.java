@@ -36,12 +36,15 @@ final class WorkerProcess implements AutoCloseable {
   private final Process process;
   private final Path log;
 
-  private WorkerProcess(Class<?> main, Path directory, String agent) throws IOException {
+  private WorkerProcess(Class<?> main, Path directory, String agent, int compilerTier)
+      throws IOException {
     log = directory.resolve("worker.log");
     process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-javaagent:" + agent,
+                "-XX:TieredStopAtLevel=" + compilerTier,
+                "-XX:ReservedCodeCacheSize=240m",
                 "-Xmx3g",
                 "-Xmn200m",
                 "-XX:+UseSerialGC",
@@ -59,12 +62,12 @@ final class WorkerProcess implements AutoCloseable {
             .start();
   }
 
-  /// Starts a worker that supports [#coverage].
+  /// Starts a worker that supports [#coverage]. It runs too few seeds for the optimizing compiler.
   static WorkerProcess forCoverage(Class<?> main, Path directory) throws IOException {
     URI jar = URI.create(RT.class.getProtectionDomain().getCodeSource().getLocation().toString());
     String options =
         "=output=none,includes=dev.gamut.*,excludes=*.simulation.*:*.checker.*:*.contract.*";
-    return new WorkerProcess(main, directory, Path.of(jar) + options);
+    return new WorkerProcess(main, directory, Path.of(jar) + options, 1);
   }
 
   /// Starts a worker that supports [#define].
@@ -74,7 +77,7 @@ final class WorkerProcess implements AutoCloseable {
     new JarOutputStream(
             Files.newOutputStream(jar), new Manifest(new ByteArrayInputStream(manifest)))
         .close();
-    return new WorkerProcess(main, directory, jar.toString());
+    return new WorkerProcess(main, directory, jar.toString(), 4);
   }
 
   /// Runs a seed. A run that exceeds the limit or the heap fails, and terminates this worker.

@@ -59,13 +59,20 @@ final class MutationTest {
     try (var tester =
         new MutantTester(ToySimulator.class, directory, Duration.ofSeconds(2), runs)) {
       assertEquals(
-          new MutantResult(checked, Verdict.DETECTED, "seed 2: wrong sum"), tester.test(checked));
+          new MutantResult(checked, Verdict.DETECTED, "seed 2: wrong sum"),
+          tester.test(checked, _ -> {}));
       assertTrue(
-          tester.test(mutant("isDone.set", "removed call")).evidence().contains("timed out"));
-      assertEquals(Verdict.NOT_CHECKED, tester.test(mutant("seed + 6", "addition")).verdict());
-      assertEquals(Verdict.NOT_REACHED, tester.test(mutant("seed + 7", "addition")).verdict());
+          tester
+              .test(mutant("isDone.set", "removed call"), _ -> {})
+              .evidence()
+              .contains("timed out"));
       assertEquals(
-          Verdict.POSSIBLY_EQUIVALENT, tester.test(mutant("seed < 0", "boundary")).verdict());
+          Verdict.NOT_CHECKED, tester.test(mutant("seed + 6", "addition"), _ -> {}).verdict());
+      assertEquals(
+          Verdict.NOT_REACHED, tester.test(mutant("seed + 7", "addition"), _ -> {}).verdict());
+      assertEquals(
+          Verdict.POSSIBLY_EQUIVALENT,
+          tester.test(mutant("seed < 0", "boundary"), _ -> {}).verdict());
     }
   }
 

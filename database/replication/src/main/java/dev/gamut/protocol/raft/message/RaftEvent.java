@@ -24,7 +24,7 @@ public sealed interface RaftEvent {
   /// A linearizable read wants to know from which applied index on it may be served (Raft §6.4).
   /// One round of messages confirms every read that arrived before it began.
   ///
-  /// @param isUrgent whether its round begins at once, even if another is under way
+  /// @param isUrgent whether its round starts immediately, even if another is in progress
   record ReadRequested(long id, boolean isUrgent) implements RaftEvent {
     public ReadRequested(long id) {
       this(id, false);
