@@ -105,6 +105,7 @@
     <!-- The name of a jar on the module path. Each module sets it to its root package. -->
     <module.name>dev.gamut</module.name>
     <surefire.argLine/>
+    <surefire.pages/>
     <forkCount>2</forkCount>
     <!-- Most test classes end before the optimizing compiler has paid for itself: with it they take
          up to twice the processor time. Modules with long searches have it. -->
@@ -492,7 +493,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- This collector takes a tenth less processor time than the usual one. -->
-            <argLine>${surefire.compiler} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED  -Dsun.misc.unsafe.memory.access=allow</argLine>
+            <argLine>${surefire.compiler} -XX:ReservedCodeCacheSize=240m ${surefire.pages} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED  -Dsun.misc.unsafe.memory.access=allow</argLine>
             <!-- Two classes at a time, each alone in its JVM: what one plants or clogs there, no
                  other sees. In an order that is the same everywhere. -->
             <forkCount>${forkCount}</forkCount>
