@@ -1,6 +1,6 @@
 package dev.gamut.node.shard;
 
-import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
@@ -16,8 +16,9 @@ import java.util.function.Consumer;
 /// end, and whoever waits for it hears when it is durable.
 public final class ShardJournal {
   /// What waits for a journal that takes nothing; peers send again what is dropped beyond.
-  private static final Limit STUCK_BYTES_MAX =
-      new Limit("shard.stuck-journal-bytes", 16 << 20, 0, 2 << 10);
+  private static final long STUCK_BYTES_MAX = 16 << 20;
+
+  private static final RarePath STUCK = new RarePath("shard.stuck-journal");
 
   private final Appender appender;
   private final Clock clock;
@@ -45,8 +46,9 @@ public final class ShardJournal {
   }
 
   boolean isStuck() {
-    return appender.room() == DiskSpace.NONE
-        && STUCK_BYTES_MAX.isExceededBy(appender.pendingBytes());
+    DiskSpace room = appender.room();
+    return (room == DiskSpace.NONE && appender.pendingBytes() > STUCK_BYTES_MAX)
+        || (room != DiskSpace.OPEN && STUCK.isTaken());
   }
 
   public void onceDurable(Runnable task) {

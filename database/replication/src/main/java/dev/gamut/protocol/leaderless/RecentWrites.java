@@ -46,7 +46,7 @@ final class RecentWrites {
 
   /// The number of clients above which the expired ones leave [#overwritten].
   private static final Limit CALLER_COUNT_MAX =
-      new Limit("leaderless.forgotten-clients", 16_384, 1, 2);
+      new Limit("leaderless.forgotten-clients", 16_384, 0, 1);
 
   private static final int FOUND_COUNT_MAX = 1_000;
   private static final Limit REPLACED_COUNT_MAX = new Limit("leaderless.recent-markers", 256, 1, 3);

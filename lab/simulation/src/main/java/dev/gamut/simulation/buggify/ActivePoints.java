@@ -20,6 +20,7 @@ public final class ActivePoints implements Buggify.Controller {
   private static final double[] SHARES = {0, 0.1, 0.25, 0.25, 0.5};
 
   private static final double PREFERRED_SHARE = 0.7;
+  private static final double FIRST_PROBABILITY = 0.5;
   private static final double[] PATH_PROBABILITIES = {0.01, 0.05, 0.25};
 
   private final SeededRandom random;
@@ -33,6 +34,7 @@ public final class ActivePoints implements Buggify.Controller {
     final SeededRandom random;
     long value;
     double probability;
+    long calls;
     boolean hasFired;
 
     State(SeededRandom random) {
@@ -90,7 +92,11 @@ public final class ActivePoints implements Buggify.Controller {
   @Override
   public boolean takes(RarePath path) {
     State state = stateOf(path);
-    return isInjectingFaults.getAsBoolean() && state.random.chance(state.probability);
+    if (state.probability == 0 || !isInjectingFaults.getAsBoolean()) {
+      return false;
+    }
+    // A run may reach a path only once or twice, so the first calls are more likely to take it.
+    return state.random.chance(Math.max(state.probability, FIRST_PROBABILITY / ++state.calls));
   }
 
   @Override
@@ -109,7 +115,9 @@ public final class ActivePoints implements Buggify.Controller {
 
   private State draw(Point point) {
     State state = new State(random.purpose(point.name()));
-    boolean isPreferred = preferred.stream().anyMatch(point.name()::startsWith);
+    boolean isPreferred =
+        ScarcePoints.NAMES.contains(point.name())
+            || preferred.stream().anyMatch(point.name()::startsWith);
     boolean isSelected = state.random.fraction() < (isPreferred ? PREFERRED_SHARE : share);
     boolean isActive =
         prefixes.isEmpty() ? isSelected : prefixes.stream().anyMatch(point.name()::startsWith);

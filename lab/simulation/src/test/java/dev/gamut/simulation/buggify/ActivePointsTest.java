@@ -43,6 +43,11 @@ final class ActivePointsTest {
   }
 
   @Test
+  void everyScarcePointExists() {
+    ScarcePoints.NAMES.forEach(name -> assertTrue(DeclaredPoints.names().contains(name), name));
+  }
+
+  @Test
   void pathsAreTakenOnlyWhileFaultsAreInjected() {
     assertTrue(active(1, "test.").during(this::isEverTaken));
     assertFalse(new ActivePoints(1, List.of("test."), () -> false).during(this::isEverTaken));

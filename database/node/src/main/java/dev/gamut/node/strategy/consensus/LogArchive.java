@@ -18,8 +18,7 @@ import java.util.function.Consumer;
 /// The archive is not durable state: its bounds exist only in memory, and a restart discards it.
 final class LogArchive {
   /// The size that an archive may always reach.
-  private static final Limit BYTES_ALLOWED =
-      new Limit("consensus.archive-bytes", 1L << 30, 1, 4_000);
+  private static final Limit BYTES_ALLOWED = new Limit("consensus.archive-bytes", 1L << 30, 0, 500);
 
   /// Beyond that, it may grow to this multiple of the partition's size. A follower that needs more
   /// is slower than the writes, and would never catch up.

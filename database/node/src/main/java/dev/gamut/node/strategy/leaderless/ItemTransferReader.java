@@ -30,7 +30,7 @@ final class ItemTransferReader {
   private static final int KEYS_MAX = 512;
 
   /// The pages that are read for one response, however few of their items it contains.
-  private static final Limit PAGES_MAX = new Limit("leaderless.window-pages", 32, 2, 4);
+  private static final Limit PAGES_MAX = new Limit("leaderless.window-pages", 32, 1, 2);
 
   private static final RarePath REREAD = new RarePath("leaderless.item-reread");
 

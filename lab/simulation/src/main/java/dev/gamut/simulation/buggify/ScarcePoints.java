@@ -1,0 +1,54 @@
+package dev.gamut.simulation.buggify;
+
+import java.util.Set;
+
+/// The points that few runs reach. Most seeds activate them, so that every campaign fires them.
+final class ScarcePoints {
+  static final Set<String> NAMES =
+      Set.of(
+          "catalog.close-retried",
+          "catalog.cutover-step-retried",
+          "catalog.short-sequence-report",
+          "connection.deferred-queue-full",
+          "consensus.archive-bytes",
+          "consensus.snapshot-failed",
+          "consensus.snapshot-idle-rounds",
+          "consensus.transfer-lag",
+          "jobs.backfill-handover",
+          "jobs.change-pages",
+          "jobs.copy-restart",
+          "jobs.cutover-abort",
+          "jobs.index-cleared-rows",
+          "jobs.index-rebuild",
+          "jobs.left-over-rows",
+          "jobs.lost-lease",
+          "jobs.parallel-partitions",
+          "jobs.short-entry",
+          "leaderless.blocked-move",
+          "leaderless.check-throttled-looks",
+          "leaderless.check-unthrottled-keys",
+          "leaderless.conflict-page-count",
+          "leaderless.conflict-page-timeout",
+          "leaderless.duplicate-checks",
+          "leaderless.duplicate-rounds",
+          "leaderless.forgotten-clients",
+          "leaderless.peer-scan-timeout",
+          "leaderless.retry-promises",
+          "leaderless.scan-changes",
+          "leaderless.sync-interruption",
+          "leaderless.sync-suspension",
+          "leaderless.sync-unfiltered",
+          "leaderless.window-pages",
+          "marker.sealed-bytes",
+          "paxos.finishing-keys",
+          "raft.chunks-resent",
+          "replica.oversized-changed-item",
+          "replica.short-key-list-page",
+          "replica.short-query-page",
+          "shard.snapshot-slots",
+          "shard.stuck-journal",
+          "state.conflicts-examined",
+          "state.recent-reports");
+
+  private ScarcePoints() {}
+}
