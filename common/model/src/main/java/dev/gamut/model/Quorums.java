@@ -2,7 +2,6 @@ package dev.gamut.model;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
 
@@ -124,8 +123,7 @@ public record Quorums(
   /// in flight. This requires R + W > N and strict quorums, and never holds for a conditional-only
   /// table.
   public boolean isRegular(int readers, int replicaCount) {
-    boolean strict = !sloppy || Defect.CALL_SLOPPY_REGULAR.isPlanted();
-    return strict && !conditionalOnly && readers + write > replicaCount;
+    return !sloppy && !conditionalOnly && readers + write > replicaCount;
   }
 
   /// Returns the number of replicas that must respond to a regular read.

@@ -1,6 +1,5 @@
 package dev.gamut.resilience;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 
@@ -164,10 +163,8 @@ public final class CircuitBreaker {
 
   /// Closes it whatever was counted, because the callee is known to be well.
   public void close(long nowNanos) {
-    if (!Defect.KEEP_BREAKER_OPEN.isPlanted()) {
-      openings = 0;
-      become(State.CLOSED, nowNanos);
-    }
+    openings = 0;
+    become(State.CLOSED, nowNanos);
   }
 
   private void become(State next, long nowNanos) {

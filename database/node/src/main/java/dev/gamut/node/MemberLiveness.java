@@ -1,7 +1,6 @@
 package dev.gamut.node;
 
 import dev.gamut.base.Buggify.Limit;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
@@ -81,12 +80,10 @@ final class MemberLiveness {
     for (Member member : catalog.members()) {
       NodeId node = member.id();
       boolean isKnown = node.equals(self) || admission.supports(node, catalog.clusterVersion());
-      if (!isKnown || (isDown(node) && !Defect.MOVE_TO_SILENT.isPlanted())) {
+      if (!isKnown || isDown(node)) {
         silent.add(node);
       }
-      if (isDown(node)
-          && isSilentFor(node, AWAY_NANOS.get())
-          && !Defect.MOVE_TO_SILENT.isPlanted()) {
+      if (isDown(node) && isSilentFor(node, AWAY_NANOS.get())) {
         gone.add(node);
       }
     }

@@ -1,7 +1,6 @@
 package dev.gamut.node;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
@@ -217,8 +216,7 @@ final class ReplicaRegistry {
 
   private void beginIfAccepted(Catalog catalog, Table table, PartitionDescriptor partition) {
     StrategyKind kind = table.spec().strategy();
-    if (RecoveredReplicas.originOf(partition, kind, self) >= catalog.pending().fromOrigin(self)
-        && !Defect.START_PENDING_REPLICA.isPlanted()) {
+    if (RecoveredReplicas.originOf(partition, kind, self) >= catalog.pending().fromOrigin(self)) {
       pending.add(partition.id());
       return;
     }
@@ -310,9 +308,7 @@ final class ReplicaRegistry {
   /// newest catalog does not have it here.
   private boolean isGone(RegisteredReplica tenant) {
     long version = node.catalog().get().version();
-    if (!tenant.kind.ordersWrites()
-        || version == newestVersion
-        || Defect.DROP_WHILE_BEHIND.isPlanted()) {
+    if (!tenant.kind.ordersWrites() || version == newestVersion) {
       return true;
     }
     DefensiveBranch.REPLICA_DROP_AWAITS_CATALOG.taken();

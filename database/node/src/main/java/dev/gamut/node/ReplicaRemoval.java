@@ -3,7 +3,6 @@ package dev.gamut.node;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -137,7 +136,7 @@ final class ReplicaRemoval {
     if (probe != null) {
       probe.removed(descriptor.id(), next != null);
     }
-    if (mark != null && !Defect.FORGET_DEPARTURE.isPlanted()) {
+    if (mark != null) {
       shard.appender().state(descriptor.id(), mark);
     }
     shard.pressure().logBegins(descriptor.id(), Long.MAX_VALUE);

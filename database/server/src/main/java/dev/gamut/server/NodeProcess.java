@@ -1,6 +1,5 @@
 package dev.gamut.server;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.node.recovery.OlderCopyException;
 import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
@@ -231,7 +230,7 @@ final class NodeProcess {
     ServerNode running = node;
     HttpGateway forHttp = http;
     RedisGateway forRedis = redis;
-    if (running == null || forHttp == null || Defect.SKIP_GATEWAY_DRAIN.isPlanted()) {
+    if (running == null || forHttp == null) {
       return;
     }
     forHttp.beginShutdown();

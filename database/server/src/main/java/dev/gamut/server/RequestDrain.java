@@ -1,6 +1,5 @@
 package dev.gamut.server;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import java.io.IOException;
 import java.time.Duration;
@@ -39,7 +38,7 @@ public final class RequestDrain {
     for (long waited = 0; waited < REQUESTS_MAX.toNanos(); waited = System.nanoTime() - begun) {
       boolean awaitsClients = node.hasClients() && waited < clientsMax.toNanos();
       // In this order, because a request in flight can become a write at risk.
-      if (!awaitsClients && !node.hasRequestsInFlight() && !awaitsReplication(node)) {
+      if (!awaitsClients && !node.hasRequestsInFlight() && !node.hasWritesAtRisk()) {
         return;
       }
       LockSupport.parkNanos(POLL_NANOS);
@@ -51,9 +50,5 @@ public final class RequestDrain {
     if (node.hasWritesAtRisk()) {
       LOG.warn(LogLine.of("writes-unreplicated", "node", node.config().nodeId()));
     }
-  }
-
-  private static boolean awaitsReplication(ServerNode node) throws IOException {
-    return node.hasWritesAtRisk() && !Defect.STOP_BEFORE_REPLICATION.isPlanted();
   }
 }

@@ -1,13 +1,11 @@
 package dev.gamut.server;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.gamut.base.Defect;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
 import dev.gamut.client.WriteOptions;
@@ -40,27 +38,21 @@ final class AsyncWriteShutdownTest {
   private record Roles(int leader, int follower, int stopped) {}
 
   @Test
-  void theWriteIsReplicatedOnceThePartitionHeals() {
-    assertDetected(
-        Defect.STOP_BEFORE_REPLICATION,
-        "the acknowledged write",
-        3,
-        _ -> {
-          try (SeededNodes nodes = start()) {
-            Roles roles = writeOnIsolatedLeader(nodes);
-            Thread stopping = Thread.ofPlatform().start(() -> nodes.stop(roles.leader()));
-            stopping.join(PARTITION);
-            nodes.heal();
-            stopping.join();
+  void theWriteIsReplicatedOnceThePartitionHeals() throws Exception {
+    try (SeededNodes nodes = start()) {
+      Roles roles = writeOnIsolatedLeader(nodes);
+      Thread stopping = Thread.ofPlatform().start(() -> nodes.stop(roles.leader()));
+      stopping.join(PARTITION);
+      nodes.heal();
+      stopping.join();
 
-            nodes.start(roles.stopped(), Map.of());
-            nodes.awaitMode(roles.stopped(), "serving");
-            try (Gamut gamut = Gamut.connect(nodes.address(roles.follower()))) {
-              String stored = gamut.table("events").get("key").text().orElseThrow();
-              assertEquals("unreplicated", stored, "the acknowledged write");
-            }
-          }
-        });
+      nodes.start(roles.stopped(), Map.of());
+      nodes.awaitMode(roles.stopped(), "serving");
+      try (Gamut gamut = Gamut.connect(nodes.address(roles.follower()))) {
+        String stored = gamut.table("events").get("key").text().orElseThrow();
+        assertEquals("unreplicated", stored, "the acknowledged write");
+      }
+    }
   }
 
   /// The leader steps down before the wait ends, which must not hide the write.

@@ -1,6 +1,5 @@
 package dev.gamut.server;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +8,6 @@ import com.linecorp.armeria.client.BlockingWebClient;
 import com.linecorp.armeria.client.ClientFactory;
 import com.linecorp.armeria.client.UnprocessedRequestException;
 import com.linecorp.armeria.client.WebClient;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.client.Gamut;
@@ -78,7 +76,7 @@ final class GracefulShutdownTest {
   }
 
   @Test
-  void aRequestThatHasBegunIsAnsweredAfterThePortHasClosed() {
+  void aRequestThatHasBegunIsAnsweredAfterThePortHasClosed() throws Exception {
     String head =
         """
         PUT /v1/tables/t/items/k HTTP/1.1\r
@@ -87,28 +85,23 @@ final class GracefulShutdownTest {
         expect: 100-continue\r
         \r
         """;
-    assertDetected(
-        Defect.SKIP_GATEWAY_DRAIN,
-        "response to the request in flight",
-        () -> {
-          try (SeededNodes nodes = start(SINGLE);
-              Socket slow = send(nodes.httpPort(0), head)) {
-            assertEquals('H', slow.getInputStream().read());
-            Future<?> stopped = threads.submit(() -> nodes.stop(0));
-            nodes.await(() -> nodes.probe(0, "/livez").isEmpty());
-            String response;
-            try {
-              slow.getOutputStream().write("body".getBytes(StandardCharsets.UTF_8));
-              response = readAll(slow);
-            } catch (IOException e) {
-              response = e.toString();
-            }
-            stopped.get();
-            assertTrue(
-                response.contains("HTTP/1.1 20") && response.contains("connection: close"),
-                "response to the request in flight: " + response);
-          }
-        });
+    try (SeededNodes nodes = start(SINGLE);
+        Socket slow = send(nodes.httpPort(0), head)) {
+      assertEquals('H', slow.getInputStream().read());
+      Future<?> stopped = threads.submit(() -> nodes.stop(0));
+      nodes.await(() -> nodes.probe(0, "/livez").isEmpty());
+      String response;
+      try {
+        slow.getOutputStream().write("body".getBytes(StandardCharsets.UTF_8));
+        response = readAll(slow);
+      } catch (IOException e) {
+        response = e.toString();
+      }
+      stopped.get();
+      assertTrue(
+          response.contains("HTTP/1.1 20") && response.contains("connection: close"),
+          "response to the request in flight: " + response);
+    }
   }
 
   @Test

@@ -1,10 +1,8 @@
 package dev.gamut.server;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
@@ -129,17 +127,12 @@ final class RelayTest {
 
   @Test
   void aRelayedUserHasOnlyItsOwnPrivileges() {
-    assertDetected(
-        Defect.RELAY_AS_NODE,
-        "writes accepted from a reader",
-        () -> {
-          try (Gamut gamut = connect(anonymous, TOKEN)) {
-            Table orders = gamut.table("orders");
-            assertTrue(orders.get("absent").text().isEmpty());
-            long accepted = IntStream.range(0, 32).filter(i -> isAccepted(orders, "k" + i)).count();
-            assertEquals(0, accepted, "writes accepted from a reader");
-          }
-        });
+    try (Gamut gamut = connect(anonymous, TOKEN)) {
+      Table orders = gamut.table("orders");
+      assertTrue(orders.get("absent").text().isEmpty());
+      long accepted = IntStream.range(0, 32).filter(i -> isAccepted(orders, "k" + i)).count();
+      assertEquals(0, accepted, "writes accepted from a reader");
+    }
   }
 
   private static boolean isAccepted(Table table, String key) {

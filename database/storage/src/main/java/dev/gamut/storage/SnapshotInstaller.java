@@ -129,9 +129,7 @@ public final class SnapshotInstaller {
 
   private Batch deletion() {
     Batch deletion = new Batch();
-    if (!Defect.INSTALL_WITHOUT_WIPING.isPlanted()) {
-      ranges.forEach(range -> deletion.deleteRange(range.from(), range.to()));
-    }
+    ranges.forEach(range -> deletion.deleteRange(range.from(), range.to()));
     derived.delete(deletion);
     return deletion;
   }

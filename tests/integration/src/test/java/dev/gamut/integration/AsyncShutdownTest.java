@@ -1,10 +1,8 @@
 package dev.gamut.integration;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.client.EmbeddedCluster;
 import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
@@ -30,19 +28,13 @@ final class AsyncShutdownTest {
 
   @Test
   void aLeaderReplicatesItsWritesBeforeItStops() {
-    assertDetected(
-        Defect.STOP_BEFORE_REPLICATION,
-        "the acknowledged write",
-        5,
-        _ -> {
-          try (EmbeddedCluster cluster = start(EmbeddedConfig.inMemory())) {
-            Table events = createTable(cluster, "events");
-            int leader = leaderOf(events);
-            writeUnreplicated(cluster, events, leader);
-            cluster.stop(leader);
-            assertKept(events);
-          }
-        });
+    try (EmbeddedCluster cluster = start(EmbeddedConfig.inMemory())) {
+      Table events = createTable(cluster, "events");
+      int leader = leaderOf(events);
+      writeUnreplicated(cluster, events, leader);
+      cluster.stop(leader);
+      assertKept(events);
+    }
   }
 
   /// The last node to stop must not find that its followers are gone.

@@ -1,7 +1,6 @@
 package dev.gamut.client.core;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -188,9 +187,7 @@ public final class SessionMarks implements SessionView {
   public void saw(Receipt receipt) {
     HybridTime time = receipt.version().time();
     stamp = time.compareTo(stamp) > 0 ? time : stamp;
-    if (!receipt.seen().isEmpty() || !Defect.LEAVE_NO_MARK_OF_COPY.isPlanted()) {
-      visited(receipt.partition());
-    }
+    visited(receipt.partition());
     if (!receipt.seen().isEmpty()) {
       SessionMark mark = marks.getOrDefault(receipt.partition(), SessionMark.NONE);
       marks.putLast(receipt.partition(), mark.and(receipt.seen()));

@@ -1,13 +1,11 @@
 package dev.gamut.client.core;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
@@ -94,10 +92,6 @@ final class SessionMarksTest {
 
   @Test
   void theLatestPartitionIsKnownWithoutAMarkAndFromATokenThatIsCut() {
-    assertTokenNamesTheCopy();
-  }
-
-  private void assertTokenNamesTheCopy() {
     PartitionId ofCopy = new PartitionId(5_000);
     saw(ofCopy, SessionMark.NONE);
     for (int i = 1; i <= 1_000; i++) {
@@ -106,14 +100,6 @@ final class SessionMarksTest {
     SessionToken token = SessionToken.parse(session.token().text());
     assertTrue(token.isCut());
     assertEquals(ofCopy, new SessionMarks(token).latest(), "the newest partition that responded");
-  }
-
-  @Test
-  void forgettingTheCopyIsDetected() {
-    assertDetected(
-        Defect.LEAVE_NO_MARK_OF_COPY,
-        "the newest partition that responded",
-        () -> new SessionMarksTest().assertTokenNamesTheCopy());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.gamut.real.network;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.User;
@@ -94,7 +93,7 @@ final class CallerCheck {
       return new Finding.Refused(
           "only a node may relay a connection, but the certificate identifies " + relay);
     }
-    if (hello.role() == ConnectionRole.RELAYED_NODE || Defect.RELAY_AS_NODE.isPlanted()) {
+    if (hello.role() == ConnectionRole.RELAYED_NODE) {
       return new Finding.Known(Caller.NODE);
     }
     return new Finding.Known(

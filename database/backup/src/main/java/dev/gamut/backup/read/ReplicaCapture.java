@@ -2,7 +2,6 @@ package dev.gamut.backup.read;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
@@ -137,9 +136,7 @@ final class ReplicaCapture implements PartitionCapture {
   }
 
   private void enterPhase() {
-    if (phase == Phase.HANDOFF_NODES
-        && !start.isEmpty()
-        && !Defect.BACKUP_WITHOUT_HINTS.isPlanted()) {
+    if (phase == Phase.HANDOFF_NODES && !start.isEmpty()) {
       coverage.handoffNodes().forEach(node -> reading.put(node, Bytes.EMPTY));
     } else if (phase == Phase.REPLICAS) {
       partition
@@ -215,8 +212,7 @@ final class ReplicaCapture implements PartitionCapture {
   private void acceptItems(Reply reply) throws IOException {
     unread.addAll(
         reply instanceof Reply.MergedPage page ? page.unread() : partition.participants());
-    if (!(reply instanceof Reply.MergedPage merged)
-        || !(merged.isComplete() || Defect.ARCHIVE_PARTIAL_MERGE.isPlanted())) {
+    if (!(reply instanceof Reply.MergedPage merged) || !merged.isComplete()) {
       hasIncompleteMerge = true;
       ended.clear();
       keys.clear();

@@ -3,7 +3,6 @@ package dev.gamut.jobs.copy;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -179,9 +178,6 @@ final class CopyTurn implements Backfill.Target {
     }
     try {
       BuildProgress found = BuildProgress.of(noted);
-      if (Defect.FORGET_STARTED_PARTITIONS.isPlanted()) {
-        found = found.with(0, found.permille(), found.resume(), List.of());
-      }
       progress = found;
       checkpoint = found.position();
       if (found.permille() == WHOLE_PERMILLE) {

@@ -1,7 +1,6 @@
 package dev.gamut.jobs.copy;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
 import dev.gamut.jobs.turn.Turn;
@@ -36,9 +35,7 @@ final class OutcomeTransfer {
   }
 
   void add(PartitionId source, Bytes page) {
-    if (!Defect.FORGET_OUTCOMES_OF_ORIGINAL.isPlanted()) {
-      pages.computeIfAbsent(source, _ -> new LinkedHashSet<>()).add(page);
-    }
+    pages.computeIfAbsent(source, _ -> new LinkedHashSet<>()).add(page);
   }
 
   /// Sends the pages that were added since the last call.

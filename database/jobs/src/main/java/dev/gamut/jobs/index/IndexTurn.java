@@ -135,8 +135,7 @@ final class IndexTurn {
   }
 
   private Condition condition() {
-    long token = Defect.WRITE_INDEX_UNFENCED.isPlanted() ? 1 : turn.token();
-    return new Condition.Fenced(turn.lock(), token, new Condition.Always());
+    return new Condition.Fenced(turn.lock(), turn.token(), new Condition.Always());
   }
 
   Call put(Key row, Value value) {

@@ -1,6 +1,5 @@
 package dev.gamut.jobs.index;
 
-import dev.gamut.base.Defect;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
@@ -64,10 +63,7 @@ public final class IndexWorker {
         surroundings
             .client()
             .accept(
-                call instanceof Call.OfTable one && !Defect.WRITE_INDEX_BY_NAME.isPlanted()
-                    ? new TableBoundCall(of.id(), one)
-                    : call,
-                done);
+                call instanceof Call.OfTable one ? new TableBoundCall(of.id(), one) : call, done);
   }
 
   public void start() {

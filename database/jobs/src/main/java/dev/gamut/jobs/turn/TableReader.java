@@ -2,7 +2,6 @@ package dev.gamut.jobs.turn;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
@@ -131,14 +130,13 @@ public final class TableReader {
   /// Answers with a page of the items as the last write has left them: a replica that is behind
   /// could miss changes that were read already.
   public void page(int countMax, int sizeMax, @Nullable Bytes resume, Consumer<Reply.Page> done) {
-    Level level = Defect.INDEX_OLD_PAGE.isPlanted() ? Level.eventual() : Level.linearizable();
     Call scan =
         new Call.Scan(
             table.name(),
             new ScanRange.All(),
             new PageRequest(
                 resume == null ? FIRST_PAGE_ROWS.cap(countMax) : countMax, sizeMax, resume),
-            new ReadTerms(level, false, Turn.TIMEOUT_NANOS));
+            new ReadTerms(Level.linearizable(), false, Turn.TIMEOUT_NANOS));
     turn.ask(client, scan, turn.inPage(done));
   }
 

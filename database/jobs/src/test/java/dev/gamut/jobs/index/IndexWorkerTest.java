@@ -1,11 +1,9 @@
 package dev.gamut.jobs.index;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
@@ -68,13 +66,9 @@ final class IndexWorkerTest {
   /// Only then can the index table reject a late write of the former worker.
   @Test
   void aSuccessorWritesWithAHigherFencingToken() {
-    assertDetected(
-        Defect.WRITE_INDEX_UNFENCED,
-        "fencing tokens of two workers",
-        () ->
-            assertEquals(
-                List.of(7L, 8L),
-                List.of(tokenOfFirstWrite(7), tokenOfFirstWrite(8)),
-                "fencing tokens of two workers"));
+    assertEquals(
+        List.of(7L, 8L),
+        List.of(tokenOfFirstWrite(7), tokenOfFirstWrite(8)),
+        "fencing tokens of two workers");
   }
 }

@@ -155,13 +155,7 @@ final class BackfillTest {
   /// would correct a stale page.
   @Test
   void aPageContainsEveryEarlierWrite() {
-    assertDetected(
-        Defect.INDEX_OLD_PAGE,
-        "values of the first page.*stale",
-        () -> {
-          BackfillTest test = new BackfillTest();
-          test.begin();
-          assertEquals(List.of("current"), test.target.values, "values of the first page");
-        });
+    begin();
+    assertEquals(List.of("current"), target.values, "values of the first page");
   }
 }

@@ -2,7 +2,6 @@ package dev.gamut.node.admission;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -186,9 +185,7 @@ public final class Backpressure {
 
   /// Returns whether a request must pass [#pace]. It is cheap while there is no pressure.
   public boolean appliesTo(Request request) {
-    return !(pressure.isAbsent() && pacer.isIdle())
-        && writesItems(request.operation())
-        && !Defect.IGNORE_STORE_PRESSURE.isPlanted();
+    return !(pressure.isAbsent() && pacer.isIdle()) && writesItems(request.operation());
   }
 
   private static boolean writesItems(Operation operation) {

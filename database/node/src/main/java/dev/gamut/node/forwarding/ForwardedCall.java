@@ -227,10 +227,7 @@ public final class ForwardedCall implements NodeCall {
 
   /// It was sent, and its answer cannot come any more: a write may have taken effect, or may yet.
   void lost(Outcome.Cause cause) {
-    boolean inDoubt =
-        request().operation().changes()
-            && hop().step != Step.GET_CATALOG
-            && !Defect.REFUSE_WHAT_WAS_LOST_ON_THE_WAY.isPlanted();
+    boolean inDoubt = request().operation().changes() && hop().step != Step.GET_CATALOG;
     end(
         inDoubt ? new Result.Written(new Outcome.Unknown(cause)) : RequestForwarder.ANSWER_LOST,
         null);

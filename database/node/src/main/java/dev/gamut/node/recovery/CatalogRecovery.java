@@ -4,7 +4,6 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -120,11 +119,11 @@ public final class CatalogRecovery {
     if (lost != null) {
       found.lostBelow(originOf(lost));
     }
-    whole = !found.isEmpty() && (!isNoted || Defect.FORGET_EMPTY_DISK.isPlanted());
+    whole = !found.isEmpty() && !isNoted;
 
     if (whole) {
       done.run();
-    } else if (members.size() > FEW_FOUNDERS || Defect.BEGIN_IN_EMPTY_FOLDER.isPlanted()) {
+    } else if (members.size() > FEW_FOUNDERS) {
       note(done);
     } else {
       askWhetherNew(() -> note(done));
@@ -312,7 +311,7 @@ public final class CatalogRecovery {
       done.run();
     } else {
       long pending = catalog.get().pending().fromOrigin(self);
-      long below = Defect.TAKE_PENDING_FOR_LOST.isPlanted() ? origin : Math.min(origin, pending);
+      long below = Math.min(origin, pending);
       found.lostBelow(below);
       write(lost(below), () -> store.flush(done));
     }

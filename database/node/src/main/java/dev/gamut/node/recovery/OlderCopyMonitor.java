@@ -4,7 +4,6 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -297,7 +296,7 @@ public final class OlderCopyMonitor {
 
   private void answered(
       NodeId from, @Nullable JournalPosition last, boolean storesReports, int flags) {
-    boolean isTrusted = confirmed.contains(from) || Defect.TRUST_OLDER_COPY.isPlanted();
+    boolean isTrusted = confirmed.contains(from);
     if (last != null && !isTrusted && began.isBefore(last)) {
       contradicted(from, last, (flags & STORED_REPORT) != 0);
     } else if (survey == null
@@ -316,10 +315,8 @@ public final class OlderCopyMonitor {
 
   /// A copy of this disk has taken the node's place while this process was running.
   private void superseded(NodeId from, JournalPosition later) {
-    if (!Defect.TRUST_OLDER_COPY.isPlanted()) {
-      reportedGeneration = Math.max(reportedGeneration, later.generation());
-      isOlder(new Rollback(List.of(), List.of(from)));
-    }
+    reportedGeneration = Math.max(reportedGeneration, later.generation());
+    isOlder(new Rollback(List.of(), List.of(from)));
   }
 
   private void contradicted(NodeId from, JournalPosition later, boolean isStored) {

@@ -1,7 +1,6 @@
 package dev.gamut.node.recovery;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
@@ -126,7 +125,7 @@ public final class RecoveredReplicas {
       return group;
     }
     boolean isDoubted = kind.isReplicated() && origin < doubtedBelow;
-    if (origin < lostBelow && !Defect.TAKE_LOST_FOR_NEW.isPlanted()) {
+    if (origin < lostBelow) {
       return RecoveredGroup.lost(id);
     }
     return isDoubted ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;

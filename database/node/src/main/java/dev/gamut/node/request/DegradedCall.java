@@ -1,6 +1,5 @@
 package dev.gamut.node.request;
 
-import dev.gamut.base.Defect;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.Level;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -53,7 +52,7 @@ public final class DegradedCall {
     boolean isLess =
         given.readsAreEventual()
             && call.request().operation() instanceof Operation.Read
-            && (envelope.level().equals(Level.OF_TABLE) || Defect.DEGRADE_NAMED_LEVELS.isPlanted())
+            && envelope.level().equals(Level.OF_TABLE)
             && envelope.quorum() == 0
             && replica.offer(Level.Kind.EVENTUAL).isOffered();
     return isLess

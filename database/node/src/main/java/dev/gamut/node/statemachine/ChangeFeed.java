@@ -408,9 +408,7 @@ public final class ChangeFeed {
     backfillSince = null;
     batch.deleteRange(
         StoreKeys.changes(descriptor), StoreKeys.change(descriptor, oldest.last() + 1, 0));
-    if (!Defect.FORGET_TRIMMED_CHANGES.isPlanted()) {
-      from = Math.max(from, oldest.last());
-    }
+    from = Math.max(from, oldest.last());
     changed = true;
   }
 

@@ -88,7 +88,7 @@ public final class CopySteps {
 
   /// Whether the state is what callers may see: a copy that is filled has only a part.
   public boolean isWhole() {
-    return marks.writtenOpenedFor() >= wholeFrom || Defect.READ_HALF_COPY.isPlanted();
+    return marks.writtenOpenedFor() >= wholeFrom;
   }
 
   /// Whether any replica may answer a read. Changes behind a position need no whole state, and the
@@ -200,7 +200,7 @@ public final class CopySteps {
       return UNFINISHED;
     }
     ByteWriter seen = new ByteWriter();
-    if (asked.from().isNone() && !Defect.FORGET_FENCES_OF_ORIGINAL.isPlanted()) {
+    if (asked.from().isNone()) {
       fences.writeTo(seen);
     }
     ByteWriter out = new ByteWriter().bytes(seen.take());

@@ -133,8 +133,7 @@ public final class DeduplicationTable {
     if (id.client() == 0 || Defect.IGNORE_OUTCOMES.isPlanted()) {
       return null;
     }
-    if (isExpired(id.expires(), now, Math.max(grantedMillis, ahead.grantedMillis()))
-        && !Defect.APPLY_EXPIRED.isPlanted()) {
+    if (isExpired(id.expires(), now, Math.max(grantedMillis, ahead.grantedMillis()))) {
       DefensiveBranch.EXPIRED_CLIENT_REJECTED.taken();
       return new Outcome.Unknown(Outcome.Cause.EXPIRED);
     }
@@ -147,7 +146,7 @@ public final class DeduplicationTable {
     }
     Outcome known = client == null ? null : client.find(id.sequence());
     int count = ahead.count() + (client == null ? 0 : client.count());
-    if (known == null && count >= perClientMax && !Defect.FORGET_SURPLUS_OUTCOMES.isPlanted()) {
+    if (known == null && count >= perClientMax) {
       return new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED);
     }
     return known;
@@ -230,9 +229,7 @@ public final class DeduplicationTable {
 
   /// Remembers what became of a write.
   public void remember(OperationId id, Outcome outcome) {
-    if (id.client() != 0
-        && !(Defect.FORGET_SURPLUS_OUTCOMES.isPlanted()
-            && client(id.client()).count() >= perClientMax)) {
+    if (id.client() != 0) {
       remember(client(id.client()), id, outcome);
       granted(OperationId.trustedMillis(id, clients.size()));
     }

@@ -3,7 +3,6 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.CallerWrites;
@@ -59,7 +58,7 @@ public final class EarlierWrites {
 
     /// Returns what to store, or null to leave `known` as it is.
     @Nullable InheritedOutcome combine(@Nullable InheritedOutcome known, InheritedOutcome sent) {
-      if (this == MERGE && !Defect.DROP_FINGERPRINTS_IN_COPY.isPlanted()) {
+      if (this == MERGE) {
         return known == null ? sent : known.merge(sent);
       }
       if (known != null && known.outcome() instanceof Outcome.Aborted) {

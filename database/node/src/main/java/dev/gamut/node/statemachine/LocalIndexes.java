@@ -266,8 +266,7 @@ public final class LocalIndexes {
       DerivedEntries.Entries entries = index.entriesOf(ItemWriter.decode(entry.value()));
       index.put(partition, entries, DerivedEntries.Entries.NONE, encodedKey, batch);
     }
-    Bytes place =
-        next == null || Defect.INDEX_FIRST_PAGE.isPlanted() ? null : StoreKeys.encodedKeyOf(next);
+    Bytes place = next == null ? null : StoreKeys.encodedKeyOf(next);
     index.builtTo(place, index.itemCount() + items.size());
     index.setHasUnwrittenPage(true);
     index.putProgress(partition, batch);
@@ -371,7 +370,7 @@ public final class LocalIndexes {
     @Override
     public void add(Store.Entry entry, Store.Batch batch) {
       boolean isItem = entry.key().compareTo(itemsFrom) >= 0 && entry.key().compareTo(itemsTo) < 0;
-      if (!isItem || Defect.FORGET_INDEX_IN_SNAPSHOT.isPlanted()) {
+      if (!isItem) {
         return;
       }
       Item item = ItemWriter.decode(entry.value());

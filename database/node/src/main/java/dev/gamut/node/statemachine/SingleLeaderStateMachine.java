@@ -6,7 +6,6 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
@@ -297,7 +296,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     Outcome known = table.outcomes().find(command.id(), by.time());
     boolean isOfAnother = table.transactions().retries().isReused(command);
     boolean isSaved = !isOfAnother && (known instanceof Outcome.Applied || wasApplied);
-    if (isSaved && !Defect.NOTE_SAVED_AS_LOST.isPlanted()) {
+    if (isSaved) {
       return;
     }
     if (known == null) {

@@ -352,9 +352,7 @@ public final class TableStateMachine implements StateMachine {
       ranges.add(outcomes.range());
     }
     ranges.add(fences.range());
-    if (!Defect.FORGET_COPY_IN_SNAPSHOT.isPlanted()) {
-      ranges.add(copying.marks().range());
-    }
+    ranges.add(copying.marks().range());
     ranges.addAll(changes.ranges());
     return ranges;
   }

@@ -3,7 +3,6 @@ package dev.gamut.node.strategy;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
@@ -61,7 +60,7 @@ public final class ReplicaStarter {
     if (kind == StrategyKind.LOCAL && isOfEarlierStay() && !descriptor.hasJoined(host.self())) {
       // A copy has taken the place of its table, which this node's catalog does not say yet.
       done.accept(null);
-    } else if (isOfEarlierStay() && !Defect.KEEP_EARLIER_STAY.isPlanted()) {
+    } else if (isOfEarlierStay()) {
       ReplicaDataRemoval.remove(host.store(), descriptor, () -> true, () -> load(strategy, done));
     } else if (isStoreWhole()) {
       mendDerived(() -> load(strategy, done));

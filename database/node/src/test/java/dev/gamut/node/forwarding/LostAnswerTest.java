@@ -4,11 +4,9 @@ import static dev.gamut.node.RelayWorld.get;
 import static dev.gamut.node.RelayWorld.leads;
 import static dev.gamut.node.RelayWorld.put;
 import static dev.gamut.node.RelayWorld.refusal;
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.model.OperationId;
@@ -34,10 +32,6 @@ final class LostAnswerTest {
   /// The answer may be lost after the write took effect, so "refused" would be a lie.
   @Test
   void aWriteWhoseAnswerIsLostIsUnknown() {
-    assertLostResponseIsUnknown();
-  }
-
-  private void assertLostResponseIsUnknown() {
     Asked write = world.ask(put());
     Asked read = world.ask(get());
     world.loop.settle();
@@ -50,14 +44,6 @@ final class LostAnswerTest {
     assertEquals(Result.Reason.NOT_REACHED, refusal(read));
     assertEquals(1, world.counts.count(RequestCounters.PassedOn.UNKNOWN));
     assertEquals(1, world.counts.count(RequestCounters.PassedOn.REFUSED));
-  }
-
-  @Test
-  void reportingItAsRejectedIsDetected() {
-    assertDetected(
-        Defect.REFUSE_WHAT_WAS_LOST_ON_THE_WAY,
-        "a forwarded write may have been applied",
-        () -> new LostAnswerTest().assertLostResponseIsUnknown());
   }
 
   @Test

@@ -1,10 +1,8 @@
 package dev.gamut.node.request;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.model.Degradation;
 import dev.gamut.model.Level;
 import dev.gamut.node.Requests;
@@ -35,11 +33,6 @@ final class DegradedCallTest {
 
   @Test
   void aReadThatSpecifiesALevelKeepsIt() {
-    assertDetected(
-        Defect.DEGRADE_NAMED_LEVELS,
-        "an explicit level is kept",
-        () ->
-            assertEquals(
-                Level.LINEARIZABLE, degrade(Level.LINEARIZABLE), "an explicit level is kept"));
+    assertEquals(Level.LINEARIZABLE, degrade(Level.LINEARIZABLE), "an explicit level is kept");
   }
 }

@@ -217,22 +217,16 @@ final class CopyStepsTest {
 
   @Test
   void aSnapshotContainsTheLock() {
-    assertDetected(
-        Defect.FORGET_COPY_IN_SNAPSHOT,
-        "a write after the snapshot.*Applied",
-        () -> {
-          Partition leader = new Partition(3, TABLE);
-          leader.apply(new CopyRequest.LockAll(30, 100, WriteName.NONE));
-          Partition follower = new Partition(3, TABLE);
-          for (Store.Range range : leader.machine.snapshotRanges()) {
-            for (Store.Entry entry : leader.store.look(range).entries()) {
-              follower.store.write(new Store.Batch().put(entry.key(), entry.value()));
-            }
-          }
-          follower.restart();
-          assertEquals(
-              TransactionLocks.LOCKED, follower.put(1, "a", "v"), "a write after the snapshot");
-        });
+    Partition leader = new Partition(3, TABLE);
+    leader.apply(new CopyRequest.LockAll(30, 100, WriteName.NONE));
+    Partition follower = new Partition(3, TABLE);
+    for (Store.Range range : leader.machine.snapshotRanges()) {
+      for (Store.Entry entry : leader.store.look(range).entries()) {
+        follower.store.write(new Store.Batch().put(entry.key(), entry.value()));
+      }
+    }
+    follower.restart();
+    assertEquals(TransactionLocks.LOCKED, follower.put(1, "a", "v"), "a write after the snapshot");
   }
 
   @Test
@@ -245,10 +239,6 @@ final class CopyStepsTest {
 
   @Test
   void theCopyKnowsTheFencingTokensThatWereSeen() {
-    assertCopyInheritsFencingTokens();
-  }
-
-  private void assertCopyInheritsFencingTokens() {
     Condition newer = new Condition.Fenced("door", 8, ALWAYS);
     original.apply(name(1), new Operation.Put(place("a"), newer, Value.text("newer")));
     handOver();
@@ -257,14 +247,6 @@ final class CopyStepsTest {
     Result.Refused rejected =
         assertInstanceOf(Result.Refused.class, late, "a stale token is rejected");
     assertEquals(Result.Reason.FENCED, rejected.reason());
-  }
-
-  @Test
-  void losingFencingTokensIsDetected() {
-    assertDetected(
-        Defect.FORGET_FENCES_OF_ORIGINAL,
-        "a stale token is rejected",
-        () -> new CopyStepsTest().assertCopyInheritsFencingTokens());
   }
 
   private void handOver() {
@@ -299,24 +281,18 @@ final class CopyStepsTest {
   /// A follower's node knows of the cutover, but the follower has not applied all of the copy.
   @Test
   void aLaggingReplicaOfTheCopyServesNoReads() {
-    assertDetected(
-        Defect.READ_HALF_COPY,
-        "serves reads from a partial copy",
-        () -> {
-          Table replaced =
-              new Table(
-                  new TableId(3),
-                  TableCopy.switching(TABLE, 30).withPartitions(1),
-                  List.of(original.descriptor));
-          Partition lagging = new Partition(4, TableCopy.inPlaceOf(replaced, copy.table, 1, 5));
-          Operation.Read read = new Operation.Get(place("a"));
-          assertFalse(lagging.machine.copying().answers(read), "serves reads from a partial copy");
-          lagging.applyToBatch(
-              OperationId.NONE, new Operation.OfCopy(new CopyRequest.Open(COPIER, 30)));
-          assertFalse(lagging.machine.copying().answers(read), "the store lacks the last batch");
-          lagging.writeBatch();
-          assertTrue(lagging.machine.copying().answers(read));
-        });
+    Table replaced =
+        new Table(
+            new TableId(3),
+            TableCopy.switching(TABLE, 30).withPartitions(1),
+            List.of(original.descriptor));
+    Partition lagging = new Partition(4, TableCopy.inPlaceOf(replaced, copy.table, 1, 5));
+    Operation.Read read = new Operation.Get(place("a"));
+    assertFalse(lagging.machine.copying().answers(read), "serves reads from a partial copy");
+    lagging.applyToBatch(OperationId.NONE, new Operation.OfCopy(new CopyRequest.Open(COPIER, 30)));
+    assertFalse(lagging.machine.copying().answers(read), "the store lacks the last batch");
+    lagging.writeBatch();
+    assertTrue(lagging.machine.copying().answers(read));
   }
 
   /// The transaction may commit, and the copy would miss its writes.

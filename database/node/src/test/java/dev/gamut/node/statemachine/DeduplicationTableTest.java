@@ -1,6 +1,5 @@
 package dev.gamut.node.statemachine;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -9,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
@@ -138,32 +136,22 @@ final class DeduplicationTableTest {
 
   @Test
   void aClientWithTooManyUnfinishedWritesHasNoneAppliedTwice() {
-    assertDetected(
-        Defect.FORGET_SURPLUS_OUTCOMES,
-        "executions of write 3.*but was: <2>",
-        () -> {
-          DeduplicationTable outcomes = new DeduplicationTable(PREFIX, 2);
-          HybridTime now = HybridTime.ofMillis(10);
-          for (int sequence = 1; sequence <= 3; sequence++) {
-            OperationId id = new OperationId(1, sequence, 1, LATER);
-            int executions = apply(outcomes, id, now) + apply(outcomes, id, now);
-            assertEquals(sequence <= 2 ? 1 : 0, executions, "executions of write " + sequence);
-          }
-        });
+    DeduplicationTable outcomes = new DeduplicationTable(PREFIX, 2);
+    HybridTime now = HybridTime.ofMillis(10);
+    for (int sequence = 1; sequence <= 3; sequence++) {
+      OperationId id = new OperationId(1, sequence, 1, LATER);
+      int executions = apply(outcomes, id, now) + apply(outcomes, id, now);
+      assertEquals(sequence <= 2 ? 1 : 0, executions, "executions of write " + sequence);
+    }
   }
 
   @Test
   void aRetryIsNotAppliedAfterItsClientHasExpired() {
-    assertDetected(
-        Defect.APPLY_EXPIRED,
-        "executions of the retry",
-        () -> {
-          DeduplicationTable outcomes = new DeduplicationTable(PREFIX);
-          OperationId id = new OperationId(1, 1, 1, LATER);
-          assertEquals(1, apply(outcomes, id, HybridTime.ofMillis(10)));
-          outcomes.expire(LATER);
-          assertEquals(0, apply(outcomes, id, LATER), "executions of the retry");
-        });
+    DeduplicationTable outcomes = new DeduplicationTable(PREFIX);
+    OperationId id = new OperationId(1, 1, 1, LATER);
+    assertEquals(1, apply(outcomes, id, HybridTime.ofMillis(10)));
+    outcomes.expire(LATER);
+    assertEquals(0, apply(outcomes, id, LATER), "executions of the retry");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.gamut.node.statemachine;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
@@ -146,21 +144,9 @@ final class SingleLeaderStateMachineTest {
 
   @Test
   void aWriteThatIsKnownAsAppliedIsNotLost() {
-    assertAppliedWriteIsNotLost();
-  }
-
-  private void assertAppliedWriteIsNotLost() {
     assertInstanceOf(Outcome.Applied.class, write(2, put(id(1), "a")));
     apply(2, had(4, put(id(1), "a")).asLost());
     assertEquals(List.of(), losses(), "an applied write is reported as lost");
-  }
-
-  @Test
-  void reportingAnAppliedWriteAsLostIsDetected() {
-    assertDetected(
-        Defect.NOTE_SAVED_AS_LOST,
-        "an applied write is reported as lost",
-        () -> new SingleLeaderStateMachineTest().assertAppliedWriteIsNotLost());
   }
 
   @Test

@@ -1,7 +1,6 @@
 package dev.gamut.redis.data;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.WriteTerms;
@@ -98,7 +97,7 @@ public final class KeySlot {
 
   /// Replaces the value, and keeps the expiration time.
   void update(RedisValue after) {
-    boolean isNew = value() == null || Defect.FORGET_REDIS_DEADLINE.isPlanted();
+    boolean isNew = value() == null;
     replace(after, isNew ? keys.clock().usualDeadline() : deadline);
   }
 

@@ -121,10 +121,7 @@ final class Attempt {
 
   private void run(Task task) {
     Session session = state.sessions.of(task.session);
-    StoredReply stored =
-        task.isResent && !Defect.REPEAT_REDIS_COMMAND.isPlanted()
-            ? session.replies.get(task.number)
-            : null;
+    StoredReply stored = task.isResent ? session.replies.get(task.number) : null;
     // An executor that is already fenced off has outdated replies, and must not answer without one.
     needsFence |= task.isResent || task.isUndo;
     if (stored != null) {

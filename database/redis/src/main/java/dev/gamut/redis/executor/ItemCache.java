@@ -1,6 +1,5 @@
 package dev.gamut.redis.executor;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -65,7 +64,7 @@ final class ItemCache {
   /// Applies a commit of the executor.
   void committed(List<ItemWrite> writes, Version version) {
     long index = version.dot().sequence();
-    if (index != position + 1 && !Defect.TRUST_REDIS_CACHE.isPlanted()) {
+    if (index != position + 1) {
       reset(index);
     }
     position = index;

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -211,7 +210,7 @@ final class TableAccess {
   }
 
   private Condition fenced(Condition and) {
-    return Defect.SKIP_REDIS_FENCE.isPlanted() ? and : new Condition.Fenced(LOCK, token, and);
+    return new Condition.Fenced(LOCK, token, and);
   }
 
   /// Reads items in order, and stops early once they amount to `bytesMax`.

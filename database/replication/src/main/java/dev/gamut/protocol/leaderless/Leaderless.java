@@ -1,7 +1,6 @@
 package dev.gamut.protocol.leaderless;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -413,7 +412,7 @@ public final class Leaderless {
     clock.observe(stamp, state.now());
     boolean isSeen = seen().covers(write.dot());
     boolean responds = deduplication.mayAcknowledge(from, write.sibling().name());
-    if (responds && (isSeen || Defect.STORED_BEFORE_APPLIED.isPlanted())) {
+    if (responds && isSeen) {
       state.send(from, new LeaderlessMessage.WriteResponse(id));
     }
     if (isSeen) {

@@ -217,13 +217,11 @@ final class ReadCoordinator {
   /// then: reads begin again.
   void reconfigure() {
     latencies.reconfigure(replicaSet.othersThatCount());
-    if (!Defect.COUNT_ANSWERS_OF_OLD_EPOCH.isPlanted()) {
-      List<LeaderlessEvent.Get> all = new ArrayList<>();
-      pending.values().forEach(one -> all.add(one.of));
-      pending.clear();
-      all.addAll(repairing.giveUp());
-      all.forEach(get -> begin(get));
-    }
+    List<LeaderlessEvent.Get> all = new ArrayList<>();
+    pending.values().forEach(one -> all.add(one.of));
+    pending.clear();
+    all.addAll(repairing.giveUp());
+    all.forEach(get -> begin(get));
   }
 
   void askAgain() {

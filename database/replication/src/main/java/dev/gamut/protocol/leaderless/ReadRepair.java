@@ -107,9 +107,7 @@ final class ReadRepair {
     if (!waits) {
       state.add(found.answer());
     }
-    boolean believed =
-        Defect.REPAIR_FROM_THE_FUTURE.isPlanted()
-            || !clock.believed(List.of(one.transferred), state.now()).isEmpty();
+    boolean believed = !clock.believed(List.of(one.transferred), state.now()).isEmpty();
     if (believed) {
       List<NodeId> lacking = found.answered(replicaSet.self(), false);
       lacking.forEach(node -> hand(node, waits ? id : 0, one.transferred));

@@ -2,7 +2,6 @@ package dev.gamut.protocol.leaderless;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.model.WriteName;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -72,6 +71,6 @@ final class RetryPromises {
 
   /// Whether a promise may have been given, and forgotten, since an attempt was sent.
   boolean mayLack(long sentNanos) {
-    return sentNanos < completeSinceNanos && !Defect.COUNT_LATE_ATTEMPT.isPlanted();
+    return sentNanos < completeSinceNanos;
   }
 }

@@ -2,7 +2,6 @@ package dev.gamut.protocol.leaderless;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
-import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
@@ -122,7 +121,7 @@ final class WriteCoordinator {
     Pending one = pending.get(id);
     boolean again = one != null && one.stored.contains(from);
     DefensiveBranch.DUPLICATE_ACKNOWLEDGMENT_IGNORED.takenIf(again);
-    if (one != null && (!again || Defect.COUNT_HOME_TWICE.isPlanted())) {
+    if (one != null && !again) {
       one.stored.add(from);
       if (isDone(one)) {
         pending.remove(id);

@@ -41,9 +41,7 @@ public record AcceptorState(Ballot promised, Ballot accepted, Bytes proposal, Ba
   public AcceptorState accept(Ballot ballot, Ballot after, Bytes value) {
     boolean promisedIt = ballot.equals(after) && ballot.compareTo(promised) >= 0;
     boolean continues = promised.equals(after) && ballot.compareTo(promised) > 0;
-    return promisedIt || continues || Defect.ACCEPT_ANY_BALLOT.isPlanted()
-        ? new AcceptorState(ballot, ballot, value, committed)
-        : this;
+    return promisedIt || continues ? new AcceptorState(ballot, ballot, value, committed) : this;
   }
 
   /// The state once a decision is known: whatever was accepted before it is settled.
@@ -52,7 +50,7 @@ public record AcceptorState(Ballot promised, Ballot accepted, Bytes proposal, Ba
       return this;
     }
     Ballot atLeast = promised.compareTo(ballot) > 0 ? promised : ballot;
-    return accepted.compareTo(ballot) > 0 && !Defect.FORGET_LATER_PROPOSAL.isPlanted()
+    return accepted.compareTo(ballot) > 0
         ? new AcceptorState(atLeast, accepted, proposal, ballot)
         : new AcceptorState(atLeast, Ballot.NONE, Bytes.EMPTY, ballot);
   }

@@ -2,7 +2,6 @@ package dev.gamut.protocol.paxos;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
-import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 
 /// The promise of an acceptor for all keys of a partition at once, so that it need not keep a state
@@ -23,7 +22,7 @@ public record BallotFloor(long refusedBelow, long settledBelow) {
   }
 
   boolean refuses(Ballot ballot) {
-    return isBelow(ballot, refusedBelow) && !Defect.DROP_PROMISE_WITHOUT_FLOOR.isPlanted();
+    return isBelow(ballot, refusedBelow);
   }
 
   /// The least that it promises.

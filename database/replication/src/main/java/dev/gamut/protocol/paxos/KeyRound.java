@@ -1,7 +1,6 @@
 package dev.gamut.protocol.paxos;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -140,7 +139,7 @@ final class KeyRound {
         latest = promise;
       }
     }
-    return Defect.FORGET_WHAT_IS_IN_DOUBT.isPlanted() ? null : latest;
+    return latest;
   }
 
   /// Forgets promises that show something in doubt which another acceptor knows to be settled

@@ -41,10 +41,6 @@ final class Candidate {
     if (!state.isPromotable() || state.role == Role.LEADER) {
       return;
     }
-    if (Defect.DROP_PRE_VOTE.isPlanted()) {
-      campaign(false);
-      return;
-    }
     roles.preCampaign();
     grants = 0;
     long lastIndex = state.log.lastIndex();

@@ -440,7 +440,7 @@ final class Leader {
       return false;
     }
     DefensiveBranch.LEADER_LOST_QUORUM.takenIf(silent);
-    return silent && !Defect.SKIP_CHECK_QUORUM.isPlanted();
+    return silent;
   }
 
   private void watchQuorum(long contactNanos) {

@@ -145,11 +145,7 @@ final class RaftState {
     blank = start.standing() == InitialState.Standing.BLANK;
     installing = start.standing() == InitialState.Standing.INSTALLING;
     givenUp = start.givenUp();
-    boolean joins = blank && !start.membership().isVoter(self);
-    behind =
-        start.standing() != InitialState.Standing.WHOLE
-            && givenUp == null
-            && !(joins && Defect.VOTE_ON_JOINING.isPlanted());
+    behind = start.standing() != InitialState.Standing.WHOLE && givenUp == null;
     long known = Math.min(start.hardState().commit(), start.lastIndex());
     commit = Math.max(known, start.appliedIndex());
     emittedCommit = commit;

@@ -121,8 +121,7 @@ public final class Recovery {
   }
 
   private boolean isRecovered() {
-    boolean heard =
-        state.quorum.meetsEveryMajority(answers) || Defect.RECOVER_WITHOUT_ASKING.isPlanted();
+    boolean heard = state.quorum.meetsEveryMajority(answers);
     return !state.installing && heard && leaderCommit > 0 && state.verified >= leaderCommit;
   }
 

@@ -1,6 +1,5 @@
 package dev.gamut.protocol.raft;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.protocol.raft.FollowerStatus.Stage;
@@ -135,10 +134,7 @@ final class Replicator {
   /// entry on: what a state machine begins with may depend on the members that it knows. A leader
   /// that has applied nothing may need that follower before it can.
   private boolean beginsBySnapshot(long next) {
-    return next == 1
-        && state.members.haveChanged()
-        && applier.applied() > 0
-        && !Defect.JOIN_BY_LOG.isPlanted();
+    return next == 1 && state.members.haveChanged() && applier.applied() > 0;
   }
 
   /// Nothing hangs on a learner, so it waits until there is a snapshot.

@@ -161,9 +161,7 @@ final class SnapshotReceiver {
     // A relay that restarts reuses its term and its IDs.
     boolean isSame =
         from.equals(sender) && chunk.term() == senderTerm && chunk.point().equals(point);
-    return underWay
-        && (isSame || Defect.MIX_SNAPSHOTS.isPlanted())
-        && chunk.snapshotId() == senderSnapshotId;
+    return underWay && isSame && chunk.snapshotId() == senderSnapshotId;
   }
 
   /// Returns whether a chunk is a late one of an earlier transfer from the same leader.

@@ -94,9 +94,9 @@ final class Voter {
     if (state.behind) {
       return true;
     }
-    SnapshotPoint givenUp = Defect.FORGET_GIVEN_UP_LOG.isPlanted() ? null : state.givenUp;
+    SnapshotPoint givenUp = state.givenUp;
     SnapshotPoint end = givenUp == null ? endOfVoter(candidate) : givenUp;
-    return end.isCoveredBy(lastIndex, lastTerm) || Defect.GRANT_VOTE_TO_SHORTER_LOG.isPlanted();
+    return end.isCoveredBy(lastIndex, lastTerm);
   }
 
   /// The end of what this voter may have been counted for. A list that it votes in no more is
@@ -110,8 +110,7 @@ final class Voter {
     if (next == null
         || next.members().isVoter(state.self)
         || !state.members.committed().members().isVoter(state.self)
-        || next.index() <= state.log.baseIndex()
-        || Defect.VOTE_BY_FAREWELL.isPlanted()) {
+        || next.index() <= state.log.baseIndex()) {
       return state.log.end();
     }
     Membership committed = state.members.committed().members();
@@ -131,7 +130,7 @@ final class Voter {
   }
 
   private boolean canVoteFor(NodeId candidate, Electorate electorate) {
-    return !state.behind || needsAll(candidate, electorate) || Defect.VOTE_WHILE_BEHIND.isPlanted();
+    return !state.behind || needsAll(candidate, electorate);
   }
 
   /// Where a majority is all voters a candidate that is whole has all that is committed, whatever

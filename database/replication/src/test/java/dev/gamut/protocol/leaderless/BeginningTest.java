@@ -1,13 +1,11 @@
 package dev.gamut.protocol.leaderless;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -52,7 +50,8 @@ public final class BeginningTest {
   }
 
   /// What it wrote would otherwise be stamped earlier than a delete that it does not know.
-  private static void learnsHowLateOthersStamped() {
+  @Test
+  void whoJoinsLearnsFirstHowLateOthersStamped() {
     Leaderless core = replica(B, MovingTest.JOINING, true, HybridTime.ofMillis(900));
     core.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
     HybridTime late = HybridTime.ofMillis(1_400);
@@ -70,52 +69,6 @@ public final class BeginningTest {
         effects);
     assertTrue(core.antiEntropy().isCaughtUp());
     assertTrue(requireNonNull(core.give(HybridTime.ZERO, NOW)).time().compareTo(late) > 0);
-  }
-
-  @Test
-  void whoJoinsLearnsFirstHowLateOthersStamped() {
-    learnsHowLateOthersStamped();
-  }
-
-  @Test
-  void toStampBeforeThatIsFound() {
-    assertDetected(
-        Defect.STAMP_BEFORE_TOLD,
-        "the latest timestamp of the others is logged",
-        BeginningTest::learnsHowLateOthersStamped);
-  }
-
-  /// A handoff node that was none before, or was another replica: the replicas have collected
-  /// deletes, one of them perhaps not yet. Whatever it took now with an earlier stamp than such a
-  /// delete would lose against it there, and stay elsewhere; and merged, both would be gone.
-  private static void storyOfABeginner() {
-    List<NodeId> replicaSet = List.of(A, C);
-    ReplicaSet.Members members =
-        new ReplicaSet.Members(replicaSet, List.of(D), null, null, false, null, List.of(A));
-    Leaderless fallback = replica(D, members, false, HybridTime.ZERO);
-    fallback.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
-    assertEquals(List.of(refused()), put(fallback), "no home was heard");
-    HybridTime late = HybridTime.ofMillis(1_400);
-    assertEquals(
-        List.of(),
-        logged(fallback, told(A, HybridTime.ofMillis(900))),
-        "who is rebuilt does not know it either");
-    assertEquals(List.of(), logged(fallback, stores()), "nothing is taken either");
-    assertEquals(List.of(new LogRecord.ClockFloor(late)), logged(fallback, told(C, late)));
-    assertEquals(List.of(refused()), put(fallback), "a crash may lose that");
-    fallback.step(
-        new LeaderlessEvent.Applied(
-            new Continuation.Floor(late), null, Frontier.EMPTY, Frontier.EMPTY),
-        NOW,
-        new ArrayList<>());
-    LogRecord.CoordinatedWrite mint =
-        (LogRecord.CoordinatedWrite) ((LeaderlessEffect.Log) put(fallback).getFirst()).record();
-    assertTrue(mint.sibling().version().time().compareTo(late) > 0);
-    assertEquals(1, logged(fallback, stores()).size());
-
-    Leaderless again = replica(D, members, false, late);
-    again.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
-    assertEquals(1, logged(again, stores()).size(), "restarted in a minority it stands in");
   }
 
   private static Leaderless replica(
@@ -166,13 +119,37 @@ public final class BeginningTest {
     return logged;
   }
 
+  /// A handoff node that was none before, or was another replica: the replicas have collected
+  /// deletes, one of them perhaps not yet. Whatever it took now with an earlier stamp than such a
+  /// delete would lose against it there, and stay elsewhere; and merged, both would be gone.
   @Test
   void whoBeginsToStandInIsFirstToldHowLateHomesStamped() {
-    storyOfABeginner();
-  }
+    List<NodeId> replicaSet = List.of(A, C);
+    ReplicaSet.Members members =
+        new ReplicaSet.Members(replicaSet, List.of(D), null, null, false, null, List.of(A));
+    Leaderless fallback = replica(D, members, false, HybridTime.ZERO);
+    fallback.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
+    assertEquals(List.of(refused()), put(fallback), "no home was heard");
+    HybridTime late = HybridTime.ofMillis(1_400);
+    assertEquals(
+        List.of(),
+        logged(fallback, told(A, HybridTime.ofMillis(900))),
+        "who is rebuilt does not know it either");
+    assertEquals(List.of(), logged(fallback, stores()), "nothing is taken either");
+    assertEquals(List.of(new LogRecord.ClockFloor(late)), logged(fallback, told(C, late)));
+    assertEquals(List.of(refused()), put(fallback), "a crash may lose that");
+    fallback.step(
+        new LeaderlessEvent.Applied(
+            new Continuation.Floor(late), null, Frontier.EMPTY, Frontier.EMPTY),
+        NOW,
+        new ArrayList<>());
+    LogRecord.CoordinatedWrite mint =
+        (LogRecord.CoordinatedWrite) ((LeaderlessEffect.Log) put(fallback).getFirst()).record();
+    assertTrue(mint.sibling().version().time().compareTo(late) > 0);
+    assertEquals(1, logged(fallback, stores()).size());
 
-  @Test
-  void oneThatStampsBeforeThatIsNoticed() {
-    assertDetected(Defect.STAMP_BEFORE_TOLD, "no home was heard", BeginningTest::storyOfABeginner);
+    Leaderless again = replica(D, members, false, late);
+    again.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
+    assertEquals(1, logged(again, stores()).size(), "restarted in a minority it stands in");
   }
 }

@@ -1,10 +1,8 @@
 package dev.gamut.protocol.leaderless;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -78,7 +76,8 @@ final class CollectingTest {
             OTHER, new LeaderlessMessage.FrontierUpdate(seen, HybridTime.ZERO)));
   }
 
-  private void story() {
+  @Test
+  void aTombstoneGoesWhenNothingEarlierCanCome() {
     core.start(Frontier.of(TOMBSTONE), List.of(), NOW, new ArrayList<>());
     assertEquals(List.of(), tells(Frontier.of(LATE)), "the other has not seen the delete");
     Frontier all = Frontier.of(LATE).with(TOMBSTONE);
@@ -90,21 +89,14 @@ final class CollectingTest {
     assertEquals(List.of(all), tells(all), "everything is here");
   }
 
-  @Test
-  void aTombstoneGoesWhenNothingEarlierCanCome() {
-    story();
-  }
-
-  @Test
-  void oneThatGoesAsSoonAsAllHaveSeenItIsNoticed() {
-    assertDetected(
-        Defect.COLLECT_TOMBSTONE_EARLY,
-        "what it wrote before that is not here",
-        () -> new CollectingTest().story());
+  private static LeaderlessEvent states(Frontier seen, long floorMillis) {
+    return new LeaderlessEvent.Received(
+        OTHER, new LeaderlessMessage.FrontierUpdate(seen, HybridTime.ofMillis(floorMillis)));
   }
 
   /// A replica alone but for a handoff node, which stands in for it and has a slow clock.
-  private void storyOfAFallback() {
+  @Test
+  void aTombstoneWaitsForWhatAFallbackMayStillStamp() {
     Leaderless replica =
         new Leaderless(
             new LeaderlessInitialState(
@@ -135,20 +127,5 @@ final class CollectingTest {
         List.of(both),
         collectable(replica, new LeaderlessEvent.Applied(nothing, null, both, Frontier.EMPTY)),
         "that is here");
-  }
-
-  private static LeaderlessEvent states(Frontier seen, long floorMillis) {
-    return new LeaderlessEvent.Received(
-        OTHER, new LeaderlessMessage.FrontierUpdate(seen, HybridTime.ofMillis(floorMillis)));
-  }
-
-  @Test
-  void aTombstoneWaitsForWhatAFallbackMayStillStamp() {
-    storyOfAFallback();
-  }
-
-  @Test
-  void oneThatDoesNotIsNoticed() {
-    assertDetected(Defect.IGNORE_FALLBACK_FLOOR, "unstated", this::storyOfAFallback);
   }
 }

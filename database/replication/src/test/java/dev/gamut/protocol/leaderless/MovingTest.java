@@ -141,15 +141,6 @@ public final class MovingTest {
 
   @Test
   void whoJoinsMustHaveWhatEveryHomeHadWhenItWasFirstHeard() {
-    catchUp();
-  }
-
-  @Test
-  void toJoinBeforeThatIsFound() {
-    assertDetected(Defect.JOIN_BEFORE_CAUGHT_UP, "one home was not heard yet", MovingTest::catchUp);
-  }
-
-  private static void catchUp() {
     Leaderless core = core(B, JOINING, 0);
     core.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
     tells(core, A, Frontier.ofRange(1, 1, 3));
@@ -201,10 +192,6 @@ public final class MovingTest {
 
   @Test
   void whoLeavesGoesWhenEveryHomeHasWhatItHas() {
-    assertLeavesAfterHandoff();
-  }
-
-  private void assertLeavesAfterHandoff() {
     Leaderless core = core(A, BEFORE, 2);
     Frontier own = Frontier.ofRange(1, 1, 2);
     core.start(own, List.of(), NOW, new ArrayList<>());
@@ -218,14 +205,6 @@ public final class MovingTest {
     assertFalse(core.antiEntropy().isHandedOver());
     tells(core, D, own);
     assertTrue(core.antiEntropy().isHandedOver());
-  }
-
-  @Test
-  void leavingBeforeTheHandoffIsDetected() {
-    assertDetected(
-        Defect.LEAVE_BEFORE_HANDED_OVER,
-        "what they told before was of another epoch",
-        this::assertLeavesAfterHandoff);
   }
 
   @Test

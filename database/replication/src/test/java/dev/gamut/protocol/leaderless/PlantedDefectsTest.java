@@ -17,8 +17,7 @@ class PlantedDefectsTest {
   /// What concerns all policies shows soonest with the first two.
   private static List<ConflictPolicy> policies(Defect defect) {
     return switch (defect) {
-      case COUNT_AGAIN_AFTER_QUORUM, COUNT_WHAT_OTHERS_COUNTED, COUNT_LATE_ATTEMPT ->
-          List.of(ConflictPolicy.COUNTER);
+      case COUNT_AGAIN_AFTER_QUORUM, COUNT_WHAT_OTHERS_COUNTED -> List.of(ConflictPolicy.COUNTER);
       case DELETE_UNSEEN_ADDS, REPLACE_EQUAL_ADDS -> List.of(ConflictPolicy.ADD_WINS);
       default -> List.of(ConflictPolicy.SIBLINGS, ConflictPolicy.LAST_WRITER_WINS);
     };
@@ -26,12 +25,8 @@ class PlantedDefectsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "STORED_BEFORE_APPLIED, not seen by",
     "SKIP_GAP_OF_FRONTIER, unexpected Differs",
     "SKIP_READ_QUORUM, not seen by",
-    "IGNORE_CONTEXT_OF_HELD, unexpected Differs",
-    "REUSE_QUESTION_ID, is lost from",
-    "SHOW_FORGOTTEN_AS_SUPERSEDED, unexpected Differs",
     "FORGET_BEFORE_HANDED_OVER, is lost from",
     "END_WALK_EARLY, unexpected Differs",
     "RETRY_WITHOUT_LOOKING, was acknowledged and is to take effect again",
@@ -40,7 +35,6 @@ class PlantedDefectsTest {
     "COUNT_REFUSED_ATTEMPT, is lost from",
     "COUNT_AGAIN_AFTER_QUORUM, counted more than once",
     "COUNT_WHAT_OTHERS_COUNTED, counted more than once",
-    "COUNT_LATE_ATTEMPT, counted more than once",
     "LOSE_WITHOUT_LEDGER, is lost and in no ledger",
     "DELETE_UNSEEN_ADDS, and was to delete",
     "REPLACE_EQUAL_ADDS, no delete had seen it",

@@ -1,12 +1,10 @@
 package dev.gamut.protocol.leaderless;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -62,20 +60,10 @@ final class ReadAcrossEpochsTest {
     return effects.stream().anyMatch(LeaderlessEffect.Read.class::isInstance);
   }
 
-  private static void readWhileOneJoins() {
-    Leaderless core = MovingTest.core(C, MovingTest.JOINING, 0);
-    core.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
-    LeaderlessEvent.Get get = new LeaderlessEvent.Get(1, PLACE, 2, 0, 5_000_000_000L);
-    assertFalse(isRead(answers(core, step(core, get))), "the old homes were asked too");
-    List<LeaderlessEffect> entered = new ArrayList<>();
-    core.reconfigure(MovingTest.LEAVING, NOW, entered);
-    assertFalse(isRead(entered), "B had not caught up when it answered");
-    assertTrue(isRead(answers(core, entered)), "it is asked again");
-  }
-
   /// One replica alone holds a value, shows it to an atomic read, is lost, and is rebuilt without
   /// it from the others.
-  private static void readWhileTheOnlyHolderIsRebuilt() {
+  @Test
+  void whatALostReplicaHeldDoesNotCountOnceItIsRebuilt() {
     Leaderless core = MovingTest.core(C, MovingTest.BEFORE, 0);
     core.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
     Dot dot = new Dot(9, 1);
@@ -118,23 +106,14 @@ final class ReadAcrossEpochsTest {
   }
 
   @Test
-  void whatALostReplicaHeldDoesNotCountOnceItIsRebuilt() {
-    assertDetected(
-        Defect.COUNT_ANSWERS_OF_OLD_EPOCH,
-        "only this replica holds it",
-        ReadAcrossEpochsTest::readWhileTheOnlyHolderIsRebuilt);
-  }
-
-  @Test
   void whatWasAnsweredBeforeDoesNotCount() {
-    readWhileOneJoins();
-  }
-
-  @Test
-  void toCountItIsFound() {
-    assertDetected(
-        Defect.COUNT_ANSWERS_OF_OLD_EPOCH,
-        "B had not caught up when it answered",
-        ReadAcrossEpochsTest::readWhileOneJoins);
+    Leaderless core = MovingTest.core(C, MovingTest.JOINING, 0);
+    core.start(Frontier.EMPTY, List.of(), NOW, new ArrayList<>());
+    LeaderlessEvent.Get get = new LeaderlessEvent.Get(1, PLACE, 2, 0, 5_000_000_000L);
+    assertFalse(isRead(answers(core, step(core, get))), "the old homes were asked too");
+    List<LeaderlessEffect> entered = new ArrayList<>();
+    core.reconfigure(MovingTest.LEAVING, NOW, entered);
+    assertFalse(isRead(entered), "B had not caught up when it answered");
+    assertTrue(isRead(answers(core, entered)), "it is asked again");
   }
 }

@@ -101,15 +101,8 @@ final class ReadRepairTest {
   /// Later writes of this replica would supersede it, and yet have earlier timestamps.
   @Test
   void aWriteFromTheFutureIsNotRepaired() {
-    assertDetected(
-        Defect.REPAIR_FROM_THE_FUTURE,
-        "stored a write from the future",
-        () -> {
-          ReadRepairTest test = new ReadRepairTest();
-          test.replica.start(NOW);
-          test.readFromOther(sibling(2, NOW.wallMillis() + 3_600_000));
-          assertEquals(
-              List.of(), test.replica.filled(KEY).siblings(), "stored a write from the future");
-        });
+    replica.start(NOW);
+    readFromOther(sibling(2, NOW.wallMillis() + 3_600_000));
+    assertEquals(List.of(), replica.filled(KEY).siblings(), "stored a write from the future");
   }
 }

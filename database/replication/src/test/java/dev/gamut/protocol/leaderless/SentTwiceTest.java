@@ -155,12 +155,7 @@ final class SentTwiceTest {
 
   @Test
   void anAcknowledgementThatComesTwiceCountsOnce() {
-    assertDetected(
-        Defect.COUNT_HOME_TWICE,
-        "acknowledged without a quorum",
-        () ->
-            assertFalse(
-                new SentTwiceTest().isAcknowledgedByTwo(), "acknowledged without a quorum"));
+    assertFalse(isAcknowledgedByTwo(), "acknowledged without a quorum");
   }
 
   @Test

@@ -89,14 +89,7 @@ final class PaxosScheduleTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "PROMISE_ANY_BALLOT, two orders",
-    "ACCEPT_ANY_BALLOT, two orders",
-    "FORGET_WHAT_IS_IN_DOUBT, two orders",
-    "FORGET_LATER_PROPOSAL, two orders|Chain.* before Chain",
-    "DROP_PROMISE_WITHOUT_FLOOR, two orders",
-    "COLLECT_STATE_UNSETTLED, an operation hangs"
-  })
+  @CsvSource({"PROMISE_ANY_BALLOT, two orders", "COLLECT_STATE_UNSETTLED, an operation hangs"})
   @Tag("bug-search")
   void injectedBugsAreDetected(Defect bug, String check) {
     assertDetected(bug, check, DEFECT_SEEDS, PaxosScheduleTest::run);

@@ -1,12 +1,10 @@
 package dev.gamut.protocol.raft;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
@@ -83,10 +81,6 @@ class GivenUpLogTest {
 
   @Test
   void whoHasAllThatWasGivenUpGetsTheVote() {
-    assertVotesByDiscardedLog();
-  }
-
-  private void assertVotesByDiscardedLog() {
     assertFalse(votes(3, 4, 2), "an entry less");
     assertFalse(votes(4, 9, 1), "a longer log of an older term");
     assertTrue(votes(5, 5, 2), "the same");
@@ -156,13 +150,5 @@ class GivenUpLogTest {
     assertEquals(GIVEN_UP, chunk.givenUp(), "it stays in the mark");
     step(new RaftEvent.ChunkInstalled(chunk.snapshotId(), 0));
     assertFalse(raft.isInstalling());
-  }
-
-  @Test
-  void votingForAShorterLogIsDetected() {
-    assertDetected(
-        Defect.FORGET_GIVEN_UP_LOG,
-        "an entry less",
-        () -> new GivenUpLogTest().assertVotesByDiscardedLog());
   }
 }

@@ -5,7 +5,6 @@ import static dev.gamut.testing.InjectedBug.assertDetected;
 import dev.gamut.base.Defect;
 import dev.gamut.testing.TestScript;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -27,38 +26,19 @@ class PlantedDefectsTest {
     assertDetected(defect, check, SCHEDULES_MAX, seed -> new RaftSchedule(seed).run());
   }
 
-  /// About one schedule in a thousand detects this bug, so the search starts at one that does.
-  @Test
-  @Tag("bug-search")
-  void schedulesFindAVoteOnJoining() {
-    assertDetected(
-        Defect.VOTE_ON_JOINING,
-        "no recovery: .* applied 0 of",
-        SCHEDULES_MAX,
-        seed -> new RaftSchedule(1548 + seed).run());
-  }
-
   @ParameterizedTest
   @CsvSource({
-    "DROP_PRE_VOTE, returning-node-does-not-disturb, got n1 is CANDIDATE",
-    "SKIP_CHECK_QUORUM, leader-without-quorum-steps-down, wanted n1 is FOLLOWER",
     "COMMIT_OLDER_TERM, figure-8-older-terms, leader completeness",
-    "RECOVER_WITHOUT_ASKING, a-forgotten-vote-may-still-elect, wanted n1 .* behind .*; got",
-    "VOTE_WHILE_BEHIND, who-lost-its-log-votes-when-it-has-caught-up, leader completeness",
     "REUSE_READ_ID, late-answer-confirms-no-later-read, round=2 .*; got .* round=1",
     "READ_WITHOUT_QUORUM, reads-in-a-minority, got n1 read 1 ready",
     "READ_BEFORE_OWN_COMMIT, reads-of-a-new-leader, stale read",
     "LEADER_COUNTS_ITSELF_EARLY, one-node-acknowledges-what-is-durable, with 0 durable copies",
     "VOTE_BEFORE_PERSIST, votes-survive-crashes, wanted n3 persist .*; got .* granted",
     "VOTE_TWICE, split-vote, election safety",
-    "GRANT_VOTE_TO_SHORTER_LOG, shorter-log-is-not-elected, refused; got .* granted",
     "SKIP_LOG_MATCH_CHECK, figure-7-repair, log matching",
     "ACK_BEFORE_PERSIST, acknowledgements-wait-for-the-disk, with 1 durable copies",
     "APPLY_BEFORE_DURABLE, nothing-is-applied-before-it-is-durable, is not durable there",
-    "ACCEPT_STALE_TERM_APPEND, old-leader-is-refused, a second leader in term",
-    "VOTE_BY_FAREWELL, who-is-to-leave-keeps-nobody-from-leading, wanted n2 is CANDIDATE",
-    "MIX_SNAPSHOTS, snapshot-of-a-silent-former-leader, wanted n3 install #2",
-    "JOIN_BY_LOG, who-joins-begins-by-a-snapshot, InstallSnapshot .*; got .* AppendEntries"
+    "ACCEPT_STALE_TERM_APPEND, old-leader-is-refused, a second leader in term"
   })
   void storiesFind(Defect defect, String story, String check) {
     assertDetected(defect, check, () -> TestScript.check("raft", story, new StoryCluster()));

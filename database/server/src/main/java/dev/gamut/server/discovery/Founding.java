@@ -1,6 +1,5 @@
 package dev.gamut.server.discovery;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.real.network.UninitializedPort.Probe;
@@ -61,7 +60,7 @@ final class Founding {
   /// Observes an authenticated handshake, and returns this node's status for the caller.
   synchronized String called(Hello hello) {
     if (hello.role() == Hello.ConnectionRole.PEER) {
-      hasSeenNode = !Defect.CREATE_SECOND_CLUSTER.isPlanted();
+      hasSeenNode = true;
       if (hello.membership().hasServed()) {
         wasCalledByMember = true;
       } else if (isInvitation(hello)) {

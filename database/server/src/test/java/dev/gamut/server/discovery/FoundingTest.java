@@ -1,11 +1,9 @@
 package dev.gamut.server.discovery;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.real.network.UninitializedPort.Probe;
 import dev.gamut.real.network.UninitializedPort.State;
@@ -94,14 +92,9 @@ final class FoundingTest {
 
   @Test
   void aSurvivingMemberPreventsASecondCluster() {
-    assertDetected(
-        Defect.CREATE_SECOND_CLUSTER,
-        "identity in a second cluster",
-        () -> {
-          startAll();
-          var _ = node("c:1").called(peer(4, 3, Standing.CHANGED));
-          assertNull(afterQuietPeriod("a:1"), "identity in a second cluster");
-        });
+    startAll();
+    var _ = node("c:1").called(peer(4, 3, Standing.CHANGED));
+    assertNull(afterQuietPeriod("a:1"), "identity in a second cluster");
   }
 
   @Test

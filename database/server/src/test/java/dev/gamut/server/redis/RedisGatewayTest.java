@@ -125,11 +125,8 @@ final class RedisGatewayTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"incr k", "hincrby k f 1", "zincrby k 0.5 m"})
-  void aKeyThatIsChangedKeepsItsEndExactly(String change) {
-    assertDetected(
-        Defect.FORGET_REDIS_DEADLINE,
-        "the expiration time is unchanged",
-        () -> assertTrue(keepsEnd(change), "the expiration time is unchanged"));
+  void aKeyThatIsChangedKeepsItsEndExactly(String change) throws IOException {
+    assertTrue(keepsEnd(change), "the expiration time is unchanged");
   }
 
   @Test

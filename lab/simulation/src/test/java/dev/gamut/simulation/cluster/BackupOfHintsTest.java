@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
@@ -21,7 +20,6 @@ import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
-import dev.gamut.testing.InjectedBug;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -70,13 +68,8 @@ final class BackupOfHintsTest {
 
   @Test
   void theHandoffNodeIsRead() {
-    InjectedBug.assertDetected(
-        Defect.BACKUP_WITHOUT_HINTS,
-        MISSING,
-        () -> {
-          List<Reply.Row> rows = new HintedWrite().backUp().page().rows();
-          assertEquals(List.of(Key.of("k")), rows.stream().map(Reply.Row::key).toList(), MISSING);
-        });
+    List<Reply.Row> rows = new HintedWrite().backUp().page().rows();
+    assertEquals(List.of(Key.of("k")), rows.stream().map(Reply.Row::key).toList(), MISSING);
   }
 
   @Test

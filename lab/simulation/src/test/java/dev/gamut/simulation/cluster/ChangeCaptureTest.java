@@ -10,7 +10,6 @@ import dev.gamut.backup.Calls;
 import dev.gamut.backup.read.Captured;
 import dev.gamut.backup.read.ChangeCapture;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -23,7 +22,6 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
-import dev.gamut.testing.InjectedBug;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
@@ -247,36 +245,26 @@ final class ChangeCaptureTest {
 
   @Test
   void changesThatHaveExpiredAreReportedAsLost() {
-    InjectedBug.assertDetected(
-        Defect.TRUST_TRIMMED_KEYS,
-        NOT_BROKEN,
-        () -> {
-          Follower follower =
-              new Follower(
-                  TableSpec.consensus("t").withChanges(Duration.ofSeconds(1)).forNodes(3), false);
-          follower.put("a", "1");
-          follower.cluster.world.runFor(5 * SECOND);
-          follower.put("b", "1");
-          assertTrue(follower.capture().isBroken(), NOT_BROKEN);
-        });
+    Follower follower =
+        new Follower(
+            TableSpec.consensus("t").withChanges(Duration.ofSeconds(1)).forNodes(3), false);
+    follower.put("a", "1");
+    follower.cluster.world.runFor(5 * SECOND);
+    follower.put("b", "1");
+    assertTrue(follower.capture().isBroken(), NOT_BROKEN);
   }
 
   @Test
   void aPositionFromAnotherHistoryIsReportedAsLost() {
-    InjectedBug.assertDetected(
-        Defect.TRUST_ROLLED_BACK_FEED,
-        NOT_BROKEN,
-        () -> {
-          Follower lost = new Follower(TableSpec.consensus("t").forNodes(3), true);
-          lost.put("a", "1");
-          lost.assertContinues(Map.of("a", "1"));
-          // The same cluster, rolled back to before that write.
-          Follower restored = new Follower(TableSpec.consensus("t").forNodes(3), true);
-          restored.cluster.world.runFor(SECOND);
-          List.of("b", "c", "d").forEach(key -> restored.put(key, "1"));
-          restored.positions = lost.positions;
-          assertTrue(restored.capture().isBroken(), NOT_BROKEN);
-        });
+    Follower lost = new Follower(TableSpec.consensus("t").forNodes(3), true);
+    lost.put("a", "1");
+    lost.assertContinues(Map.of("a", "1"));
+    // The same cluster, rolled back to before that write.
+    Follower restored = new Follower(TableSpec.consensus("t").forNodes(3), true);
+    restored.cluster.world.runFor(SECOND);
+    List.of("b", "c", "d").forEach(key -> restored.put(key, "1"));
+    restored.positions = lost.positions;
+    assertTrue(restored.capture().isBroken(), NOT_BROKEN);
   }
 
   @Test
@@ -290,31 +278,25 @@ final class ChangeCaptureTest {
 
   @Test
   void aReplicaThatIsAloneDoesNotOverrideANewerItem() {
-    InjectedBug.assertDetected(
-        Defect.ARCHIVE_PARTIAL_MERGE,
-        REGRESSED,
-        () -> {
-          Follower follower =
-              new Follower(TableSpec.leaderless("t").lastWriterWins().forNodes(3), true);
-          NodeId lagging = ALL.getLast();
-          follower.put("k", "old");
-          follower.cluster.world.runFor(SECOND);
-          follower.cluster.stop(lagging);
-          follower.put("k", "new");
-          follower.assertContinues(Map.of("k", "new"), lagging);
+    Follower follower = new Follower(TableSpec.leaderless("t").lastWriterWins().forNodes(3), true);
+    NodeId lagging = ALL.getLast();
+    follower.put("k", "old");
+    follower.cluster.world.runFor(SECOND);
+    follower.cluster.stop(lagging);
+    follower.put("k", "new");
+    follower.assertContinues(Map.of("k", "new"), lagging);
 
-          follower
-              .cluster
-              .world
-              .network()
-              .partition(
-                  List.of(follower.cluster.machine(lagging)),
-                  ALL.subList(0, 2).stream().map(follower.cluster::machine).toList());
-          follower.cluster.machine(lagging).restart();
-          follower.cluster.world.runFor(10 * SECOND);
-          assertFalse(follower.capture(ALL.get(0), ALL.get(1)).reasons().isEmpty());
-          assertEquals(Map.of("k", "new"), follower.copy, REGRESSED);
-        });
+    follower
+        .cluster
+        .world
+        .network()
+        .partition(
+            List.of(follower.cluster.machine(lagging)),
+            ALL.subList(0, 2).stream().map(follower.cluster::machine).toList());
+    follower.cluster.machine(lagging).restart();
+    follower.cluster.world.runFor(10 * SECOND);
+    assertFalse(follower.capture(ALL.get(0), ALL.get(1)).reasons().isEmpty());
+    assertEquals(Map.of("k", "new"), follower.copy, REGRESSED);
   }
 
   @Test

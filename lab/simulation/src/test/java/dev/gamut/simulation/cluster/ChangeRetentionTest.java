@@ -1,6 +1,5 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -8,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
@@ -33,10 +31,19 @@ final class ChangeRetentionTest {
 
   @Test
   void theConsumerLearnsThatItHasMissedChanges() {
-    assertDetected(
-        Defect.FORGET_TRIMMED_CHANGES,
-        "the gap is reported",
-        () -> new ChangeRetentionTest().assertGapIsReported());
+    cluster.create(
+        TableSpec.consensus("t")
+            .withPartitions(1)
+            .withReplicas(3)
+            .withChanges(Duration.ofSeconds(10)));
+    cluster.world.runFor(2 * SECOND);
+    put("first");
+    Bytes position = readChanges(Operation.ReadChanges.FROM_NOW).next();
+    put("missed");
+    assertEquals(1, readChanges(position).records().size());
+    cluster.world.runFor(20 * SECOND);
+    put("later");
+    assertTrue(readChanges(position).isGone(), "the gap is reported");
   }
 
   @ParameterizedTest
@@ -88,22 +95,6 @@ final class ChangeRetentionTest {
         TableSpec.singleLeader("t").withReplicas(3),
         TableSpec.local("t"),
         TableSpec.leaderless("t").withReplicas(3));
-  }
-
-  private void assertGapIsReported() {
-    cluster.create(
-        TableSpec.consensus("t")
-            .withPartitions(1)
-            .withReplicas(3)
-            .withChanges(Duration.ofSeconds(10)));
-    cluster.world.runFor(2 * SECOND);
-    put("first");
-    Bytes position = readChanges(Operation.ReadChanges.FROM_NOW).next();
-    put("missed");
-    assertEquals(1, readChanges(position).records().size());
-    cluster.world.runFor(20 * SECOND);
-    put("later");
-    assertTrue(readChanges(position).isGone(), "the gap is reported");
   }
 
   private void put(String key) {

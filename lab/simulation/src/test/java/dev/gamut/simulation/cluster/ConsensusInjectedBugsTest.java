@@ -57,20 +57,12 @@ final class ConsensusInjectedBugsTest {
         detect(Defect.SERVE_STALE_PREFETCH, "state-machine safety|applied equality")
             .load(4, 30, 400)
             .fault(READS_SLOW, 120),
-        detect(Defect.COMPACT_UNFLUSHED, "compaction precondition").shortLogs(),
-        detect(Defect.INSTALL_WITHOUT_WIPING, "state-machine safety|applied equality")
-            .shortLogs()
-            .load(4, 10, 200)
-            .seconds(8)
-            .every(2_000, requireSnapshot(1_400)));
+        detect(Defect.COMPACT_UNFLUSHED, "compaction precondition").shortLogs());
   }
 
   @TestFactory
   Stream<DynamicTest> readBugsAreDetected() {
     return tests(
-        detect(Defect.READ_BEFORE_APPLIED, NOT_LINEARIZABLE)
-            .load(3, 2, 100)
-            .at(LEADER, 2_500, stallStore(1_800).onOtherNodes().and(kill(1_000).after(300))),
         detect(Defect.TRUST_ANY_BOUND, "guarantees .*\\b7[,\\]]")
             .with(CONTRACT)
             .seconds(8)
@@ -116,16 +108,7 @@ final class ConsensusInjectedBugsTest {
   Stream<DynamicTest> indexAndChangeFeedBugsAreDetected() {
     return tests(
         detect(Defect.LEAVE_INDEX_ENTRY, "indexes: .* has [{]").with(INDEX_AND_EXPIRY),
-        detect(Defect.FORGET_INDEX_IN_SNAPSHOT, "indexes: .* has [{]")
-            .with(CONTRACT)
-            .shortLogs()
-            .seconds(10)
-            .every(2_500, requireSnapshot(1_500)),
         detect(Defect.EXPIRE_BY_LOG_ALONE, "indexes: .* keeps Item").with(INDEX_AND_EXPIRY),
-        detect(Defect.INDEX_FIRST_PAGE, "indexes: .* has [{]")
-            .with(INDEX_AND_EXPIRY)
-            .smallReplicas(1 << 20, 2)
-            .seconds(20),
         detect(
                 Defect.FORGET_CHANGES_IN_SNAPSHOT,
                 "change feed: .* with a replica of|applied equality")
@@ -142,10 +125,7 @@ final class ConsensusInjectedBugsTest {
             .seconds(2),
         detect(Defect.NOTE_INDEX_BEFORE_WRITTEN, "a global index has what a session has written")
             .with(GLOBAL_INDEX)
-            .atCallSite(1_000, lag(100, 990)),
-        detect(Defect.WRITE_INDEX_BY_NAME, "a global index has what a session has written")
-            .with(GLOBAL_INDEX)
-            .seconds(10));
+            .atCallSite(1_000, lag(100, 990)));
   }
 
   @TestFactory
@@ -167,22 +147,10 @@ final class ConsensusInjectedBugsTest {
             .clients(3)
             .seconds(10)
             .load(1, 1, 5),
-        detect(
-                Defect.RENEW_WITHOUT_NOTE,
-                "lease precondition: .* before the end of a confirmed lease")
-            .with(LOCKS)
-            .clients(3)
-            .seconds(10)
-            .atCallSite(2_000, kill(50)),
         detect(Defect.PROMISE_WHOLE_LEASE_AGAIN, "the locks broke a promise: .* acquired .* while")
             .with(LOCKS)
             .clients(3)
-            .seconds(10),
-        detect(Defect.KNOW_CLAIM_BY_ID_ALONE, "the locks broke a promise: .* acquired .* while")
-            .with(LOCKS)
-            .clients(3)
-            .seconds(20)
-            .load(1, 1, 5));
+            .seconds(10));
   }
 
   @TestFactory
@@ -192,10 +160,6 @@ final class ConsensusInjectedBugsTest {
             .singleLeader(Acknowledgement.ASYNC)
             .load(2, 4, 50)
             .at(Defect.ACKNOWLEDGE_WHAT_IS_REFUSED, 2_500, isolate(1_500)),
-        detect(Defect.READ_BEFORE_ACKNOWLEDGED, NOT_LINEARIZABLE)
-            .singleLeader(Acknowledgement.ASYNC)
-            .load(3, 2, 100)
-            .every(1_000, lag(50, 900).onAllNodes()),
         detect(Defect.ACKNOWLEDGE_WHAT_IS_REFUSED, NOT_LINEARIZABLE)
             .singleLeader(Acknowledgement.ASYNC)
             .load(2, 2, 100),

@@ -66,12 +66,6 @@ final class ConversionInjectedBugsTest {
         detect(Defect.FINGERPRINT_BY_TABLE_ID, "a retry gets its first answer")
             .with(CONVERTED_TABLES, TRANSACTIONS)
             .seconds(8)
-            .clients(1),
-        detect(
-                Defect.DROP_FINGERPRINTS_IN_COPY,
-                "another request with a used id is not acknowledged")
-            .with(CONVERTED_TABLES, TRANSACTIONS)
-            .seconds(8)
             .clients(1));
   }
 }

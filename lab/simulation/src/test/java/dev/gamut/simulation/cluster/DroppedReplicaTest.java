@@ -1,13 +1,11 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
@@ -75,15 +73,6 @@ final class DroppedReplicaTest {
       misled += scenario.isMisled ? 1 : 0;
     }
     assertTrue(misled > 0, "the catalog was always as new as the drop");
-  }
-
-  @Test
-  void forgettingTheDepartureIsDetected() {
-    assertDetected(
-        Defect.FORGET_DEPARTURE,
-        "a dropped replica accepts writes",
-        SEEDS,
-        seed -> assertFalse(new Scenario(seed).takesWrites(), "a dropped replica accepts writes"));
   }
 
   private static final class Scenario {

@@ -1,12 +1,10 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
@@ -95,27 +93,6 @@ final class FoundingNodeTest {
   @Test
   void whatADrainedNodeHasGoesToNodesThatRun() {
     assertTrue(LongStream.rangeClosed(1, 4).allMatch(seed -> drainsBesideOneThatIsDown(seed)));
-  }
-
-  @Test
-  void aMoveToANodeThatIsDownIsFound() {
-    assertDetected(
-        Defect.MOVE_TO_SILENT,
-        "the drain completes",
-        10,
-        seed -> assertTrue(drainsBesideOneThatIsDown(seed), "the drain completes"));
-  }
-
-  @Test
-  void startingASecondClusterIsDetected() {
-    assertDetected(
-        Defect.BEGIN_IN_EMPTY_FOLDER,
-        "the founder started a second cluster",
-        () -> {
-          Scenario scenario = new Scenario(1, 1);
-          scenario.replaceDisksOfFounders();
-          assertFalse(scenario.knowsCatalog(1, 20), "the founder started a second cluster");
-        });
   }
 
   private static final class Scenario {

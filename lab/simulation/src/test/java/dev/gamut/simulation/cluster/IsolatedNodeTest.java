@@ -65,13 +65,6 @@ final class IsolatedNodeTest {
   /// A later catalog may have returned the replica to the node, and its group may count on it.
   @Test
   void aReplicaIsDroppedOnlyByACatalogThatIsKnownToBeTheNewest() {
-    assertDetected(
-        Defect.DROP_WHILE_BEHIND,
-        "the replica is kept during the partition",
-        IsolatedNodeTest::assertReplicaIsKept);
-  }
-
-  private static void assertReplicaIsKept() {
     ConvertingCluster cluster = new ConvertingCluster(4);
     cluster.create(TABLE);
     PartitionDescriptor partition = cluster.table("t").partitions().getFirst();

@@ -1,9 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.ConflictPolicy;
@@ -22,7 +20,6 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node's disk is copied, a leaderless table is made that the copy does not know, and the node
@@ -38,15 +35,6 @@ final class OlderCopyTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       assertTrue(new Scenario(seed).isRebuilt(), "seed " + seed);
     }
-  }
-
-  @Test
-  @Tag("bug-search")
-  void trustingTheOlderCopyIsDetected() {
-    assertDetected(
-        Defect.TRUST_OLDER_COPY,
-        "the replica is rebuilt",
-        () -> assertTrue(new Scenario(0).isRebuilt(), "the replica is rebuilt"));
   }
 
   private static final class Scenario {

@@ -1,11 +1,9 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;
@@ -78,14 +76,7 @@ final class ParallelCopyTest {
 
   @Test
   void aSuccessorContinuesEachPartitionOfAConsensusTable() {
-    assertDetected(
-        Defect.FORGET_STARTED_PARTITIONS,
-        "item \\d+ was not copied",
-        () ->
-            new ParallelCopyTest()
-                .convert(
-                    TableSpec.consensus("t").withPartitions(6),
-                    TableSpec.consensus("t").withPartitions(2)));
+    convert(TableSpec.consensus("t").withPartitions(6), TableSpec.consensus("t").withPartitions(2));
   }
 
   @Test

@@ -2,13 +2,11 @@ package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
@@ -74,8 +72,7 @@ final class PendingReplicasTest {
   @ParameterizedTest
   @MethodSource("tablesThatCannotRebuild")
   void aTableCreatedWhileDisksAreLostBecomesAvailable(TableSpec table) {
-    assertDetected(
-        Defect.TAKE_PENDING_FOR_LOST, AVAILABLE, () -> createWhileTwoDisksAreLost(table));
+    createWhileTwoDisksAreLost(table);
   }
 
   @Test
@@ -87,54 +84,37 @@ final class PendingReplicasTest {
 
   @Test
   void aTableOnANodeThatHasNeverRunBecomesAvailable() {
-    assertDetected(
-        Defect.TAKE_PENDING_FOR_LOST,
-        AVAILABLE,
-        () -> {
-          Scenario scenario = new Scenario(1, StrategyKind.LOCAL);
-          Member second = scenario.cluster.free();
-          scenario.change(new CatalogChange.AddMember(second.id(), second.address(), "", ""));
-          scenario.change(new CatalogChange.SetMemberState(second.id(), Member.State.ACTIVE));
-          scenario.create(TableSpec.consensus("t").withReplicas(1).withPartitions(PARTITIONS));
-          scenario.cluster.run(second);
-          scenario.restartAll();
-          scenario.assertAvailable();
-        });
+    Scenario scenario = new Scenario(1, StrategyKind.LOCAL);
+    Member second = scenario.cluster.free();
+    scenario.change(new CatalogChange.AddMember(second.id(), second.address(), "", ""));
+    scenario.change(new CatalogChange.SetMemberState(second.id(), Member.State.ACTIVE));
+    scenario.create(TableSpec.consensus("t").withReplicas(1).withPartitions(PARTITIONS));
+    scenario.cluster.run(second);
+    scenario.restartAll();
+    scenario.assertAvailable();
   }
 
   @Test
   void aMigrationToOneReplicaFinishesOnceTheDiskIsReplaced() {
-    assertDetected(
-        Defect.TAKE_PENDING_FOR_LOST,
-        "the migration finishes",
-        () -> {
-          ConvertingCluster converting = new ConvertingCluster(3);
-          converting.create(TableSpec.consensus("t").withPartitions(1).withReplicas(3));
-          SimulatedMachine wiped = converting.machine(new NodeId(3));
-          wiped.crash();
-          converting.cluster.replaceDisk(wiped, StorageImage.EMPTY);
-          converting.world.runFor(5 * SECOND);
-          Table before =
-              converting.begin(TableSpec.singleLeader("t").withPartitions(4).withReplicas(1));
-          wiped.restart();
-          assertTrue(converting.isReplacedWithin(before, 30), "the migration finishes");
-        });
+    ConvertingCluster converting = new ConvertingCluster(3);
+    converting.create(TableSpec.consensus("t").withPartitions(1).withReplicas(3));
+    SimulatedMachine wiped = converting.machine(new NodeId(3));
+    wiped.crash();
+    converting.cluster.replaceDisk(wiped, StorageImage.EMPTY);
+    converting.world.runFor(5 * SECOND);
+    Table before = converting.begin(TableSpec.singleLeader("t").withPartitions(4).withReplicas(1));
+    wiped.restart();
+    assertTrue(converting.isReplacedWithin(before, 30), "the migration finishes");
   }
 
   @Test
   void aLeaderlessRestoreSurvivesTheReplacementOfADisk() {
-    assertDetected(
-        Defect.TAKE_PENDING_FOR_LOST,
-        "the staged table remains",
-        () -> {
-          Scenario scenario = new Scenario(3, StrategyKind.LEADERLESS);
-          scenario.wipe(3);
-          TableSpec table = TableSpec.leaderless("t").withPartitions(1).forNodes(3);
-          scenario.change(new CatalogChange.OfRestore(new RestoreStep.Stage(table, null, "b/t")));
-          scenario.restartAll();
-          assertTrue(
-              TableRestore.stagedFor(scenario.catalog(), "t") != null, "the staged table remains");
-        });
+    Scenario scenario = new Scenario(3, StrategyKind.LEADERLESS);
+    scenario.wipe(3);
+    TableSpec table = TableSpec.leaderless("t").withPartitions(1).forNodes(3);
+    scenario.change(new CatalogChange.OfRestore(new RestoreStep.Stage(table, null, "b/t")));
+    scenario.restartAll();
+    assertTrue(TableRestore.stagedFor(scenario.catalog(), "t") != null, "the staged table remains");
   }
 
   @ParameterizedTest
@@ -153,26 +133,22 @@ final class PendingReplicasTest {
   /// The node receives the catalog, but none of its proposals reach the leader.
   @Test
   void aReplicaAcknowledgesNothingUntilItIsAccepted() {
-    assertDetected(
-        Defect.START_PENDING_REPLICA,
-        "an acknowledged write disappeared",
-        5,
-        seed -> {
-          Scenario scenario = new Scenario(3, StrategyKind.LOCAL);
-          SimulatedMachine muted = scenario.machine(1 + (int) seed % 3);
-          List<NetworkPartition> cuts =
-              scenario.cluster.machines().stream()
-                  .filter(other -> other != muted)
-                  .map(other -> scenario.world.network().cutOneWay(muted, other))
-                  .toList();
-          scenario.create(TableSpec.local("t").withPartitions(PARTITIONS));
-          String key = scenario.keyOn(requireNonNull(muted.id()));
-          boolean isAcknowledged = scenario.writes(key);
-          scenario.wipe(requireNonNull(muted.id()).value());
-          cuts.forEach(scenario.world.network()::mend);
-          scenario.restartAll();
-          assertFalse(isAcknowledged && scenario.reads(key), "an acknowledged write disappeared");
-        });
+    for (int node = 1; node <= 3; node++) {
+      Scenario scenario = new Scenario(3, StrategyKind.LOCAL);
+      SimulatedMachine muted = scenario.machine(node);
+      List<NetworkPartition> cuts =
+          scenario.cluster.machines().stream()
+              .filter(other -> other != muted)
+              .map(other -> scenario.world.network().cutOneWay(muted, other))
+              .toList();
+      scenario.create(TableSpec.local("t").withPartitions(PARTITIONS));
+      String key = scenario.keyOn(requireNonNull(muted.id()));
+      boolean isAcknowledged = scenario.writes(key);
+      scenario.wipe(requireNonNull(muted.id()).value());
+      cuts.forEach(scenario.world.network()::mend);
+      scenario.restartAll();
+      assertFalse(isAcknowledged && scenario.reads(key), "an acknowledged write disappeared");
+    }
   }
 
   private static final class Scenario {

@@ -1,9 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -24,8 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /// A node with a replica of a leaderless table gets an empty disk, and loses its power again while
 /// it finds out what it had. Whenever that is, its replica must be rebuilt: were it taken for a new
@@ -44,16 +40,6 @@ final class ReplacedDiskTest {
     for (int step = 0; step < STEPS; step++) {
       assertTrue(isRebuilt(step), "seed " + step);
     }
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"TAKE_LOST_FOR_NEW", "FORGET_EMPTY_DISK"})
-  void injectedBugsAreDetected(Defect bug) {
-    assertDetected(
-        bug,
-        "the replica is rebuilt",
-        STEPS,
-        seed -> assertTrue(isRebuilt((int) seed - 1), "the replica is rebuilt"));
   }
 
   private static final class Scenario {

@@ -1,12 +1,10 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
@@ -46,19 +44,6 @@ final class RestoredClusterTest {
       assertEquals(Set.of("old"), scenario.valuesAfterRestoring(), "seed " + seed);
       assertFalse(scenario.cluster.machines().getLast().isRunning(), "seed " + seed);
     }
-  }
-
-  @Test
-  void followingTheLaterNodeIsDetected() {
-    assertDetected(
-        Defect.HEAR_STRANGERS,
-        "values after the restore",
-        4 * SEEDS,
-        seed ->
-            assertEquals(
-                Set.of("old"),
-                new Scenario(seed).valuesAfterRestoring(),
-                "values after the restore"));
   }
 
   private static final class Scenario {

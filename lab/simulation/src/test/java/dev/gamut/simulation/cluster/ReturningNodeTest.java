@@ -1,11 +1,9 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
@@ -23,7 +21,6 @@ import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A node stands still for a while. Its work goes to the other replicas, and comes back.
@@ -92,10 +89,6 @@ final class ReturningNodeTest {
 
   @Test
   void workGoesPastAFrozenNodeAndComesBack() {
-    assertRequestsReturnAfterPause();
-  }
-
-  private void assertRequestsReturnAfterPause() {
     String before = writeFor(SECOND);
     SimulatedMachine frozen = first(before);
     frozen.pause(20 * SECOND);
@@ -105,14 +98,5 @@ final class ReturningNodeTest {
     writeFor(18 * SECOND);
     assertTrue(slowestNanos < SECOND, slowestNanos / MILLI + " ms");
     assertEquals(before, writeFor(45 * SECOND), "requests return to the recovered node");
-  }
-
-  @Test
-  @Tag("bug-search")
-  void aBreakerThatStaysOpenIsDetected() {
-    assertDetected(
-        Defect.KEEP_BREAKER_OPEN,
-        "requests return to the recovered node",
-        () -> new ReturningNodeTest().assertRequestsReturnAfterPause());
   }
 }

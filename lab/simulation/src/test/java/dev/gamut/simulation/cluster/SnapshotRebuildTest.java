@@ -1,12 +1,10 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.RebuildRun.SECOND;
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Acknowledgement;
@@ -57,14 +55,6 @@ final class SnapshotRebuildTest {
     int archives = run.lines("log-archive-start", partition).size();
     assertTrue(archives >= 2, "both other replicas archive their log");
     assertEquals(archives, run.lines("log-archive-end", partition).size());
-  }
-
-  @Test
-  void compactingTheLogDuringASnapshotIsDetected() {
-    assertDetected(
-        Defect.COMPACT_DURING_SNAPSHOT,
-        "snapshots that were started",
-        () -> aRebuildCompletesWhileWritesOverrunTheJournal(CONSENSUS));
   }
 
   /// The simulator's timeouts are 0.3 times those of a server, so this corresponds to a minute.

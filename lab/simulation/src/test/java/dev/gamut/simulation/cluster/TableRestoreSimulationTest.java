@@ -8,8 +8,6 @@ import dev.gamut.model.TableSpec;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /// Runs [RestoreScenario]. `-Dseeds=N` runs more seeds.
 final class TableRestoreSimulationTest {
@@ -41,16 +39,12 @@ final class TableRestoreSimulationTest {
     assertHolds(TableSpec.leaderless("t"), true);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "SERVE_BY_PREVIOUS_NAME, is not in a table that had the name",
-    "COMMIT_BY_PREVIOUS_NAME, is not in a table that had the name"
-  })
+  @Test
   @Tag("bug-search")
-  void injectedBugsAreDetected(Defect bug, String check) {
+  void servingByThePreviousNameIsDetected() {
     assertDetected(
-        bug,
-        check,
+        Defect.SERVE_BY_PREVIOUS_NAME,
+        "is not in a table that had the name",
         20,
         seed ->
             assertEquals(

@@ -63,12 +63,7 @@ final class TransactionInjectedBugsTest {
             .shortLogs()
             .latency(20)
             .seconds(10)
-            .every(2_500, requireSnapshot(1_500)),
-        detect(Defect.FORGET_ABSENCES, "not strict-serializable")
-            .with(TRANSACTIONS)
-            .cluster(1, 1)
-            .clients(5)
-            .seconds(8));
+            .every(2_500, requireSnapshot(1_500)));
   }
 
   @TestFactory

@@ -3,14 +3,12 @@ package dev.gamut.simulation.overload;
 import static dev.gamut.simulation.overload.SlowCompactionRun.SECOND;
 import static dev.gamut.simulation.overload.SlowCompactionRun.TABLE;
 import static dev.gamut.simulation.overload.SlowCompactionRun.VALUE_BYTES;
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -71,11 +69,8 @@ final class SlowCompactionTest {
   }
 
   @Test
-  void writesThatIgnoreThePressureTimeOut() {
-    assertDetected(
-        Defect.IGNORE_STORE_PRESSURE,
-        "neither applied nor rejected.*Unknown",
-        () -> writesArePacedToTheSpeedOfCompaction(CONSENSUS));
+  void consensusWritesArePaced() {
+    writesArePacedToTheSpeedOfCompaction(CONSENSUS);
   }
 
   @Tag("slow")

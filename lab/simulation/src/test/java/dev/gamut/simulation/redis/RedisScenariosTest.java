@@ -1,7 +1,6 @@
 package dev.gamut.simulation.redis;
 
 import static dev.gamut.simulation.redis.RedisScenario.SECOND;
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -10,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
@@ -458,13 +456,8 @@ final class RedisScenariosTest {
   }
 
   @Test
-  void aMissingFenceIsDetected() {
+  void aReplacedExecutorCannotCommit() {
     int delays = 30;
-    assertDetected(
-        Defect.SKIP_REDIS_FENCE,
-        "a command runs once",
-        delays,
-        seed -> RedisScenario.run(it -> pauseDuringWrite(it, seed * 25_000)));
     for (long step = 1; step <= delays; step++) {
       long delayNanos = step * 25_000;
       RedisScenario.run(it -> pauseDuringWrite(it, delayNanos));

@@ -1,6 +1,5 @@
 package dev.gamut.cli.backup;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,7 +13,6 @@ import dev.gamut.backup.repository.PieceWriter;
 import dev.gamut.backup.repository.Pieces;
 import dev.gamut.backup.repository.TestRepository;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.Run;
 import dev.gamut.cli.TcpClient;
@@ -137,26 +135,19 @@ final class UnchangedPartitionsTest {
   /// The cluster stands in for one whose disks were restored: it has the same partition, the same
   /// log position and other values.
   @Test
-  void anEqualLogPositionInAnotherHistoryIsNotTrusted() {
-    assertDetected(
-        Defect.VIEW_STATE_WITHOUT_INCARNATION,
-        "items read",
-        () -> {
-          repository.files.clear();
-          history.clear();
-          for (String value : List.of("lost", "written instead")) {
-            UnchangedPartitionsTest other = new UnchangedPartitionsTest();
-            try {
-              other.node.client().openTable(TableSpec.local("t").withPartitions(1)).put("k", value);
-              other.repository.files.putAll(repository.files);
-              history.add(other.backUp(history));
-              repository.files.putAll(other.repository.files);
-              assertEquals(1, other.itemsRead, "items read");
-            } finally {
-              other.close();
-            }
-          }
-        });
+  void anEqualLogPositionInAnotherHistoryIsNotTrusted() throws Exception {
+    for (String value : List.of("lost", "written instead")) {
+      UnchangedPartitionsTest other = new UnchangedPartitionsTest();
+      try {
+        other.node.client().openTable(TableSpec.local("t").withPartitions(1)).put("k", value);
+        other.repository.files.putAll(repository.files);
+        history.add(other.backUp(history));
+        repository.files.putAll(other.repository.files);
+        assertEquals(1, other.itemsRead, "items read");
+      } finally {
+        other.close();
+      }
+    }
   }
 
   @Test

@@ -2,7 +2,6 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -287,7 +286,7 @@ final class ChangesRun {
     try {
       long seenByOne = PartitionPosition.read(one.next()).seen().dotCount();
       boolean isOlder = PartitionPosition.read(other.next()).seen().dotCount() < seenByOne;
-      return isOlder && !Defect.BEGIN_AT_ANY_START.isPlanted() ? other : one;
+      return isOlder ? other : one;
     } catch (MalformedException unused) {
       // A node will say so when it is sent back.
       return one;

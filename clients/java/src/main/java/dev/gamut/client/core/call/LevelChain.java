@@ -1,6 +1,5 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.base.Defect;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -66,7 +65,7 @@ final class LevelChain {
   }
 
   private Receipt receipt(Receipt given) {
-    return Defect.NAME_FIRST_LEVEL.isPlanted() ? given : given.after(skipped);
+    return given.after(skipped);
   }
 
   private void failed(Failure failure) {

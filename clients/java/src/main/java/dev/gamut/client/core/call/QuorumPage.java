@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
@@ -108,9 +107,7 @@ final class QuorumPage {
   /// answers it or refuses it. With one, too, it is the client that knows that one is enough.
   static int readers(Table table, ReadTerms terms) {
     Level.Kind level = terms.level().rungs().getFirst().kind();
-    return Defect.SCAN_ONE_REPLICA.isPlanted()
-        ? 0
-        : RequestRules.scanReaders(table.spec(), level, terms.quorum());
+    return RequestRules.scanReaders(table.spec(), level, terms.quorum());
   }
 
   void start(Consumer<Reply> whenDone) {

@@ -3,7 +3,6 @@ package dev.gamut.client.core.call;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
@@ -179,9 +178,7 @@ final class ReplicaMerge {
     ReplicaCoverage coverage = new ReplicaCoverage(spec, partition);
     // A handoff node forgets a write once all replicas have it. Reading it first finds the write in
     // one place or the other.
-    if (!Defect.BACKUP_WITHOUT_HINTS.isPlanted()) {
-      ask(coverage.handoffNodes(), startNanos + (deadlineNanos - startNanos) / 2);
-    }
+    ask(coverage.handoffNodes(), startNanos + (deadlineNanos - startNanos) / 2);
     // The remaining time is for confirming the epoch, or for reading again in a later one.
     ask(partition.replicas(), deadlineNanos - (deadlineNanos - startNanos) / 4);
     if (pages.isEmpty()) {

@@ -3,7 +3,6 @@ package dev.gamut.client.core.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.channel.TimedTask;
@@ -270,9 +269,7 @@ final class TransactionCalls {
         number,
         table.table().id(),
         place,
-        part.read() instanceof Condition.Absent && Defect.FORGET_ABSENCES.isPlanted()
-            ? new Condition.Always()
-            : part.read(),
+        part.read(),
         write == null ? null : ItemCalls.operation(write, table));
   }
 }

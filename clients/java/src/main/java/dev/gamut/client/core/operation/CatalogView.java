@@ -3,7 +3,6 @@ package dev.gamut.client.core.operation;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -176,9 +175,6 @@ public final class CatalogView {
   /// Returns whether a table that the session no longer lists may have replaced `table` in a later
   /// catalog.
   public boolean mayBeOutdatedFor(SessionView session, @Nullable TableView table) {
-    if (Defect.READ_BY_OLD_CATALOG.isPlanted()) {
-      return false;
-    }
     Table copy = table == null ? null : successors.get(table.table().name());
     SessionTables used = session.tables();
     if (used.unlisted() >= (copy == null ? catalog.counters().table() : copy.id().value())) {
@@ -201,9 +197,8 @@ public final class CatalogView {
   public boolean isOutdatedFor(SessionView session, String name) {
     long used = session.tables().generationOf(name);
     Table successor = successors.get(name);
-    return !Defect.READ_BY_OLD_CATALOG.isPlanted()
-        && (used >= catalog.counters().table()
-            || (successor != null && used == successor.id().value()));
+    return used >= catalog.counters().table()
+        || (successor != null && used == successor.id().value());
   }
 
   /// The way of an operation; null when a table of it is gone, or the index that it asks, even if
@@ -249,7 +244,7 @@ public final class CatalogView {
   }
 
   private static boolean needsLookup(PendingOperation pending) {
-    return pending.isOfLeaderless() && !Defect.REPEAT_IN_COPY.isPlanted();
+    return pending.isOfLeaderless();
   }
 
   /// Returns whether all attempts were rejected, and a migration has replaced a participant.
@@ -264,7 +259,7 @@ public final class CatalogView {
 
   /// Returns whether the tables of a transaction still have the names by which it found them.
   private boolean areCurrent(List<Step> steps, PendingOperation pending) {
-    if (pending.generation < 0 || Defect.COMMIT_BY_PREVIOUS_NAME.isPlanted()) {
+    if (pending.generation < 0) {
       pending.generation = Collections.max(generations.values());
     }
     return steps.stream()

@@ -96,7 +96,7 @@ public final class Route {
             .toList();
     this.near = inSite.isEmpty() ? this.replicas : inSite;
     this.far = this.replicas.stream().filter(peer -> !near.contains(peer)).toList();
-    this.home = isLeaderless() && !Defect.ASK_ANOTHER_SITE.isPlanted() ? near : this.replicas;
+    this.home = isLeaderless() ? near : this.replicas;
     this.isOfSites = nearness.isOfSites();
     this.wholeNear = whole.stream().filter(near::contains).toList();
     this.preferred = home.getFirst();

@@ -1,11 +1,9 @@
 package dev.gamut.client.core.call;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -58,10 +56,6 @@ final class ChangesRunTest {
 
   @Test
   void fromTheStartIsFromTheOldestChangeThatAnyReplicaHas() throws MalformedException {
-    assertStartsAtOldestChange();
-  }
-
-  private void assertStartsAtOldestChange() throws MalformedException {
     for (int i = 0; i < 10; i++) {
       cluster.replies.clear();
       cluster.submit(
@@ -82,17 +76,5 @@ final class ChangesRunTest {
           "the replica with the oldest changes");
       assertEquals(false, start.isGone());
     }
-  }
-
-  @Test
-  void startingAtALaterChangeIsDetected() {
-    assertDetected(
-        Defect.BEGIN_AT_ANY_START,
-        "the replica with the oldest changes",
-        () -> {
-          ChangesRunTest test = new ChangesRunTest();
-          test.serve();
-          test.assertStartsAtOldestChange();
-        });
   }
 }

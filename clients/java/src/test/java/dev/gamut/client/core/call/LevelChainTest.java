@@ -1,12 +1,10 @@
 package dev.gamut.client.core.call;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
@@ -60,10 +58,6 @@ final class LevelChainTest {
 
   @Test
   void aFrozenLeaderCostsItsRungItsTimeAndNoMore() {
-    assertFallsBackInTime();
-  }
-
-  private void assertFallsBackInTime() {
     cluster.warm();
     get("linearizable<50ms | eventual", ToyCluster.SECOND);
     cluster.world.runMillis(45);
@@ -76,14 +70,6 @@ final class LevelChainTest {
     assertEquals(1, receipt.rung(), "the rung of the receipt");
     assertEquals(1, receipt.skipped().size());
     assertTrue(receipt.skipped().getFirst().startsWith("linearizable<50ms: "), receipt.toString());
-  }
-
-  @Test
-  void aReceiptWithTheFirstRungIsDetected() {
-    assertDetected(
-        Defect.NAME_FIRST_LEVEL,
-        "the rung of the receipt",
-        () -> new LevelChainTest().assertFallsBackInTime());
   }
 
   @Test

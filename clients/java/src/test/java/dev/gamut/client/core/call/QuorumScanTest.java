@@ -1,12 +1,10 @@
 package dev.gamut.client.core.call;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
@@ -141,7 +139,8 @@ final class QuorumScanTest {
     assertEquals(1, assertInstanceOf(Reply.Page.class, cluster.onlyReply()).rows().size());
   }
 
-  private void showAllThatWasAcknowledged() {
+  @Test
+  void aRegularScanShowsAllThatWasAcknowledgedWhicheverReplicaIsBehind() {
     for (int stale = 1; stale <= 3; stale++) {
       Map<String, String> wanted = holdBack(stale);
       for (int countMax : List.of(3, 100)) {
@@ -150,17 +149,6 @@ final class QuorumScanTest {
       ReadTerms ofTwo = new ReadTerms(Level.OF_TABLE, false, 2, 2 * ToyCluster.SECOND);
       assertEquals(wanted, all(7, ofTwo));
     }
-  }
-
-  @Test
-  void aRegularScanShowsAllThatWasAcknowledgedWhicheverReplicaIsBehind() {
-    showAllThatWasAcknowledged();
-  }
-
-  @Test
-  void aScanOfOneReplicaIsDetected() {
-    assertDetected(
-        Defect.SCAN_ONE_REPLICA, "scan with stale replica", this::showAllThatWasAcknowledged);
   }
 
   @Test

@@ -1,10 +1,8 @@
 package dev.gamut.client.core.call;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
@@ -42,33 +40,14 @@ final class RepeatedAfterReplacementTest {
 
   @Test
   void theOldTableIsAsked() {
-    assertRetryGoesToOldTable();
-  }
-
-  private void assertRetryGoesToOldTable() {
     assertEquals(Set.of(OLD), askedAgain(), "partitions that receive the retry");
-  }
-
-  @Test
-  void aRetryInTheCopyIsDetected() {
-    assertDetected(
-        Defect.REPEAT_IN_COPY,
-        "partitions that receive the retry",
-        () -> new RepeatedAfterReplacementTest().assertRetryGoesToOldTable());
   }
 
   /// The session wrote to the copy through another client. A replica of the old table would not
   /// know that it lacks this write.
   @Test
   void aSessionThatHasSeenTheCopyDoesNotReadTheOldTable() {
-    assertDetected(
-        Defect.READ_BY_OLD_CATALOG,
-        "partitions that receive the read",
-        () ->
-            assertEquals(
-                List.of(COPY),
-                new RepeatedAfterReplacementTest().readInSessionOfCopy(),
-                "partitions that receive the read"));
+    assertEquals(List.of(COPY), readInSessionOfCopy(), "partitions that receive the read");
   }
 
   private List<PartitionId> readInSessionOfCopy() {

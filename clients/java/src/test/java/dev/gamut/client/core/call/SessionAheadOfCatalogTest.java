@@ -1,12 +1,10 @@
 package dev.gamut.client.core.call;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -51,14 +49,9 @@ final class SessionAheadOfCatalogTest {
   private final ToyCluster cluster = new ToyCluster(1);
 
   @Test
-  void theReadIsSentAsUntrackedSoThatNoFollowerServesIt() {
-    assertDetected(
-        Defect.READ_BY_OLD_CATALOG,
-        "the mark of the request",
-        () -> {
-          var read = new SessionAheadOfCatalogTest().read(sessionOf(UNKNOWN), Level.session());
-          assertNull(markOf(read), "the mark of the request");
-        });
+  void theReadIsSentAsUntrackedSoThatNoFollowerServesIt() throws MalformedException {
+    var read = read(sessionOf(UNKNOWN), Level.session());
+    assertNull(markOf(read), "the mark of the request");
   }
 
   @Test

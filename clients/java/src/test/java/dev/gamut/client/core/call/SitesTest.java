@@ -1,13 +1,11 @@
 package dev.gamut.client.core.call;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -221,17 +219,9 @@ final class SitesTest {
   }
 
   @Test
-  void writingToAnotherSiteIsDetected() {
-    assertDetected(
-        Defect.ASK_ANOTHER_SITE,
-        "nodes that coordinate writes",
-        () -> {
-          SitesTest test = new SitesTest();
-          test.twoSites();
-          test.connect("us");
-          assertEquals(
-              "[4]", test.served(() -> test.put("profiles", 5)), "nodes that coordinate writes");
-        });
+  void writesGoToTheSiteOfTheClient() {
+    connect("us");
+    assertEquals("[4]", served(() -> put("profiles", 5)), "nodes that coordinate writes");
   }
 
   @Test

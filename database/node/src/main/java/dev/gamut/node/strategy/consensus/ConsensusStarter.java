@@ -3,7 +3,6 @@ package dev.gamut.node.strategy.consensus;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
@@ -169,7 +168,7 @@ public final class ConsensusStarter {
       boolean isCatalog = descriptor.id().equals(PartitionId.CATALOG);
       return behind
           || (isCatalog && membership().voters().size() > 1)
-          || (descriptor.hasJoined(host.self()) && !Defect.JOIN_AS_NEW.isPlanted());
+          || descriptor.hasJoined(host.self());
     }
     return group.isLost() || (behind && !group.damaged() && group.lastIndex() == 0);
   }
@@ -232,10 +231,7 @@ public final class ConsensusStarter {
   /// shows it. Where the others are enough to elect a leader this one waits until it has all that
   /// is committed.
   private boolean isSuspect() {
-    return group != null
-        && group.suspect()
-        && membership().voters().size() > 2
-        && !Defect.TRUST_DAMAGED_DISK.isPlanted();
+    return group != null && group.suspect() && membership().voters().size() > 2;
   }
 
   /// The journal must know where the log goes on before the next entry comes.

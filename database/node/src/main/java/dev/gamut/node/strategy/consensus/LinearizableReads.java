@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.consensus;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
@@ -145,7 +144,7 @@ final class LinearizableReads {
     if (probe != null) {
       probe.readConfirmed(descriptor.id(), id, index);
     }
-    if (appliedIndex >= index || Defect.READ_BEFORE_APPLIED.isPlanted()) {
+    if (appliedIndex >= index) {
       serve(round, appliedIndex);
     } else {
       DefensiveBranch.READ_AWAITS_APPLY.taken();

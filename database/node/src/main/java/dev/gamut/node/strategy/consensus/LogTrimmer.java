@@ -2,7 +2,6 @@ package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.AppliedPosition;
@@ -70,7 +69,7 @@ final class LogTrimmer {
   /// Returns the first entry to retain; 0 if there is none, or if it cannot be retained.
   private long firstRetained(Raft raft) {
     long retained = raft.firstRetainedIndex();
-    if (retained == 0 || Defect.COMPACT_DURING_SNAPSHOT.isPlanted()) {
+    if (retained == 0) {
       return 0;
     }
     String obstacle = archive.isEmpty() && host.logPressure() == 0 ? "" : archive.obstacle();

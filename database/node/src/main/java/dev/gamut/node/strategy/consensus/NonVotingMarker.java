@@ -3,7 +3,6 @@ package dev.gamut.node.strategy.consensus;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.StoreKeys;
@@ -49,10 +48,6 @@ final class NonVotingMarker {
 
   /// Goes on once the mark survives a crash.
   void set(PartitionId partition, long loss, Runnable done) {
-    if (Defect.FORGET_BEING_BEHIND.isPlanted()) {
-      done.run();
-      return;
-    }
     Store.Batch batch = new Store.Batch();
     put(batch, partition, loss);
     write(batch, () -> true, () -> store.flush(done));

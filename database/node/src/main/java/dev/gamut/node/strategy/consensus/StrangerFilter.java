@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.consensus;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
@@ -47,8 +46,7 @@ final class StrangerFilter {
     MemberLists members = raft.members();
     if (members.latest().members().isMember(from)
         || members.committed().members().isMember(from)
-        || descriptor.participants().contains(from)
-        || Defect.HEAR_STRANGERS.isPlanted()) {
+        || descriptor.participants().contains(from)) {
       return false;
     }
     // A replica that has nothing has nothing of a backup either.

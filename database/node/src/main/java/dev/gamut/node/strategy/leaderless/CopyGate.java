@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.leaderless;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
@@ -96,7 +95,7 @@ final class CopyGate {
   }
 
   private boolean isLocked() {
-    long logged = Defect.FORGET_LOCK_AT_RESTART.isPlanted() ? 0 : records.marks().lockedFor();
+    long logged = records.marks().lockedFor();
     long attempt = Math.max(locking, logged);
     return attempt != 0 && TableCopy.isLocked(table, attempt);
   }

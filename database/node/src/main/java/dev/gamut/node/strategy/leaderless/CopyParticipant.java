@@ -3,7 +3,6 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
@@ -189,7 +188,7 @@ final class CopyParticipant {
       call.refuseForNow(Result.Reason.RECOVERING, "earlier writes are still completing");
     } else if (!TableCopy.isLocked(gate.table(), lock.attempt())) {
       call.answer(CopySteps.TAKEN_BACK, null);
-    } else if (!isAtRest() && !Defect.LOCK_WHILE_WRITING.isPlanted()) {
+    } else if (!isAtRest()) {
       DefensiveBranch.CUTOVER_AWAITS_WRITES.taken();
       var _ = host.loop().schedule(now + LOOK_NANOS, () -> onceAtRest(call, lock));
     } else {

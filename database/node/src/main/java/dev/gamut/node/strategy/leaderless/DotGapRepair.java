@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.leaderless;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
@@ -101,7 +100,7 @@ final class DotGapRepair {
       return;
     }
     for (GarbageCollectionEvent.Held entry : page.entries()) {
-      if (entry.state().isInDoubt() && !Defect.VOID_WHAT_IS_IN_DOUBT.isPlanted()) {
+      if (entry.state().isInDoubt()) {
         looked = looked.minus(dots(entry.state()));
       }
     }

@@ -1,7 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
 import dev.gamut.base.Version;
@@ -371,9 +370,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       return attempt.earlier;
     }
     Version there = ConditionEvaluator.earlier(attempt.call, merged);
-    return there == null && !Defect.DECIDE_REPETITION_AGAIN.isPlanted()
-        ? home.decided(attempt)
-        : there;
+    return there == null ? home.decided(attempt) : there;
   }
 
   /// The version of a proposal that was decided: of those with its dot any may be, and each has

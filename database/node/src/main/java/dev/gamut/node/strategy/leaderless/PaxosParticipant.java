@@ -3,7 +3,6 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -217,7 +216,7 @@ final class PaxosParticipant implements PaxosHost {
   /// adopted, one wrong clock would stop all replicas from writing until its time comes.
   private void hear(NodeId from, PaxosMessage question) {
     long ahead = aheadMillis(timestamp(question));
-    if (ahead > 0 && !Defect.ACCEPT_ANY_STAMP.isPlanted()) {
+    if (ahead > 0) {
       refuse(from, ahead);
     } else if (host.hasDiskSpace()) {
       log(from, question);
@@ -416,8 +415,7 @@ final class PaxosParticipant implements PaxosHost {
 
   @Override
   public void keep(Bytes encodedKey, Item known) {
-    if (replica.machine().rules().lost(encodedKey, Item.NOTHING, known).isEmpty()
-        || Defect.DECIDE_WITHOUT_LEDGER.isPlanted()) {
+    if (replica.machine().rules().lost(encodedKey, Item.NOTHING, known).isEmpty()) {
       return;
     }
     merge(TransferredItem.of(encodedKey, known), () -> {});

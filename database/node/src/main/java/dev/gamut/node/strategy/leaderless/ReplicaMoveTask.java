@@ -4,7 +4,6 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogLine;
@@ -131,7 +130,7 @@ final class ReplicaMoveTask {
     List<NodeId> sourceReplicas = LeaderlessRoles.sourceReplicas(table(), next, host.self());
     removals.begin(sourceReplicas);
     changes.begin(sourceReplicas);
-    scan.begin(Defect.JOIN_WITHOUT_PROMISES.isPlanted() ? List.of() : sourceReplicas);
+    scan.begin(sourceReplicas);
     if (!sourceReplicas.isEmpty() || guest() != null) {
       host.event(
           LogLine.of(

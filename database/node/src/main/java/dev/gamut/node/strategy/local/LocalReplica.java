@@ -1,7 +1,6 @@
 package dev.gamut.node.strategy.local;
 
 import dev.gamut.base.ByteReader;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogClock;
 import dev.gamut.base.NodeId;
@@ -120,8 +119,7 @@ public final class LocalReplica implements Replica {
   public void handle(NodeCall call) {
     switch (call.request().operation()) {
       case Operation.Read read -> {
-        if (applier.position().index() < recoveredIndex
-            && !Defect.READ_BEFORE_RECOVERED.isPlanted()) {
+        if (applier.position().index() < recoveredIndex) {
           earlyReads.add(call);
         } else {
           serve(call, read);

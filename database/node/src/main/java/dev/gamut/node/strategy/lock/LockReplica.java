@@ -168,7 +168,7 @@ public final class LockReplica extends WrappedReplica {
       call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
     } else if (leases.isEnding(claim, now)) {
       call.answer(LockViews.ENDING, null);
-    } else if (leases.isShortened(claim, now) && !Defect.RENEW_WITHOUT_NOTE.isPlanted()) {
+    } else if (leases.isShortened(claim, now)) {
       DefensiveBranch.RENEWAL_AWAITS_LOG.taken();
       restore(call, renew, claim);
     } else {
@@ -190,8 +190,7 @@ public final class LockReplica extends WrappedReplica {
             call.answer(Refusals.notLeader(null), null);
           } else if (locks.find(renew.claim()) != claim) {
             call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
-          } else if ((leases.isEnding(claim, now) || leases.notedMillis(claim, now) < noted)
-              && !Defect.RENEW_UNCHECKED_AFTER_NOTE.isPlanted()) {
+          } else if (leases.isEnding(claim, now) || leases.notedMillis(claim, now) < noted) {
             call.answer(LockViews.ENDING, null);
           } else {
             keepAlive(call, renew, claim);

@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.lock;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Text;
 import dev.gamut.model.Limits;
@@ -81,7 +80,7 @@ final class LockTable {
     ClaimState known = claims.get(claim.claim.id());
     if (known != null) {
       DefensiveBranch.DUPLICATE_CLAIM_RECOGNIZED.taken();
-      return claim.claim.repeats(known.claim) || Defect.KNOW_CLAIM_BY_ID_ALONE.isPlanted()
+      return claim.claim.repeats(known.claim)
           ? new Result.LockResult(known.answer())
           : otherClaim(known.claim);
     }

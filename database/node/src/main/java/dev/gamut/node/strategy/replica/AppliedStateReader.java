@@ -1,7 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
@@ -163,7 +162,7 @@ public final class AppliedStateReader {
   ///   whose time was up last
   private void answer(
       NodeCall call, Given given, Result result, Result.@Nullable EncodedItem expired) {
-    if (given.isGone().getAsBoolean() && !Defect.READ_WHILE_REPLACED.isPlanted()) {
+    if (given.isGone().getAsBoolean()) {
       call.answer(GONE, null);
       return;
     }

@@ -231,7 +231,7 @@ public final class ChangeFeedReader {
 
   private void read(Waiting reader) {
     long after = reader.after();
-    if (isTrimmed(after) && !Defect.FORGET_TRIMMED_CHANGES.isPlanted()) {
+    if (isTrimmed(after)) {
       gone(reader);
       return;
     }

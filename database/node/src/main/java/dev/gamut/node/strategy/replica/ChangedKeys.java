@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.ChangeRecord;
@@ -107,9 +106,7 @@ public final class ChangedKeys {
           Result.Refused.of(Result.Reason.BAD_REQUEST, "invalid position: " + e.getMessage()));
       return;
     }
-    if (asked.position().origin() != end.position().origin()
-        || asked.isWithinRead()
-        || Defect.TRUST_ROLLED_BACK_FEED.isPlanted()) {
+    if (asked.position().origin() != end.position().origin() || asked.isWithinRead()) {
       then.accept(asked.position());
       return;
     }
@@ -165,8 +162,7 @@ public final class ChangedKeys {
     records.accept(
         feed.after(after, count, feed.isKept() ? sizeMax : KEY_RECORDS_BYTES_MAX.cap(sizeMax)),
         page -> {
-          boolean isGone =
-              after.index() < from.getAsLong() && !Defect.TRUST_TRIMMED_KEYS.isPlanted();
+          boolean isGone = after.index() < from.getAsLong();
           answer.accept(isGone ? TrackedChanges.of(State.GONE, end.encode()) : keys(page, count));
         });
   }

@@ -3,7 +3,6 @@ package dev.gamut.node.strategy.replica;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
@@ -149,8 +148,7 @@ public final class ViewOpener {
                     StoreKeys.item(partition.table(), partition.from()),
                     StoreKeys.itemsTo(partition)),
             millis);
-    long base = Defect.VIEW_STATE_WITHOUT_INCARNATION.isPlanted() ? 0 : incarnation;
-    view.state = (base + position.getAsLong() - viewEntries) & Long.MAX_VALUE;
+    view.state = (incarnation + position.getAsLong() - viewEntries) & Long.MAX_VALUE;
     if (feed != null && feed.isTracked()) {
       Store.Range all = ChangeFeed.all(partition);
       Store.View records = host.store().view(all.from(), requireNonNull(all.to()));

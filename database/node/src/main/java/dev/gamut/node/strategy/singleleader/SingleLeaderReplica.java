@@ -170,8 +170,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       case Operation.Get _ when isEventual(call) -> log.handle(call);
       case Operation.Read _
           when view.leadingTerm() == acknowledgedTerm
-              && machine.writtenIndex() < acknowledgedIndex
-              && !Defect.READ_BEFORE_ACKNOWLEDGED.isPlanted() -> {
+              && machine.writtenIndex() < acknowledgedIndex -> {
         reads.add(new WaitingRead(acknowledgedIndex, call));
         view.announceRead();
       }
@@ -211,10 +210,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   }
 
   private boolean isLocking() {
-    return (locking > 0
-            || machine.copying().isLocked()
-            || !machine.transactions().prepared().isEmpty())
-        && !Defect.ACKNOWLEDGE_BEHIND_LOCK.isPlanted();
+    return locking > 0
+        || machine.copying().isLocked()
+        || !machine.transactions().prepared().isEmpty();
   }
 
   private void write(NodeCall call) {

@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.consensus;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +10,6 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -163,21 +161,9 @@ final class EventualReadTest {
 
   @Test
   void nothingIsMissingBecauseTheStateWasGivenUpWhileItWasRead() throws MalformedException {
-    assertReadWhileClosingIsRejected();
-  }
-
-  private void assertReadWhileClosingIsRejected() throws MalformedException {
     Result.Refused refused =
         assertInstanceOf(Result.Refused.class, readWhileClosing(), "a read of discarded state");
     assertEquals(Result.Reason.RECOVERING, refused.reason());
-  }
-
-  @Test
-  void aReadOfDiscardedStateIsDetected() {
-    assertDetected(
-        Defect.READ_WHILE_REPLACED,
-        "a read of discarded state.*Missing",
-        () -> new EventualReadTest().assertReadWhileClosingIsRejected());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.consensus;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
@@ -141,10 +139,6 @@ final class NonVotingMarkerTest {
 
   @Test
   void restartsDoNotMakeItForget() throws MalformedException {
-    assertNoVoteAfterRestarts();
-  }
-
-  private void assertNoVoteAfterRestarts() throws MalformedException {
     assertFalse(votesAfterARestart(), "voted after a restart without its log");
     crashAndStart();
     assertFalse(votesIn(7));
@@ -196,21 +190,9 @@ final class NonVotingMarkerTest {
 
   @Test
   void whoseJournalLostRecordsOfOthersWaitsUntilItHasCaughtUp() throws MalformedException {
-    assertVotesOnlyAfterCatchUp();
-  }
-
-  private void assertVotesOnlyAfterCatchUp() throws MalformedException {
     assertFalse(votesBesideDamage(), "voted with a damaged journal");
     catchUp(5);
     assertTrue(votesIn(6));
-  }
-
-  @Test
-  void votingWithADamagedJournalIsDetected() {
-    assertDetected(
-        Defect.TRUST_DAMAGED_DISK,
-        "voted with a damaged journal",
-        () -> new NonVotingMarkerTest().assertVotesOnlyAfterCatchUp());
   }
 
   /// It has entries 1 and 2 of term 5; a leader begins to send it a snapshot, and it crashes.
@@ -281,13 +263,5 @@ final class NonVotingMarkerTest {
         new RaftMessage.AppendEntries(term, 0, 0, 1, 0, HybridTime.ZERO, List.of(entry(1, term))));
     receive(LEADER, new RaftMessage.RecoveryResponse(term, nonce, false, false, true, 1));
     receive(new NodeId(2), new RaftMessage.RecoveryResponse(term, nonce, false, false, false, 0));
-  }
-
-  @Test
-  void votingAfterARestartIsDetected() {
-    assertDetected(
-        Defect.FORGET_BEING_BEHIND,
-        "voted after a restart without its log",
-        () -> new NonVotingMarkerTest().assertNoVoteAfterRestarts());
   }
 }

@@ -1,13 +1,11 @@
 package dev.gamut.node.strategy.consensus;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -69,14 +67,7 @@ final class ReturningReplicaTest {
 
   /// It may have voted in this term before, or acknowledged entries that the candidate lacks.
   @Test
-  void itDoesNotVoteBeforeItHasCaughtUp() {
-    assertDetected(
-        Defect.JOIN_AS_NEW,
-        "votes without its earlier log.*granted=true",
-        () -> new ReturningReplicaTest().assertVoteIsDenied());
-  }
-
-  private void assertVoteIsDenied() throws MalformedException {
+  void itDoesNotVoteBeforeItHasCaughtUp() throws MalformedException {
     Replica replica = start();
     host.sent.clear();
     ByteWriter out = new ByteWriter(64);
@@ -97,13 +88,6 @@ final class ReturningReplicaTest {
   /// The item may have been deleted while the replica was elsewhere.
   @Test
   void itStartsWithoutTheItemsOfTheEarlierReplica() {
-    assertDetected(
-        Defect.KEEP_EARLIER_STAY,
-        "items of the earlier replica",
-        () -> new ReturningReplicaTest().assertEarlierItemsAreDeleted());
-  }
-
-  private void assertEarlierItemsAreDeleted() {
     Bytes key = StoreKeys.item(PARTITION.table(), Bytes.utf8("k"));
     store.write(new Store.Batch().put(key, Bytes.utf8("stale")));
     assertEquals(1, store.look(ITEMS).entries().size());

@@ -182,18 +182,14 @@ final class CatchUpBoundsTest {
     assertTrue(events.getLast().matches("transfer-end .*outcome=complete"), events.toString());
   }
 
-  private void assertStalledDiskDelaysRequests() {
+  @Test
+  void noPageIsRequestedWhileThePreviousOneIsNotApplied() {
     runHalfway();
     home.host.stallDisk();
     runSeconds(20);
     assertEquals(PAGES / 2, pageSources.size(), "pages pile up in memory");
     home.host.resumeDisk();
     assertCompletesWithoutStartingOver();
-  }
-
-  @Test
-  void noPageIsRequestedWhileThePreviousOneIsNotApplied() {
-    assertStalledDiskDelaysRequests();
   }
 
   @Test
@@ -253,18 +249,14 @@ final class CatchUpBoundsTest {
     assertCompletesWithoutStartingOver();
   }
 
-  private void assertClaimsOnlyWhatBothSourcesHad() {
+  @Test
+  void aSyncFromTwoSourcesCoversOnlyWhatBothHadSeen() {
     Frontier older = Frontier.ofRange(2, 1, ITEMS - 100);
     peers.put(C, older);
     runHalfway();
     peers.remove(B);
     runUntil(() -> home.machine.seen().coversAll(older));
     assertEquals(older, home.machine.seen(), "claims writes that it has not received");
-  }
-
-  @Test
-  void aSyncFromTwoSourcesCoversOnlyWhatBothHadSeen() {
-    assertClaimsOnlyWhatBothSourcesHad();
   }
 
   @Test
@@ -324,7 +316,8 @@ final class CatchUpBoundsTest {
     tick();
   }
 
-  private void assertListsWritesOfLostSource() throws MalformedException {
+  @Test
+  void writesThatOnlyALostSourceHadSeenAreListedByALocalScan() throws MalformedException {
     peers.put(C, Frontier.EMPTY);
     runHalfway();
     tick();
@@ -341,27 +334,10 @@ final class CatchUpBoundsTest {
   }
 
   @Test
-  void writesThatOnlyALostSourceHadSeenAreListedByALocalScan() throws MalformedException {
-    assertListsWritesOfLostSource();
-  }
-
-  @Test
   void injectedBugsAreDetected() {
     assertDetected(
         Defect.LIST_DOTS_OF_FULL_SYNC,
         "the frontier grows with the table",
         () -> new CatchUpBoundsTest().assertSyncKeepsFrontierSmall());
-    assertDetected(
-        Defect.REPEAT_UNAPPLIED_TRANSFER,
-        "pages pile up in memory",
-        () -> new CatchUpBoundsTest().assertStalledDiskDelaysRequests());
-    assertDetected(
-        Defect.KEEP_SYNC_TARGET_OF_OTHER_SOURCE,
-        "claims writes that it has not received",
-        () -> new CatchUpBoundsTest().assertClaimsOnlyWhatBothSourcesHad());
-    assertDetected(
-        Defect.FORGET_UNLISTED_DOTS,
-        "stored writes are unlisted",
-        () -> new CatchUpBoundsTest().assertListsWritesOfLostSource());
   }
 }

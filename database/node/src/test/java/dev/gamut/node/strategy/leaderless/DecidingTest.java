@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.leaderless;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -134,7 +132,8 @@ final class DecidingTest {
     answers(home, from, new PaxosMessage.Promise(asked.id(), ballot, promised, 0, view));
   }
 
-  private static void supersedeTwoThatHadNotSeenEachOther() throws MalformedException {
+  @Test
+  void whatAQuorumShowsBesideTheLatestIsNotedByWhoSupersedesIt() throws MalformedException {
     LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
     Operation.Put put =
         new Operation.Put(PLACE, new Condition.Present(), Value.bytes(Bytes.utf8("new")));
@@ -153,11 +152,6 @@ final class DecidingTest {
               }
             });
     assertEquals(List.of(new Dot(2, 1)), lost, "the earlier was overwritten unseen");
-  }
-
-  @Test
-  void whatAQuorumShowsBesideTheLatestIsNotedByWhoSupersedesIt() throws MalformedException {
-    supersedeTwoThatHadNotSeenEachOther();
   }
 
   @Test
@@ -412,7 +406,9 @@ final class DecidingTest {
     return assertInstanceOf(Result.Written.class, call.answers().getFirst()).outcome();
   }
 
-  private static void repeatWhatWasReplaced() throws MalformedException {
+  @Test
+  void aWriteThatWasDecidedAndReplacedWhileItsRepetitionWaitedIsNotDecidedAgain()
+      throws MalformedException {
     LoneHome home = new LoneHome(SELF, DESCRIPTOR, TABLE);
     Operation.Put claim = new Operation.Put(PLACE, new Condition.Absent(), Value.text("mine"));
     Reading first = asks(home, 1, claim);
@@ -421,20 +417,6 @@ final class DecidingTest {
     decideAll(home);
     assertInstanceOf(Outcome.Applied.class, outcome(released));
     assertEquals(outcome(first), outcome(again), "a retry has the first outcome");
-  }
-
-  @Test
-  void aWriteThatWasDecidedAndReplacedWhileItsRepetitionWaitedIsNotDecidedAgain()
-      throws MalformedException {
-    repeatWhatWasReplaced();
-  }
-
-  @Test
-  void toDecideItAgainIsFound() {
-    assertDetected(
-        Defect.DECIDE_REPETITION_AGAIN,
-        "a retry has the first outcome",
-        DecidingTest::repeatWhatWasReplaced);
   }
 
   @Test
@@ -447,13 +429,5 @@ final class DecidingTest {
     assertEquals(
         Result.Reason.OPERATION_ID_REUSED,
         assertInstanceOf(Result.Refused.class, other.answers().getFirst()).reason());
-  }
-
-  @Test
-  void notToNoteItIsFound() {
-    assertDetected(
-        Defect.DECIDE_WITHOUT_LEDGER,
-        "the earlier was overwritten unseen",
-        DecidingTest::supersedeTwoThatHadNotSeenEachOther);
   }
 }

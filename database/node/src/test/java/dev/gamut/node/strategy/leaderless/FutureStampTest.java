@@ -1,12 +1,10 @@
 package dev.gamut.node.strategy.leaderless;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -66,7 +64,8 @@ final class FutureStampTest {
     return answers;
   }
 
-  private void story() throws MalformedException {
+  @Test
+  void aProposalStampedTooFarAheadIsNotAccepted() throws MalformedException {
     home.host.clusterVersion = ClusterVersion.V0_5;
     assertEquals(
         List.of(new LeaderlessMessage.ClockSkewRejected(0, 1)),
@@ -79,18 +78,5 @@ final class FutureStampTest {
     assertEquals(
         List.of(new PaxosMessage.Accepted(6, BALLOT)),
         answers(new PaxosMessage.Accept(6, PLACE, BALLOT, BALLOT, proposal(AHEAD_MAX_MILLIS))));
-  }
-
-  @Test
-  void aProposalStampedTooFarAheadIsNotAccepted() throws MalformedException {
-    story();
-  }
-
-  @Test
-  void toAcceptItIsFound() {
-    assertDetected(
-        Defect.ACCEPT_ANY_STAMP,
-        "a proposal from the future is rejected",
-        () -> new FutureStampTest().story());
   }
 }

@@ -1,12 +1,10 @@
 package dev.gamut.node.strategy.leaderless;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
@@ -126,13 +124,5 @@ final class JoiningTest {
       }
     }
     assertEquals(List.of(AcceptorState.NOTHING.prepare(ballot)), reported);
-  }
-
-  @Test
-  void joiningWithoutThePromisesIsDetected() {
-    assertDetected(
-        Defect.JOIN_WITHOUT_PROMISES,
-        "joins without the promises of the others",
-        () -> new JoiningTest().assertAdoptsAcceptorStates());
   }
 }

@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.leaderless;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -137,14 +135,6 @@ final class RebuiltHomeTest {
   }
 
   @Test
-  void toPromiseBeforeThatIsFound() {
-    assertDetected(
-        Defect.PROMISE_BEFORE_REBUILT,
-        "others may have promised more",
-        RebuiltHomeTest::promisesNothingBeforeItIsRebuilt);
-  }
-
-  @Test
   void whoeverIsDamagedAsksForAnotherInItsPlace() {
     LoneHome home =
         new LoneHome(SELF, partition(List.of()), table(2), RecoveredGroup.damaged(ID, Bytes.EMPTY));
@@ -220,14 +210,6 @@ final class RebuiltHomeTest {
     assertEquals(Frontier.of(new Dot(LOST_ORIGIN, 3)), closed());
     assertEquals(Frontier.of(new Dot(LOST_ORIGIN, 3)), closed(inDoubt(2)), "that is another");
     leavesOpenWhatMayBeDecided();
-  }
-
-  @Test
-  void toCloseWhatMayBeDecidedIsFound() {
-    assertDetected(
-        Defect.VOID_WHAT_IS_IN_DOUBT,
-        "it may be decided yet",
-        RebuiltHomeTest::leavesOpenWhatMayBeDecided);
   }
 
   @Test

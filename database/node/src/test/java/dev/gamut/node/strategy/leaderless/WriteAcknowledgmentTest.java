@@ -73,18 +73,13 @@ final class WriteAcknowledgmentTest {
 
   /// The copy would miss a write that is acknowledged after the lock.
   @Test
-  void aLockIsNotConfirmedWhileAWriteIsInFlight() {
-    assertDetected(
-        Defect.LOCK_WHILE_WRITING,
-        "responses during a write.*CopyState",
-        () -> {
-          LoneHome home = new LoneHome(inCutover(LoneHome.table(2, 2)));
-          assertEquals(List.of(), write(home));
-          List<Result> responses = lock(home);
-          assertEquals(List.of(), responses, "responses during a write");
-          acknowledgeWrites(home);
-          assertInstanceOf(Result.CopyState.class, responses.getFirst());
-        });
+  void aLockIsNotConfirmedWhileAWriteIsInFlight() throws MalformedException {
+    LoneHome home = new LoneHome(inCutover(LoneHome.table(2, 2)));
+    assertEquals(List.of(), write(home));
+    List<Result> responses = lock(home);
+    assertEquals(List.of(), responses, "responses during a write");
+    acknowledgeWrites(home);
+    assertInstanceOf(Result.CopyState.class, responses.getFirst());
   }
 
   private static void acknowledgeWrites(LoneHome home) throws MalformedException {
@@ -101,19 +96,14 @@ final class WriteAcknowledgmentTest {
 
   @Test
   void aLockSurvivesARestart() {
-    assertDetected(
-        Defect.FORGET_LOCK_AT_RESTART,
-        "responses while locked.*Applied",
-        () -> {
-          TableSpec table = inCutover(LoneHome.table(2, 1));
-          LoneHome before = new LoneHome(table);
-          assertInstanceOf(Result.CopyState.class, lock(before).getFirst());
-          LoneHome restarted = new LoneHome(LoneHome.partition(table), table, before);
-          List<Result> responses = write(restarted);
-          assertEquals(List.of(), responses, "responses while locked");
-          restarted.replica().alter(TableCopy.givenUp(table));
-          restarted.pass();
-          assertApplied(responses);
-        });
+    TableSpec table = inCutover(LoneHome.table(2, 1));
+    LoneHome before = new LoneHome(table);
+    assertInstanceOf(Result.CopyState.class, lock(before).getFirst());
+    LoneHome restarted = new LoneHome(LoneHome.partition(table), table, before);
+    List<Result> responses = write(restarted);
+    assertEquals(List.of(), responses, "responses while locked");
+    restarted.replica().alter(TableCopy.givenUp(table));
+    restarted.pass();
+    assertApplied(responses);
   }
 }

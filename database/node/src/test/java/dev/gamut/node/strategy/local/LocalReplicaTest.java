@@ -1,12 +1,10 @@
 package dev.gamut.node.strategy.local;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -64,10 +62,6 @@ final class LocalReplicaTest {
 
   @Test
   void aReadWaitsUntilWhatWasAcknowledgedIsAppliedAgain() {
-    assertReadWaitsForRecovery();
-  }
-
-  private void assertReadWaitsForRecovery() {
     readEarly();
     assertEquals(List.of(), answers, "a read before recovery has finished");
     store.stall(false);
@@ -86,13 +80,5 @@ final class LocalReplicaTest {
     assertEquals(0, replica.status().last());
     assertEquals(2, answers.size());
     answers.forEach(answer -> assertInstanceOf(Result.Refused.class, answer));
-  }
-
-  @Test
-  void aReadThatDoesNotWaitIsDetected() {
-    assertDetected(
-        Defect.READ_BEFORE_RECOVERED,
-        "a read before recovery has finished.*Missing",
-        () -> new LocalReplicaTest().assertReadWaitsForRecovery());
   }
 }

@@ -1,12 +1,10 @@
 package dev.gamut.node.strategy.lock;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.BackupSchedule;
@@ -129,10 +127,6 @@ final class LockReplicaTest {
 
   @Test
   void aClaimWhoseEndIsOnItsWayIsNotKeptAlive() {
-    assertLateRenewalIsRejected();
-  }
-
-  private void assertLateRenewalIsRejected() {
     List<Result> renewed = renewLate();
     log.apply(1);
     assertEquals(Result.Reason.RECOVERING, refusal(renewed));
@@ -145,18 +139,6 @@ final class LockReplicaTest {
     List<Result> renewed = renewLate();
     log.apply(log.proposed().size());
     assertEquals(LockAnswer.State.GONE, answer(renewed).state());
-  }
-
-  @Test
-  void aLateRenewalIsDetected() {
-    assertDetected(
-        Defect.RENEW_UNCHECKED_AFTER_NOTE,
-        "the renewal is rejected",
-        () -> {
-          LockReplicaTest test = new LockReplicaTest();
-          test.aHolderAndOneThatWaits();
-          test.assertLateRenewalIsRejected();
-        });
   }
 
   /// The next leader would count down from the later note.

@@ -131,7 +131,7 @@ public final class AntiEntropy {
     for (NodeId elder : replicaSet.sourceReplicas()) {
       PeerState peer = peers.get(elder);
       if (peer != null && !(peer.isResponsive() && seen.coversAll(peer.first()))) {
-        return Defect.JOIN_BEFORE_CAUGHT_UP.isPlanted();
+        return false;
       }
     }
     return replicaSet.sourceReplicas().isEmpty() || !clock.isBehind();
@@ -152,7 +152,7 @@ public final class AntiEntropy {
     for (NodeId elder : replicaSet.sourceReplicas()) {
       PeerState peer = peers.get(elder);
       if (peer != null && !(peer.isResponsive() && peer.seen().coversAll(seen))) {
-        return Defect.LEAVE_BEFORE_HANDED_OVER.isPlanted();
+        return false;
       }
     }
     return true;

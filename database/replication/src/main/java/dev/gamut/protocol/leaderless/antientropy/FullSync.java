@@ -1,7 +1,6 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.message.SyncFilter;
@@ -101,9 +100,6 @@ final class FullSync {
 
   /// Returns the position with its target reduced to what the new source has seen.
   static SyncPosition continuedBy(SyncPosition position, PeerState peer) {
-    if (Defect.KEEP_SYNC_TARGET_OF_OTHER_SOURCE.isPlanted()) {
-      return position;
-    }
     return new SyncPosition(position.target().meet(peer.seen()), position.next());
   }
 }

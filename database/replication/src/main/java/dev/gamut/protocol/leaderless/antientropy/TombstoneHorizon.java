@@ -1,6 +1,5 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
@@ -78,11 +77,8 @@ final class TombstoneHorizon {
   }
 
   private boolean isOpen(Frontier common) {
-    if (Defect.COLLECT_TOMBSTONE_EARLY.isPlanted()) {
-      return true;
-    }
     for (HybridTime floor : floors.values()) {
-      if (floor.compareTo(time) < 0 && !Defect.IGNORE_FALLBACK_FLOOR.isPlanted()) {
+      if (floor.compareTo(time) < 0) {
         DefensiveBranch.TOMBSTONES_AWAIT_HANDOFF_NODE.taken();
         return false;
       }

@@ -1,7 +1,6 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
 import dev.gamut.base.Buggify.Limit;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
@@ -76,8 +75,7 @@ final class TransferRequests {
     for (var all = requests.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<Long, Request> entry = all.next();
       Request request = entry.getValue();
-      boolean canExpire = !request.isReceived() || Defect.REPEAT_UNAPPLIED_TRANSFER.isPlanted();
-      if (canExpire && state.nowNanos() - request.sentNanos() >= timeoutNanos()) {
+      if (!request.isReceived() && state.nowNanos() - request.sentNanos() >= timeoutNanos()) {
         state.unresponsive().unresponsive(request.peer());
         expiredId = entry.getKey();
         all.remove();

@@ -1,7 +1,6 @@
 package dev.gamut.protocol.leaderless.antientropy;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.message.Continuation;
@@ -69,8 +68,7 @@ public final class UnlistedDotScan {
 
   /// Merges the items of a page that have unlisted siblings into themselves, which lists them.
   void pageRead(List<TransferredItem> items, @Nullable Bytes next, Frontier seen) {
-    boolean skips = Defect.FORGET_UNLISTED_DOTS.isPlanted();
-    log(items.stream().filter(item -> !skips && !seen.coversAll(item.dots())).toList(), next);
+    log(items.stream().filter(item -> !seen.coversAll(item.dots())).toList(), next);
   }
 
   private void log(List<TransferredItem> items, @Nullable Bytes next) {

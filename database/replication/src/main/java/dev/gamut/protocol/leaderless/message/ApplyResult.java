@@ -108,10 +108,7 @@ public record ApplyResult(
     if (write.dot().sequence() % 4 == 0 && Defect.LOSE_TAKEN_VALUE.isPlanted()) {
       return new ApplyResult(Collections.emptyMap(), after, null);
     }
-    Item held =
-        Defect.IGNORE_CONTEXT_OF_HELD.isPlanted()
-            ? new Item(stored.siblings(), Frontier.EMPTY)
-            : stored.fill(rules.known(seen));
+    Item held = stored.fill(rules.known(seen));
     return taking(kept(write), held, after, rules);
   }
 

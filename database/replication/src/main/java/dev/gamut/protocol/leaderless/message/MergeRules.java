@@ -37,9 +37,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
   /// Of what was seen, what an item need not say again: whatever of its key lies there and is no
   /// sibling is superseded.
   public Frontier known(Frontier seen) {
-    return replica || Defect.SHOW_FORGOTTEN_AS_SUPERSEDED.isPlanted()
-        ? seen.bases()
-        : Frontier.EMPTY;
+    return replica ? seen.bases() : Frontier.EMPTY;
   }
 
   /// An item as callers see it.

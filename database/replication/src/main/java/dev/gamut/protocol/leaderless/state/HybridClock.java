@@ -1,6 +1,5 @@
 package dev.gamut.protocol.leaderless.state;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
@@ -63,7 +62,7 @@ public final class HybridClock {
   /// stamped. What it stamped now could lose against a delete that one replica still holds, and win
   /// where that is gone.
   public boolean isBehind() {
-    return behind && !Defect.STAMP_BEFORE_TOLD.isPlanted();
+    return behind;
   }
 
   /// It knows, durably.
@@ -238,18 +237,17 @@ public final class HybridClock {
     /// Whether no majority is left now that another replica does not believe it.
     boolean areTooFew(NodeId refusing, Now now) {
       refusedNanos.put(refusing, now.monotonicNanos());
-      boolean all = Defect.COUNT_CLOCKS_OF_ALL_SITES.isPlanted();
-      if (!all && replicaSet.isFar(refusing)) {
+      if (replicaSet.isFar(refusing)) {
         return false;
       }
-      List<NodeId> others = all ? replicaSet.others() : replicaSet.nearOthers();
+      List<NodeId> others = replicaSet.nearOthers();
       int believing = replicaSet.isReplica() ? 1 : 0;
       for (NodeId replica : others) {
         Long refused = refusedNanos.get(replica);
         boolean refuses = refused != null && now.monotonicNanos() - refused < KEPT_NANOS;
         believing += refuses || unresponsive.isAway(replica) ? 0 : 1;
       }
-      return believing <= (all ? others.size() + 1 : replicaSet.count()) / 2;
+      return believing <= replicaSet.count() / 2;
     }
   }
 }

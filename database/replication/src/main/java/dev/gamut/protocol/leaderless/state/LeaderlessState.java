@@ -1,6 +1,5 @@
 package dev.gamut.protocol.leaderless.state;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
@@ -34,7 +33,7 @@ public final class LeaderlessState {
     this.start = start;
     clock = new HybridClock(start, unresponsive, this::isUpgraded);
     frontierLimit = new FrontierLimit(start);
-    lastId = Defect.REUSE_QUESTION_ID.isPlanted() ? 0 : start.firstId();
+    lastId = start.firstId();
     Arrays.fill(setFor, NEVER);
   }
 

@@ -1,12 +1,10 @@
 package dev.gamut.protocol.leaderless.state;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Now;
@@ -83,14 +81,6 @@ final class ClockRejectionsTest {
     far.forEach(node -> assertFalse(ofSites.areTooFew(node, NOW), "another site stops writes"));
     assertFalse(ofSites.areTooFew(B, NOW));
     assertTrue(ofSites.areTooFew(C, NOW));
-  }
-
-  @Test
-  void countingClocksOfAllSitesIsDetected() {
-    assertDetected(
-        Defect.COUNT_CLOCKS_OF_ALL_SITES,
-        "another site stops writes",
-        this::clocksOfAnotherSiteStopNobodyHere);
   }
 
   private static void refuses(Leaderless core, NodeId replica) {

@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.leaderless.state;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
@@ -142,7 +141,7 @@ public final class LeaderlessRoles {
   /// Returns whether a node responds in Paxos. An incomplete replica does if the rest of each
   /// quorum knows all earlier decisions: a majority of the current replicas, or the only other one.
   public static boolean promises(PartitionDescriptor partition, NodeId node) {
-    if (partition.isRebuilding(node) && !Defect.PROMISE_BEFORE_REBUILT.isPlanted()) {
+    if (partition.isRebuilding(node)) {
       return partition.replicas().size() == 2;
     }
     Move move = partition.peers().move();

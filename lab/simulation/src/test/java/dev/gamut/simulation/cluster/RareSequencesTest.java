@@ -30,12 +30,10 @@ import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Bugs that clients observe only after a sequence of steps that random runs rarely take.
-@Tag("bug-search")
-final class ScriptedInjectedBugsTest {
+/// Sequences of steps that random runs rarely take.
+final class RareSequencesTest {
   private static final String ONCE = "a retry leaves a later write";
   private static final String REGULAR = "a regular read sees the preceding write";
   private static final Key KEY = Key.of("k");
@@ -44,57 +42,44 @@ final class ScriptedInjectedBugsTest {
       new Call.Delete("t", KEY, new Condition.Always(), TIMEOUT_NANOS);
 
   @Test
-  void aMigrationThatForgetsOutcomesIsDetected() {
-    assertDetected(
-        Defect.FORGET_OUTCOMES_OF_ORIGINAL,
-        ONCE,
-        () -> {
-          ConvertingCluster cluster = new ConvertingCluster(3);
-          TableSpec table = TableSpec.consensus("t").withReplicas(3);
-          cluster.create(table.withPartitions(1));
-          Call delete = new Call.Named(DELETE, newId(cluster));
-          write(cluster.client, delete);
-          write(cluster.client, PUT);
-          cluster.convert(table.withPartitions(2));
-          assertEquals("v", cluster.read("t", "k"));
-          cluster.call(delete);
-          assertEquals("v", cluster.read("t", "k"), ONCE);
-        });
+  void aMigrationRetainsOutcomes() {
+    ConvertingCluster cluster = new ConvertingCluster(3);
+    TableSpec table = TableSpec.consensus("t").withReplicas(3);
+    cluster.create(table.withPartitions(1));
+    Call delete = new Call.Named(DELETE, newId(cluster));
+    write(cluster.client, delete);
+    write(cluster.client, PUT);
+    cluster.convert(table.withPartitions(2));
+    assertEquals("v", cluster.read("t", "k"));
+    cluster.call(delete);
+    assertEquals("v", cluster.read("t", "k"), ONCE);
   }
 
   /// Some puts arrive while the lock of the cutover is being replicated.
   @Test
-  void aWriteAcknowledgedDuringACutoverIsDetected() {
-    assertDetected(
-        Defect.ACKNOWLEDGE_BEHIND_LOCK,
-        "an acknowledged write is migrated",
-        () -> {
-          ConvertingCluster cluster = new ConvertingCluster(3);
-          cluster.create(
-              TableSpec.singleLeader("t")
-                  .with(Acknowledgement.ASYNC)
-                  .withReplicas(3)
-                  .withPartitions(1));
-          write(cluster.client, PUT);
-          cluster.setRoundTrip(SECOND / 25);
-          Table source = cluster.begin(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
-          List<String> acknowledged = new ArrayList<>();
-          for (int i = 0; i < 400; i++) {
-            String key = "k" + i;
-            cluster.client.submit(
-                ConvertingCluster.put("t", key, "v", new Condition.Always()),
-                reply -> {
-                  if (NodeClient.isApplied(reply)) {
-                    acknowledged.add(key);
-                  }
-                });
-            cluster.world.runFor(SECOND / 50);
-          }
-          assertTrue(cluster.isReplacedWithin(source, 60));
-          for (String key : List.copyOf(acknowledged)) {
-            assertEquals("v", cluster.read("t", key), "an acknowledged write is migrated");
-          }
-        });
+  void aWriteAcknowledgedDuringACutoverIsMigrated() {
+    ConvertingCluster cluster = new ConvertingCluster(3);
+    cluster.create(
+        TableSpec.singleLeader("t").with(Acknowledgement.ASYNC).withReplicas(3).withPartitions(1));
+    write(cluster.client, PUT);
+    cluster.setRoundTrip(SECOND / 25);
+    Table source = cluster.begin(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+    List<String> acknowledged = new ArrayList<>();
+    for (int i = 0; i < 400; i++) {
+      String key = "k" + i;
+      cluster.client.submit(
+          ConvertingCluster.put("t", key, "v", new Condition.Always()),
+          reply -> {
+            if (NodeClient.isApplied(reply)) {
+              acknowledged.add(key);
+            }
+          });
+      cluster.world.runFor(SECOND / 50);
+    }
+    assertTrue(cluster.isReplacedWithin(source, 60));
+    for (String key : List.copyOf(acknowledged)) {
+      assertEquals("v", cluster.read("t", key), "an acknowledged write is migrated");
+    }
   }
 
   @Test
@@ -125,31 +110,25 @@ final class ScriptedInjectedBugsTest {
   }
 
   @Test
-  void aRegularReceiptOfASloppyTableIsDetected() {
-    assertDetected(
-        Defect.CALL_SLOPPY_REGULAR,
-        REGULAR,
-        () -> {
-          ConvertingCluster cluster = new ConvertingCluster(3);
-          Quorums sloppy = new Quorums(1, 1, true, ConflictPolicy.SIBLINGS);
-          cluster.create(TableSpec.leaderless("t").withReplicas(1).withPartitions(1).with(sloppy));
-          var partition = cluster.table("t").partitions().getFirst();
-          cluster.world.runFor(2 * SECOND);
-          cluster.stop(partition.replicas().getFirst());
-          cluster.world.runFor(10 * SECOND);
-          write(cluster.client, PUT);
-          cluster.stop(partition.peers().fallbacks().getFirst());
-          cluster.machine(partition.replicas().getFirst()).restart();
-          cluster.world.runFor(10 * SECOND);
-          Reply reply =
-              cluster.call(
-                  new Call.Get("t", KEY, new ReadTerms(Level.OF_TABLE, true, TIMEOUT_NANOS)));
-          assertTrue(
-              reply instanceof Reply.Read(var item, var receipt)
-                  && receipt != null
-                  && (item != null || receipt.level() == Level.Kind.EVENTUAL),
-              REGULAR + ": " + reply);
-        });
+  void aStaleReadOfASloppyTableHasAnEventualReceipt() {
+    ConvertingCluster cluster = new ConvertingCluster(3);
+    Quorums sloppy = new Quorums(1, 1, true, ConflictPolicy.SIBLINGS);
+    cluster.create(TableSpec.leaderless("t").withReplicas(1).withPartitions(1).with(sloppy));
+    var partition = cluster.table("t").partitions().getFirst();
+    cluster.world.runFor(2 * SECOND);
+    cluster.stop(partition.replicas().getFirst());
+    cluster.world.runFor(10 * SECOND);
+    write(cluster.client, PUT);
+    cluster.stop(partition.peers().fallbacks().getFirst());
+    cluster.machine(partition.replicas().getFirst()).restart();
+    cluster.world.runFor(10 * SECOND);
+    Reply reply =
+        cluster.call(new Call.Get("t", KEY, new ReadTerms(Level.OF_TABLE, true, TIMEOUT_NANOS)));
+    assertTrue(
+        reply instanceof Reply.Read(var item, var receipt)
+            && receipt != null
+            && (item != null || receipt.level() == Level.Kind.EVENTUAL),
+        REGULAR + ": " + reply);
   }
 
   /// The read finds the old value expired while the put is being replicated.
@@ -178,30 +157,24 @@ final class ScriptedInjectedBugsTest {
   }
 
   @Test
-  void aDegradedExplicitLevelIsDetected() {
-    assertDetected(
-        Defect.DEGRADE_NAMED_LEVELS,
-        "the requested level",
-        () -> {
-          ConvertingCluster cluster = new ConvertingCluster(3);
-          cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
-          cluster.change(
-              new CatalogChange.AlterTable(
-                  "t",
-                  TableAlteration.parse(Map.of("whenOverloaded", "level=eventual, flag=lite"))));
-          cluster.change(new CatalogChange.SetFlag(Flag.on("lite")));
-          cluster.world.runFor(2 * SECOND);
+  void anExplicitLevelIsNotDegraded() {
+    ConvertingCluster cluster = new ConvertingCluster(3);
+    cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+    cluster.change(
+        new CatalogChange.AlterTable(
+            "t", TableAlteration.parse(Map.of("whenOverloaded", "level=eventual, flag=lite"))));
+    cluster.change(new CatalogChange.SetFlag(Flag.on("lite")));
+    cluster.world.runFor(2 * SECOND);
 
-          Reply reply =
-              cluster.call(
-                  new Call.Get("t", KEY, new ReadTerms(Level.linearizable(), true, TIMEOUT_NANOS)));
+    Reply reply =
+        cluster.call(
+            new Call.Get("t", KEY, new ReadTerms(Level.linearizable(), true, TIMEOUT_NANOS)));
 
-          assertTrue(
-              reply instanceof Reply.Read(_, var receipt)
-                  && receipt != null
-                  && receipt.level() == Level.Kind.LINEARIZABLE,
-              "the requested level: " + reply);
-        });
+    assertTrue(
+        reply instanceof Reply.Read(_, var receipt)
+            && receipt != null
+            && receipt.level() == Level.Kind.LINEARIZABLE,
+        "the requested level: " + reply);
   }
 
   private static ProgramClient clientIn(ConvertingCluster cluster, String site) {
