@@ -207,16 +207,12 @@ public enum Defect {
   FORGET_FORMER_LEADER,
   /// Single leader: the loss range of a former leader is dropped when it returns without its log.
   FORGET_LOST_DISK,
-  /// Transactions: keys that one has only read are not locked while others decide (write skew).
-  LEAVE_READ_KEYS_UNLOCKED,
   /// Transactions: reads see what is locked as it was before (read skew).
   READ_LOCKED_KEYS,
   /// Transactions: nobody checks that what was read still holds (lost updates).
   TRUST_WHAT_WAS_READ,
   /// Transactions: what is replaced counts only on replicas whose indexes need it.
   COUNT_BY_OWN_INDEXES,
-  /// Transactions: an item that one has read expires for others before that is decided.
-  EXPIRE_WHILE_LOCKED,
   /// Transactions: a participant unlocks what waited long, without asking who decides.
   UNLOCK_UNDECIDED,
   /// Transactions: a participant prepares again what is finished, when a request comes late.
@@ -225,8 +221,6 @@ public enum Defect {
   FINISH_UNLESS_FORGOTTEN,
   /// Transactions: keys are unlocked before the store has what was written to them.
   UNLOCK_BEFORE_WRITTEN,
-  /// Transactions: a snapshot lacks what is locked and what others have yet to finish.
-  FORGET_LOCKS_IN_SNAPSHOT,
   /// Table copies: the original is read to its end while transactions have yet to write there.
   SWITCH_WHILE_PREPARED,
   /// Table copies: the end of the changes is read before the last writes are done.
@@ -241,8 +235,6 @@ public enum Defect {
   /// Conversions: a transaction's fingerprint covers the current table ids, so its retry is
   /// refused.
   FINGERPRINT_BY_TABLE_ID,
-  /// Conversions: a participant counts as prepared because an attempt with another home was.
-  TRUST_EARLIER_PREPARE,
   /// Table copies: of several siblings the latest is taken, and nobody hears of the others.
   DROP_SIBLINGS,
   /// Conversions: a typed write with a context goes to the new table, and its rejection is ignored.

@@ -64,7 +64,7 @@ public final class TransactionLocks {
   /// @param endMillis when an item expires that it has only read
   private record Lock(TransactionId holder, boolean isForWriting, long endMillis) {
     boolean stopsReaders(long millis) {
-      return isForWriting || (endMillis <= millis && !Defect.EXPIRE_WHILE_LOCKED.isPlanted());
+      return isForWriting || endMillis <= millis;
     }
   }
 
@@ -95,10 +95,8 @@ public final class TransactionLocks {
       replacingMuch.add(holder);
     }
     for (JudgedStep step : steps) {
-      if (step.isWritten() || !Defect.LEAVE_READ_KEYS_UNLOCKED.isPlanted()) {
-        keys.computeIfAbsent(step.encodedKey(), _ -> new ArrayList<>(1))
-            .add(new Lock(holder, step.isWritten(), step.endMillis()));
-      }
+      keys.computeIfAbsent(step.encodedKey(), _ -> new ArrayList<>(1))
+          .add(new Lock(holder, step.isWritten(), step.endMillis()));
     }
     onPrepared.run();
   }

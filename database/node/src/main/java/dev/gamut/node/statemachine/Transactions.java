@@ -416,9 +416,7 @@ public final class Transactions {
   }
 
   List<Store.Range> snapshotRanges() {
-    return Defect.FORGET_LOCKS_IN_SNAPSHOT.isPlanted()
-        ? List.of()
-        : List.of(range(DECIDED), range(KNOWN), range(PREPARED));
+    return List.of(range(DECIDED), range(KNOWN), range(PREPARED));
   }
 
   /// Forgets what is in memory, and reads it back from the store.

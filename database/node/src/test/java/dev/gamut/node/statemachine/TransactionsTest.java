@@ -1,13 +1,11 @@
 package dev.gamut.node.statemachine;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -199,10 +197,6 @@ final class TransactionsTest {
 
   @Test
   void whatIsPreparedLocksItsKeysUntilItIsFinishedAndOutlivesARestart() {
-    assertPreparedKeysAreLocked();
-  }
-
-  private void assertPreparedKeysAreLocked() {
     assertEquals(put(1, "a", "old"), applied());
     apply(name(2), prepare(writing("a", ALWAYS, "new"), reading("b", new Condition.Absent())));
     assertEquals(TransactionLocks.LOCKED, put(3, "a", "between"));
@@ -218,14 +212,6 @@ final class TransactionsTest {
     assertEquals("new", held("a"));
     assertTrue(machine.transactions().locks().isEmpty());
     assertEquals(put(5, "a", "later"), applied());
-  }
-
-  @Test
-  void leavingReadKeysUnlockedIsDetected() {
-    assertDetected(
-        Defect.LEAVE_READ_KEYS_UNLOCKED,
-        "a key that was read is locked",
-        () -> new TransactionsTest().assertPreparedKeysAreLocked());
   }
 
   @Test
@@ -397,10 +383,6 @@ final class TransactionsTest {
   /// It is there for the transaction, so nobody may see it expire before that is decided.
   @Test
   void anItemThatWasReadExpiresForNobodyWhileItIsLocked() {
-    assertLockedItemDoesNotExpire();
-  }
-
-  private void assertLockedItemDoesNotExpire() {
     long[] now = {0};
     TransactionLocks locks = machine.transactions().locks();
     locks.readersGoBy(() -> now[0]);
@@ -417,14 +399,6 @@ final class TransactionsTest {
         new TransactionRequest.Decide(List.of(reading("a", new Condition.Absent())));
     index = 70_000;
     assertEquals(TransactionLocks.LOCKED, apply(name(3), unlessThere));
-  }
-
-  @Test
-  void expiringALockedItemIsDetected() {
-    assertDetected(
-        Defect.EXPIRE_WHILE_LOCKED,
-        "locks that delay a read of the expiring item",
-        () -> new TransactionsTest().assertLockedItemDoesNotExpire());
   }
 
   @Test

@@ -4,8 +4,6 @@ import static dev.gamut.simulation.cluster.BugScenario.detect;
 import static dev.gamut.simulation.cluster.BugScenarios.tests;
 import static dev.gamut.simulation.cluster.ScriptedFault.blockIncoming;
 import static dev.gamut.simulation.cluster.ScriptedFault.lag;
-import static dev.gamut.simulation.cluster.ScriptedFault.pause;
-import static dev.gamut.simulation.cluster.ScriptedFault.requireSnapshot;
 import static dev.gamut.simulation.cluster.ScriptedFault.stallStore;
 import static dev.gamut.simulation.event.FaultKind.CONNECTION_RESET;
 import static dev.gamut.simulation.workload.Workload.BACKUPS;
@@ -25,12 +23,6 @@ final class TransactionInjectedBugsTest {
   @TestFactory
   Stream<DynamicTest> transactionBugsAreDetected() {
     return tests(
-        detect(Defect.LEAVE_READ_KEYS_UNLOCKED, "was ordered after its login had expired")
-            .with(TRANSACTIONS)
-            .clients(5)
-            .seconds(8)
-            .partitions(2)
-            .atCallSite(100, pause(80).onAnotherNode()),
         detect(Defect.READ_LOCKED_KEYS, "not strict-serializable")
             .with(TRANSACTIONS)
             .partitions(2)
@@ -56,14 +48,7 @@ final class TransactionInjectedBugsTest {
             .with(TRANSACTIONS)
             .cluster(1, 1)
             .partitions(2)
-            .every(500, stallStore(300)),
-        detect(Defect.FORGET_LOCKS_IN_SNAPSHOT, "state-machine safety|applied equality")
-            .with(TRANSACTIONS, BACKUPS)
-            .clients(2)
-            .shortLogs()
-            .latency(20)
-            .seconds(10)
-            .every(2_500, requireSnapshot(1_500)));
+            .every(500, stallStore(300)));
   }
 
   @TestFactory

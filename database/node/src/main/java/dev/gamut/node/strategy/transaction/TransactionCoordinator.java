@@ -242,8 +242,7 @@ public final class TransactionCoordinator {
     Version written = result instanceof Result.Written(Outcome outcome) ? outcome.written() : null;
     return written != null
         && !state.isPrepared(id)
-        && (!prepare.fingerprints().isEmpty() || written.dot().origin() != descriptor.origin())
-        && !Defect.TRUST_EARLIER_PREPARE.isPlanted();
+        && (!prepare.fingerprints().isEmpty() || written.dot().origin() != descriptor.origin());
   }
 
   /// Tells a participant the decision on a transaction that it has prepared. A commit counts only

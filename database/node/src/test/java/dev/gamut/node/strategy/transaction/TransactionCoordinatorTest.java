@@ -1,6 +1,5 @@
 package dev.gamut.node.strategy.transaction;
 
-import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
@@ -393,22 +391,10 @@ final class TransactionCoordinatorTest {
   /// The earlier attempt had another home, which may have rolled it back.
   @Test
   void aPrepareFromBeforeAConversionDoesNotCountAsPrepared() {
-    assertEarlierPrepareAborts();
-  }
-
-  private void assertEarlierPrepareAborts() {
     List<Step> steps = List.of(step(1, HOME.table()));
     Caller home = send(new TransactionRequest.Prepare(OTHER, 77, steps, List.of(55), 0));
     log.getLast().answer(APPLIED, null);
     assertAborted(home);
-  }
-
-  @Test
-  void trustingSuchAPrepareIsDetected() {
-    assertDetected(
-        Defect.TRUST_EARLIER_PREPARE,
-        "the transaction is aborted",
-        () -> new TransactionCoordinatorTest().assertEarlierPrepareAborts());
   }
 
   @Test
