@@ -50,6 +50,7 @@ type cluster struct {
 	credentials     atomic.Pointer[credentials]
 	attemptTimeout  time.Duration
 	nodes           *nodes
+	site            site
 	roundTripMillis atomic.Int64
 	id              atomic.Pointer[clientID]
 	// locks has a key for each *Lock that is held or awaited.
@@ -165,6 +166,7 @@ func (c *cluster) send(ctx context.Context, r *request) (*response, error) {
 		defer id.finish(first)
 		r.id, r.numberedAt = id, time.Now()
 		r.header["Gamut-Operation-Id"] = []string{id.text + "." + strconv.FormatInt(first, 10)}
+		c.site.confine(r.header)
 	}
 	return c.retry(ctx, r, start)
 }
@@ -183,6 +185,8 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 	node, isLost, failures, reloads := c.nodes.preferred(), false, 0, 0
 	// effectiveAt is when the first attempt was sent that may have been applied, also in part.
 	var effectiveAt time.Time
+	// origin is the node of that attempt, if its connection broke. It may still accept the site token.
+	origin := -1
 	untrusted := map[int]bool{}
 	tried := round{tried: make([]bool, len(c.bases))}
 	// Closing the client ends neither a release nor the current attempt of a write.
@@ -226,7 +230,16 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 		if received != nil {
 			c.nodes.responded(node)
 		}
-		if isPing && received != nil {
+		isMisplaced := !isPing && received != nil && c.site.record(r, received)
+		if isMisplaced {
+			r.header = r.header.Clone()
+			if origin >= 0 {
+				node, origin = origin, -1
+			} else {
+				delete(r.header, siteHeader)
+			}
+		}
+		if isMisplaced || (isPing && received != nil) {
 			if time.Now().Before(deadline) {
 				continue
 			}
@@ -254,8 +267,12 @@ func (c *cluster) retry(ctx context.Context, r *request, start time.Time) (*resp
 			c.transport.CloseIdleConnections() // They may be dead too.
 		}
 		failures++
-		tried.failed(targets, received == nil && time.Since(now) >= timeout/10*9)
+		isTimeout := received == nil && time.Since(now) >= timeout/10*9
+		tried.failed(targets, isTimeout)
 		isLost = isLost || (!isPing && r.writeCount > 0 && failure.isUnknown())
+		if isLost && effectiveAt.IsZero() && received == nil && !isTimeout {
+			origin = node
+		}
 		if isLost || (received != nil && received.status == http.StatusOK) {
 			effectiveAt = cmp.Or(effectiveAt, now)
 		}

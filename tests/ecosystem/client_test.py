@@ -174,6 +174,37 @@ class SharedTest(unittest.TestCase):
         self.assertEqual((len(self.calls("/clients")), len(self.calls("/items/"))), (2, 1))
 
     @each_client()
+    def test_a_write_keeps_its_site_token_until_it_is_rejected(self):
+        def tokens():
+            return [call.headers["Gamut-Site-Token"] for call in self.calls("/items/")]
+
+        d, busy = self.driver(), error(503, "unavailable", "the node is recovering")
+        self.respond("/clients", (200, {"client": "1-1"}, ("Gamut-Site-Token", "a")))
+        d.ok("put", **ITEM, value=1)
+        lost, rejected = error(504, "unknown_outcome", "lost"), (*busy, ("Gamut-Site-Token", "b"))
+        self.respond("/items/", lost, busy, rejected, rejected)
+        d.ok("put", **ITEM, value=2)
+        time.sleep(1.1)
+        d.ok("put", **ITEM, value=3)
+        self.assertEqual(tokens(), ["a", "a", "a", "a", None, None, "b"])
+
+    @each_client()
+    def test_a_write_returns_to_its_site_after_a_broken_connection(self):
+        def script(call):
+            header = ("Gamut-Site-Token", str(call.port))
+            if "/clients" in call.path:
+                return 200, {"client": "1-1"}, header
+            if len(self.calls("/items/")) == 1:
+                raise OSError("the connection breaks")
+            if call.headers["Gamut-Site-Token"] != header[1]:
+                return *error(503, "unavailable", "another site"), header
+
+        self.cluster.script = script
+        self.driver(self.cluster.node(), self.cluster.node()).ok("put", **ITEM, value=1)
+        tokens = [call.headers["Gamut-Site-Token"] for call in self.calls("/items/")]
+        self.assertEqual(tokens, [str(self.cluster.calls[0].port)] * 3)
+
+    @each_client()
     def test_a_retry_has_an_age_only_if_an_earlier_attempt_may_have_been_applied(self):
         def have_age(part):
             return [call.headers["Gamut-Attempt-Age-Millis"] != "0" for call in self.calls(part)]

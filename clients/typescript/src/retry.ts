@@ -16,6 +16,7 @@ import { parse } from "./json.js";
 import { Nodes, Round } from "./nodes.js";
 import { type Response, retryAfterMs } from "./response.js";
 import { Semaphore } from "./semaphore.js";
+import { Site } from "./site.js";
 
 const CLIENT_ID_MS = 3_600_000;
 // Partitions keep every outcome after the lowest unfinished write, so a stuck write ends the ID.
@@ -110,6 +111,7 @@ export class Cluster {
   readonly releaseRetries = new Semaphore(1);
   private readonly calls = new Semaphore(CALLS_MAX);
   private readonly nodes: Nodes;
+  private readonly site = new Site();
   private id?: ClientId;
   private roundTripMs = 0;
   private granting?: Promise<ClientId>;
@@ -151,6 +153,7 @@ export class Cluster {
       headers["gamut-operation-id"] = `${id.text}.${first}`;
       request.prepare = () => (headers["gamut-lowest-unfinished"] = String(lowestUnfinished(id)));
       request.isWrite = true;
+      this.site.confine(request);
       try {
         return await this.send(request, start);
       } catch (error) {
@@ -223,6 +226,8 @@ export class Cluster {
     let limit = request.attemptTimeoutMs ?? this.attemptTimeoutMs;
     // When the first attempt was sent that may have been applied, also in part.
     let effectiveAt: number | undefined;
+    // The node of that attempt, if its connection broke. It may still accept the site token.
+    let origin: number | undefined;
     const reloadPauses = this.pool.hasCredentials ? [...RELOAD_PAUSES_MS] : [];
     const untrusted = new Set<number>();
     const round = new Round(addresses.length);
@@ -255,7 +260,10 @@ export class Cluster {
         this.roundTripMs = Number(result.headers["gamut-round-trip-millis"]) || this.roundTripMs;
       }
       deadline = Math.max(deadline, waitEnd + (request.timeoutMs ?? this.timeoutMs));
-      if (isPing && "headers" in result) {
+      const isMisplaced = !isPing && "headers" in result && this.site.record(request, result);
+      if (isMisplaced && origin !== undefined) [node, origin] = [origin, undefined];
+      else if (isMisplaced) delete request.headers["gamut-site-token"];
+      if (isMisplaced || (isPing && "headers" in result)) {
         if (targets.length > 1) this.nodes.preferred = node;
         if ((now = performance.now()) < deadline) continue;
         throw final(new UnavailableError("timed out", "unavailable"), isLost);
@@ -272,6 +280,7 @@ export class Cluster {
       }
       if (isTimedOut && result.wasSent) this.pool.closeIdle(); // They may be dead too.
       isLost ||= request.isWrite === true && error instanceof UnknownOutcomeError;
+      if (isLost && effectiveAt === undefined && "cause" in result && !isTimedOut) origin = node;
       if (isLost || ("status" in result && result.status === 200)) effectiveAt ??= now;
       failures++;
       round.failed(targets, isTimedOut);

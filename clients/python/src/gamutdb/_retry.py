@@ -17,7 +17,7 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from httptools import HttpParserError
 
-from . import _json
+from . import _json, _sites
 from ._config import Address, Config
 from ._errors import (
     GamutError,
@@ -153,6 +153,7 @@ class Cluster:
         self.config = config
         self.loads = _json.decoder(config.decimals)
         self._nodes = Nodes(len(config.addresses))
+        self._site = _sites.Site()
         self._id: _ClientId | None = None
         self._granting_until = 0.0
         self._round_trip = 0.0
@@ -184,6 +185,7 @@ class Cluster:
             request.headers["Gamut-Lowest-Unfinished"] = str(client.lowest_unfinished())
 
         request.headers["Gamut-Operation-Id"] = f"{client.text}.{first}"
+        self._site.confine(request.headers)
         request.prepare = prepare
         request.is_write = True
         try:
@@ -246,6 +248,8 @@ class Cluster:
         reload_pauses = list(_RELOAD_PAUSES) if self.config.credentials is not None else []
         # When the first attempt was sent that may have been applied, also in part.
         effective_at: float | None = None
+        # The node of that attempt, if its connection broke. It may still accept the site token.
+        origin: int | None = None
         outlasts_close = request.is_write or request.is_release
         while True:
             if not request.is_release:
@@ -279,7 +283,12 @@ class Cluster:
                 if race:
                     node = self._nodes.preferred = targets[race.winner]
                 self._nodes.responded(node)
-                if is_ping:
+                is_misplaced = not is_ping and self._site.record(request.headers, result)
+                if is_misplaced and origin is not None:
+                    node, origin = origin, None
+                elif is_misplaced:
+                    del request.headers[_sites.HEADER]
+                if is_ping or is_misplaced:
                     if (now := monotonic()) >= deadline:
                         raise _final(UnavailableError("timed out", "unavailable"), is_lost)
                     continue
@@ -304,6 +313,7 @@ class Cluster:
             is_partial = isinstance(result, Response) and result.status == 200
             if effective_at is None and (is_lost or is_partial):
                 effective_at = now
+                origin = node if isinstance(result, NoResponse) and not is_timeout else None
             failures += 1
             tried.failed(targets, is_timeout)
             pause = 0.0 if failures < len(addresses) else backoff(failures)

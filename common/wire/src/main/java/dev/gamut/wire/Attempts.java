@@ -10,7 +10,7 @@ import dev.gamut.base.MalformedException;
 ///   twice, for how long it may have been on its way: at least 1. Nodes also set it for a delayed
 ///   attempt to acquire a lock. 0 for any other
 /// @param isOfSite whether all went to replicas of one site, so that no other site can have carried
-///   the write out
+///   the write out. On a leaderless table, whether all went to the same replica
 /// @param isDelayed whether this attempt was in transit for so long that the client may have sent
 ///   another one since. The receiving node determines this; it is not transmitted
 public record Attempts(long ageNanos, long transitNanos, boolean isOfSite, boolean isDelayed) {

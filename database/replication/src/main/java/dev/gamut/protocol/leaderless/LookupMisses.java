@@ -13,7 +13,11 @@ import java.util.List;
 /// intersect if they are sloppy, small or in different sites, so other nodes may have acknowledged
 /// an earlier attempt. The retry then proceeds only if a second execution is harmless: for a put,
 /// if those nodes still have its marker.
-record LookupMisses(LeaderlessState state, AntiEntropy antiEntropy, RecentWrites recentWrites) {
+record LookupMisses(
+    LeaderlessState state,
+    AntiEntropy antiEntropy,
+    RecentWrites recentWrites,
+    ConfinedRetries confined) {
 
   private static final long REPLICA_WAIT_NANOS = 1_000_000_000L;
 
@@ -89,7 +93,7 @@ record LookupMisses(LeaderlessState state, AntiEntropy antiEntropy, RecentWrites
     ReplicaSet nodes = state.start().replicaSet();
     int needed = nodes.count() - Math.min(retry.copies(), nodes.count() / 2 + 1) + 1;
     return nodes.isQuorum(neverCame, needed, nodes.canHandOff())
-        && (retry.isOfSite()
+        && (confined.of(retry).isOfSite()
             || nodes.isQuorumElsewhere(neverCame, needed)
             || Defect.RETRY_WITHOUT_ASKING_SITES.isPlanted());
   }

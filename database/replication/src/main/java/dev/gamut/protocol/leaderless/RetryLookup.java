@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 final class RetryLookup {
   /// A question may have been on its way for so long. One that took longer says too little of how
   /// old the write is: who was restarted meanwhile would call it new. So its answer does not count.
-  private static final long MARGIN_NANOS = 2_000_000_000L;
+  static final long MARGIN_NANOS = 2_000_000_000L;
 
   private static final long RESEND_NANOS_MAX = MARGIN_NANOS / 2;
 
@@ -62,7 +62,7 @@ final class RetryLookup {
   private final RecentWrites recentWrites;
   private final MergeRules rules;
   private final DuplicateWrites duplicates;
-  private final LookupMisses misses;
+  final LookupMisses misses;
   final LookupLeases leases;
 
   /// For writes that count again if they are carried out twice; null where that is mended.
@@ -209,13 +209,14 @@ final class RetryLookup {
   /// promises, if it does not know the name, that it will not carry out that write by itself.
   RetryLookupResponse answer(NodeId from, RetryLookupRequest question, Frontier seen) {
     RetryLookupResponse answer = answer(question, seen);
+    misses.confined().requested(from, question.name());
     RivalLookups others = rivals.get(question.name());
     if (others != null) {
       others.requested(from, replicaSet.self(), state.nowNanos(), config.resendNanos());
     }
     if (promises != null
         && answer.kind() == Kind.NEVER_CAME
-        && from.equals(replicaSet.retryCoordinator())) {
+        && replicaSet.coordinatesRetries(from)) {
       long now = state.nowNanos();
       promises.give(question.name(), question.encodedKey(), now - question.ageNanos(), now);
     }
@@ -252,6 +253,12 @@ final class RetryLookup {
         one.answers.values().stream().anyMatch(it -> !it.version().equals(Version.NONE));
     if (found && isOfAnother(one)) {
       state.add(LeaderlessEffect.WriteRefused.idReused(one.of.call()));
+      return true;
+    }
+    if (!found
+        && (promises != null || !waits(one))
+        && misses.confined().finish(one.of, lacking(one), one.begunNanos)) {
+      lacking(one).forEach(node -> leases.release(one.of.name(), node));
       return true;
     }
     if (!found && promises != null && !Defect.COUNT_AGAIN_AFTER_QUORUM.isPlanted()) {

@@ -63,7 +63,11 @@ final class WriteDeduplication {
             recentWrites,
             promises,
             duplicates,
-            new LookupMisses(state, antiEntropy, recentWrites));
+            new LookupMisses(
+                state,
+                antiEntropy,
+                recentWrites,
+                new ConfinedRetries(state, recentWrites, promises)));
   }
 
   /// Records that a coordinator has executed a write, and returns whether this replica may count
@@ -97,6 +101,7 @@ final class WriteDeduplication {
   /// @param wasTakingOver whether this replica was still taking over what another had
   void reconfigure(List<NodeId> before, boolean wasTakingOver) {
     ReplicaSet replicaSet = state.start().replicaSet();
+    retryLookup.misses.confined().reconfigure();
     boolean tookOver =
         wasTakingOver
             && !replicaSet.isTakingOver()

@@ -60,6 +60,7 @@ public final class GatewayClient implements AutoCloseable {
   private final PriorityClients clients;
   private final GatewayChannel peers;
   private final Supplier<Catalog> catalog;
+  private final CallerSite site;
 
   /// The catalog version from which this node's own flags are current.
   private volatile long firstVersion = Long.MAX_VALUE;
@@ -67,6 +68,7 @@ public final class GatewayClient implements AutoCloseable {
   private GatewayClient(PriorityClients clients, ServerNode node) {
     this.clients = clients;
     this.catalog = node::catalog;
+    this.site = new CallerSite(catalog, node.config().self().id());
     this.peers = node.gateways();
   }
 
@@ -186,11 +188,14 @@ public final class GatewayClient implements AutoCloseable {
       return send(gamut, new Call.GetCatalog(CATALOG_NANOS_MAX), null, principal)
           .thenCompose(_ -> send(gamut, call, gone, principal));
     }
-    CompletableFuture<Reply> reply =
-        session == null
-            ? send(gamut, call, gone, principal)
-            : send(gamut, session.in(call), gone, principal).thenApply(session::told);
-    return reply.thenCompose(answered -> explained(gamut, principal, call, named(call, answered)));
+    Call sent = site.confine(request, session == null ? call : session.in(call));
+    CompletableFuture<Reply> reply = send(gamut, sent, gone, principal);
+    return (session == null ? reply : reply.thenApply(session::told))
+        .thenCompose(
+            answered ->
+                site.reportRejection(request, answered)
+                    ? CompletableFuture.completedFuture(answered)
+                    : explained(gamut, principal, call, named(call, answered)));
   }
 
   /// Moves the nodes that a catalog change has not reached from its reply to a response header.

@@ -39,6 +39,9 @@ public abstract class GatewayRequest {
   /// built. An empty receipt is omitted.
   protected abstract void setResultHeaders(String token, String receipt);
 
+  /// Sets the [CallerSite] header of the response, like [#setResultHeaders].
+  protected abstract void setSiteToken(String token);
+
   /// Returns the request of an Armeria context.
   public static GatewayRequest of(ServiceRequestContext context) {
     GatewayRequest request = context.attr(KEY);
@@ -95,6 +98,11 @@ public abstract class GatewayRequest {
     @Override
     protected @Nullable Long sentSinceNanos() {
       return CallerAttempt.sentSinceNanos(context);
+    }
+
+    @Override
+    protected void setSiteToken(String token) {
+      context.setAdditionalResponseHeader(CallerSite.HEADER, token);
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.RequestHeaders;
 import com.linecorp.armeria.common.RequestHeadersBuilder;
 import dev.gamut.server.gateway.CallerAttempt;
+import dev.gamut.server.gateway.CallerSite;
 import dev.gamut.server.gateway.FastResponse;
 import dev.gamut.server.gateway.GatewayRequest;
 import dev.gamut.server.gateway.ReceiptHeader;
@@ -44,6 +45,7 @@ final class FastRequest extends GatewayRequest {
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private volatile @Nullable String sessionToken;
   private volatile String receipt = "";
+  private volatile String siteToken = "";
 
   private record HttpDate(long second, AsciiString text) {}
 
@@ -127,6 +129,9 @@ final class FastRequest extends GatewayRequest {
     if (token != null) {
       target.accept(SESSION, token);
     }
+    if (!siteToken.isEmpty()) {
+      target.accept(CallerSite.HEADER, siteToken);
+    }
     if (!receipt.isEmpty()) {
       target.accept(RECEIPT, receipt);
     }
@@ -166,6 +171,11 @@ final class FastRequest extends GatewayRequest {
   @Override
   protected @Nullable Long sentSinceNanos() {
     return CallerAttempt.sentSinceNanos(channel);
+  }
+
+  @Override
+  protected void setSiteToken(String token) {
+    siteToken = token;
   }
 
   @Override

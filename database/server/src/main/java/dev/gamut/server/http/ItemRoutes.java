@@ -32,6 +32,7 @@ import dev.gamut.server.gateway.ApiError;
 import dev.gamut.server.gateway.ApiException;
 import dev.gamut.server.gateway.ApiFormats;
 import dev.gamut.server.gateway.CallerAttempt;
+import dev.gamut.server.gateway.CallerSite;
 import dev.gamut.server.gateway.GatewayClient;
 import dev.gamut.server.gateway.IdempotencyKey;
 import java.util.ArrayList;
@@ -142,6 +143,7 @@ final class ItemRoutes {
             Exchange.OPERATION,
             IdempotencyKey.HEADER,
             CallerAttempt.HEADER,
+            CallerSite.HEADER,
             Exchange.LOWEST,
             Exchange.CONTEXT,
             Precondition.MATCH,

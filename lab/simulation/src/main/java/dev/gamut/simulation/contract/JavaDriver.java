@@ -8,8 +8,10 @@ import dev.gamut.client.GamutException;
 import dev.gamut.client.HeldLock;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
@@ -35,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Sends the requests of the contract test through a real or simulated Java client. Thread-safe.
 public final class JavaDriver implements Driver {
+  static final String TOKEN_REJECTED = "the site token was rejected";
+
   private static final long CLIENT_ID_MILLIS = 600_000;
 
   private final String name;
@@ -75,7 +79,7 @@ public final class JavaDriver implements Driver {
       return switch (request) {
         case Request.Read read ->
             inSession(read.session(), marks -> new JavaReads(gamut, deadline).read(read, marks));
-        case Request.Write write -> inSession(write.session(), marks -> write(write, marks));
+        case Request.Write write -> inSession(write.session(), marks -> write(write, marks, null));
         case Request.Command command -> commands.run(command);
         case Request.NewClient _ -> newClient();
         case Request.Acquire acquire -> acquire(acquire);
@@ -84,6 +88,11 @@ public final class JavaDriver implements Driver {
     } catch (GamutException e) {
       return Replies.failure(e);
     }
+  }
+
+  /// Sends a numbered write as a gateway does if the request has a site token.
+  Result confined(Request.Write write, SiteScope scope) {
+    return inSession(write.session(), marks -> write(write, marks, scope));
   }
 
   private static Result inSession(
@@ -96,7 +105,8 @@ public final class JavaDriver implements Driver {
     return call.apply(marks).inSession(marks.token().text());
   }
 
-  private Result write(Request.Write write, @Nullable SessionMarks session) {
+  private Result write(
+      Request.Write write, @Nullable SessionMarks session, @Nullable SiteScope scope) {
     List<Request.Mutation> mutations = write.mutations();
     if (mutations.getFirst().action() == Request.Action.RESTORE) {
       return Result.UNSUPPORTED;
@@ -111,7 +121,13 @@ public final class JavaDriver implements Driver {
           case TRANSACTION -> new Call.Transact(parts(write, plain), terms);
         };
     Request.Attempt attempt = write.attempt();
-    Reply reply = gamut.call(attempt == null ? call : named(call, attempt));
+    if (attempt != null) {
+      call = scope == null ? named(call, attempt) : new ConfinedCall(named(call, attempt), scope);
+    }
+    Reply reply = gamut.call(call);
+    if (ConfinedCall.REJECTED.equals(reply)) {
+      return Result.of(Status.UNAVAILABLE, TOKEN_REJECTED);
+    }
     if (write.form() == Request.Form.TRANSACTION) {
       return reply instanceof Reply.Written written && written.outcome().written() != null
           ? Result.of(Status.OK, "")
@@ -192,7 +208,7 @@ public final class JavaDriver implements Driver {
         : Replies.failure(reply);
   }
 
-  private static Call named(Call write, Request.Attempt attempt) {
+  private static Call.Named named(Call write, Request.Attempt attempt) {
     String[] client = attempt.client().split(":", 2);
     OperationId id =
         new OperationId(

@@ -6,6 +6,7 @@ import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.Row;
+import dev.gamut.client.core.SiteScope;
 import dev.gamut.contract.driver.Driver;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
@@ -50,7 +51,7 @@ final class SimulatedDriver implements Driver {
   private final Map<String, MemoryBackup> backups = new HashMap<>();
   private @Nullable Client client;
 
-  private record Client(Driver driver, JavaCommands commands) {}
+  private record Client(Driver driver, JavaDriver core, JavaCommands commands) {}
 
   SimulatedDriver(
       SimulatedTarget target,
@@ -148,11 +149,29 @@ final class SimulatedDriver implements Driver {
         request instanceof Request.Release release
             ? Objects.requireNonNull(holders.get(release))
             : client().driver();
-    Result result = sender.call(request);
+    Result result = target.tokens.send(node, request, token -> respond(sender, request, token));
     if (request instanceof Request.Acquire acquire) {
       holders.put(new Request.Release(acquire.lock(), result.token()), sender);
     }
     return result;
+  }
+
+  /// Treats a site token as the gateway of this driver's node does.
+  private SiteTokens.Response respond(Driver sender, Request request, String token) {
+    if (!(request instanceof Request.Write write) || write.attempt() == null) {
+      return new SiteTokens.Response(sender.call(request), "");
+    }
+    SiteScope scope = target.scopeOf(node);
+    if (token.isEmpty()) {
+      String offered = scope == null || scope.isEmpty() ? "" : scope.token();
+      return new SiteTokens.Response(sender.call(request), offered);
+    }
+    if (scope == null) {
+      return new SiteTokens.Response(Result.UNSUPPORTED, token);
+    }
+    Result result = client().core().confined(write, scope.forToken(token));
+    boolean isRejected = result.message().equals(JavaDriver.TOKEN_REJECTED);
+    return new SiteTokens.Response(result, isRejected ? scope.token() : "");
   }
 
   /// Returns whether a command is forced, and if so, lets a fault start.
@@ -175,10 +194,11 @@ final class SimulatedDriver implements Driver {
               _ -> {},
               () -> {});
       Gamut gamut = Gamut.simulated(options, world, process.steps());
+      JavaDriver core = new JavaDriver(name(), node, gamut, options.deadline(), this::sleep);
       client =
           new Client(
-              new PublicApiDriver(
-                  new JavaDriver(name(), node, gamut, options.deadline(), this::sleep)),
+              new PublicApiDriver(core),
+              core,
               new JavaCommands(gamut, options.deadline(), this::sleep));
     }
     return client;

@@ -6,6 +6,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Defects;
+import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.contract.Contract;
 import dev.gamut.contract.Plan;
@@ -41,12 +42,15 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// A simulated cluster with production settings, and a client next to each node.
 final class SimulatedTarget implements Target {
   private static final long MILLI = 1_000_000;
   private static final long WORKER_LEASE_MILLIS = 10_000;
   private static final int WORKER_ENTRY_BYTES = 64 << 10;
+
+  final SiteTokens tokens = new SiteTokens();
 
   private final SimulatedWorld world;
   private final Topology topology;
@@ -88,6 +92,13 @@ final class SimulatedTarget implements Target {
     }
     world.takeChances(false);
     cluster.start();
+  }
+
+  /// Returns the scope of a node's site, or null if the node is not running.
+  @Nullable SiteScope scopeOf(String name) {
+    NodeId id = new NodeId(Integer.parseInt(name.substring(1)));
+    Node node = cluster.node(id);
+    return node == null ? null : SiteScope.of(node.catalog(), id);
   }
 
   private void addPlace(int index, boolean isPinned) {

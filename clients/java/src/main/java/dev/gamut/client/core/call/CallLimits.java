@@ -4,6 +4,7 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
@@ -52,6 +53,7 @@ final class CallLimits {
       case Call.Query query -> check(query.page());
       case Call.Named named -> check(named.write(), config);
       case Call.GetConflicts conflicts -> check(conflicts);
+      case ConfinedCall confined -> check(confined.call(), config);
       case TableBoundCall(var unused, Call.OfTable of) -> check(of, config);
       case Call.Explain unused -> null;
       case Call.CutTable unused -> null;

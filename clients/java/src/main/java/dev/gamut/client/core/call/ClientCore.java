@@ -11,6 +11,7 @@ import dev.gamut.channel.RequestChannels;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Failure;
@@ -18,6 +19,7 @@ import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.SessionView;
+import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.call.CatalogRefresh.Knowledge;
 import dev.gamut.client.core.operation.CallSteps;
@@ -186,12 +188,12 @@ public final class ClientCore {
       return;
     }
     long deadline = channels.now() + call.timeoutNanos();
+    TableId only = call instanceof TableBoundCall bound ? bound.id() : null;
+    SiteScope scope = call instanceof ConfinedCall confined ? confined.scope() : null;
+    Call plain = call instanceof ConfinedCall confined ? confined.call() : call;
     Consumer<Reply> answer =
-        call instanceof Call.Named named ? items.retries().reporting(named, done) : done;
-    start(
-        call instanceof TableBoundCall(TableId id, Call.OfTable of)
-            ? new Asked(of, id, deadline, cancellation, answer)
-            : new Asked(call, null, deadline, cancellation, answer));
+        plain instanceof Call.Named named ? items.retries().reporting(named, done) : done;
+    start(new Asked(TableBoundCall.unbound(plain), only, scope, deadline, cancellation, answer));
   }
 
   /// Keeps the catalog as new as the nodes', from now on.
@@ -270,6 +272,7 @@ public final class ClientCore {
   record Asked(
       Call call,
       @Nullable TableId only,
+      @Nullable SiteScope scope,
       long deadlineNanos,
       @Nullable Cancellation cancellation,
       Consumer<Reply> done) {
@@ -294,15 +297,15 @@ public final class ClientCore {
 
     /// One of the calls that it consists of.
     Asked part(Call one, Consumer<Reply> other) {
-      return new Asked(one, only, deadlineNanos, cancellation, other);
+      return new Asked(one, only, null, deadlineNanos, cancellation, other);
     }
 
     Asked with(Consumer<Reply> other) {
-      return new Asked(call, only, deadlineNanos, cancellation, other);
+      return new Asked(call, only, scope, deadlineNanos, cancellation, other);
     }
 
     Asked with(long otherDeadlineNanos, Consumer<Reply> other) {
-      return new Asked(call, only, otherDeadlineNanos, cancellation, other);
+      return new Asked(call, only, scope, otherDeadlineNanos, cancellation, other);
     }
   }
 
@@ -482,6 +485,7 @@ public final class ClientCore {
       case Call.GetConflicts of -> ConflictsRun.start(dispatcher, asked, of, table);
       case CopyCall.AskOfCopy of -> CopyCalls.ask(dispatcher, asked, of, table);
       case CopyCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, asked, of, table);
+      case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
       case CopyCall.ScanStored of -> CopyCalls.scan(dispatcher, asked, of, table);
     }
   }

@@ -151,10 +151,6 @@ final class ItemCalls {
             && before.spec().quorums().equals(after.spec().quorums()));
   }
 
-  private void submit(Asked asked, PendingOperation.Spec spec) {
-    dispatcher.submit(spec, reply -> answered(asked, reply));
-  }
-
   private void answered(Asked asked, Reply reply) {
     if (OperationDispatcher.TABLE_GONE.equals(reply)) {
       dispatcher.steps().run(asked.done(), () -> beginAgain.accept(asked));
@@ -315,7 +311,10 @@ final class ItemCalls {
       spec = spec.statedAs(RequestShape.of(write, Level.OF_TABLE, terms.quorum()).undated());
     }
     OperationId id = name == null ? null : name.operation();
-    submit(asked, spec.named(id, age(asked, table, name)).until(asked.cancellation()));
+    spec = spec.named(id, age(asked, table, name)).until(asked.cancellation());
+    PendingOperation pending = dispatcher.prepare(spec, reply -> answered(asked, reply));
+    pending.scope = asked.scope();
+    dispatcher.submit(pending);
   }
 
   /// What replicas are told of earlier attempts. What this client names itself nobody else repeats.

@@ -307,7 +307,7 @@ final class LockCalls {
         return;
       }
       LockCalls.this.ask(
-          new Asked(asked.call(), null, giveUpDeadline(), null, unused -> asked.answer(busy)),
+          new Asked(asked.call(), null, null, giveUpDeadline(), null, unused -> asked.answer(busy)),
           table,
           new LockRequest.Release(claim.id()));
     }

@@ -3,7 +3,9 @@ package dev.gamut.client.core.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
@@ -67,6 +69,7 @@ final class UnsplitTables {
       case Call.GetConflicts unused ->
           readUncut(asked, table, new Reply.Conflicts(List.of(), List.of(), List.of()));
       case Call.ItemWrite unused -> preSplit(asked, table, List.of(), null);
+      case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
       case Call.Named unused -> preSplit(asked, table, List.of(), null);
     }
   }

@@ -141,7 +141,10 @@ final class OperationAttempt extends ChannelRequest {
         route == null ? 0 : route.epoch(),
         pending.terms.receiptWanted() || (session != null && session.wantsReceipts()),
         pending.terms.quorum(),
-        new Attempts(pending.ageNanos(nowNanos), pending.transitNanos(nowNanos), isOfSite()),
+        new Attempts(
+            pending.ageNanos(nowNanos),
+            pending.transitNanos(nowNanos),
+            SiteConfinement.isOfSite(this, nowNanos)),
         passOn);
   }
 
@@ -295,20 +298,6 @@ final class OperationAttempt extends ChannelRequest {
         && partition != null
         && partition.isLeaderless()
         && session.markOf(partition.id()) == null;
-  }
-
-  /// Whether this attempt and all before it went to the client's site alone. A node that passes it
-  /// on may choose another one, and who has named a write may have sent it elsewhere before.
-  private boolean isOfSite() {
-    if (earlier == null || route == null || pending.client == null) {
-      return false;
-    }
-    for (OperationAttempt each = this; each != null; each = each.earlier) {
-      if (each.passOn || !route.isInSite(each.peer)) {
-        return false;
-      }
-    }
-    return true;
   }
 
   @Override

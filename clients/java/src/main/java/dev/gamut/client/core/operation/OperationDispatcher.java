@@ -242,6 +242,10 @@ public final class OperationDispatcher {
       awaitCancellation(pending, nowNanos);
       return;
     }
+    if (route != null && !SiteConfinement.permits(pending, route, peer, nowNanos)) {
+      SiteConfinement.divert(pending, route, peer, nowNanos);
+      return;
+    }
     boolean passOn = route != null && route.passesOn(pending, peer, nowNanos);
     OperationAttempt attempt = new OperationAttempt(pending, peer, route, passOn);
     pending.latest = attempt;

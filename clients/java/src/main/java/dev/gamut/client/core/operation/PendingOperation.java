@@ -8,6 +8,7 @@ import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SiteScope;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.TableId;
@@ -65,6 +66,9 @@ public final class PendingOperation extends CatalogWaiter {
 
   @Nullable OperationAttempt latest;
 
+  /// The replicas to which the caller has confined all attempts; null for any.
+  public @Nullable SiteScope scope;
+
   /// Of a transaction: the catalog's name generation when it was submitted; -1 before that.
   long generation = -1;
 
@@ -86,7 +90,7 @@ public final class PendingOperation extends CatalogWaiter {
   /// know it.
   private final @Nullable AttemptAge age;
 
-  private long begunNanos;
+  long begunNanos;
   private long firstSentNanos;
 
   /// The partition whose leader it searches for, when it rests for that.
@@ -251,6 +255,7 @@ public final class PendingOperation extends CatalogWaiter {
 
   /// It goes on with a write that may have taken effect, under the same name.
   void takeOver(PendingOperation earlier) {
+    scope = earlier.scope;
     client = earlier.client;
     sequence = earlier.sequence;
     wantedAtNanos = earlier.wantedAtNanos;

@@ -174,7 +174,9 @@ final class TimeoutPolicy {
       return;
     }
     RequestChannel another = route.another(attempt.peer, nowNanos);
-    if (another == null || !(attempt.isWaiting() || spent.take(nowNanos))) {
+    if (another == null
+        || !SiteConfinement.permits(pending, route, another, nowNanos)
+        || !(attempt.isWaiting() || spent.take(nowNanos))) {
       return;
     }
     if (attempt.isWaiting()) {

@@ -200,7 +200,7 @@ final class LeaderlessCalls {
         ConditionEvaluator.written(write),
         name,
         isLate ? Attempts.AGE_UNKNOWN : Math.max(1, attempt.ageNanos(now)),
-        envelope.attempts().isOfSite(),
+        quorums.confinement(envelope, machine.sequences()),
         quorum,
         copies,
         WriteAttempts.isRepeatable(attempt, machine.rules(), host),

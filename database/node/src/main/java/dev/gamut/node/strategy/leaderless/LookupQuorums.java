@@ -1,8 +1,15 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.NameGeneration;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.Confinement;
 import dev.gamut.protocol.leaderless.message.MergeRules;
 import dev.gamut.wire.Envelope;
 import java.util.List;
@@ -24,6 +31,38 @@ record LookupQuorums(
       return LookupLimit.Rejection.ALWAYS;
     }
     return terms.isDecided(call) ? LookupLimit.Rejection.NEVER : LookupLimit.Rejection.ON_TIMEOUT;
+  }
+
+  /// Returns where the earlier attempts of a write may have been executed.
+  Confinement confinement(Envelope envelope, ClientSequences sequences) {
+    if (!envelope.attempts().isOfSite()) {
+      return Confinement.NONE;
+    }
+    WriteName name = WriteName.of(envelope.operation());
+    boolean isPartitioned = Contexts.hasUnreachableNode(terms.descriptor(), host);
+    return new Confinement(
+        isPartitioned || !name.isOfCaller(),
+        coordinators(envelope),
+        name.isOfCaller()
+            && !sequences.mayBeUsed(name)
+            && !sequences.hasExpired(envelope.operation()));
+  }
+
+  private List<NodeId> coordinators(Envelope envelope) {
+    PartitionDescriptor partition = terms.descriptor();
+    if (envelope.attempts().ageNanos() == 0
+        || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        || TableCopy.isReplaced(terms.table())
+        || !partition.participants().equals(partition.replicas())
+        || NameGeneration.partitionEpoch(envelope.epoch())
+            != NameGeneration.partitionEpoch(partition.epoch())) {
+      return List.of();
+    }
+    List<NodeId> site =
+        terms.table().strategy().isOfSites()
+            ? partition.siteOf(host.self(), terms.table())
+            : List.of(host.self());
+    return site.stream().anyMatch(partition::isRebuilding) ? List.of() : site;
   }
 
   /// Returns the other nodes of the partition that are unreachable.

@@ -56,13 +56,14 @@ record UnseenAttempts(
     List<NodeId> nodes = new ArrayList<>(terms.descriptor().participants());
     nodes.remove(host.self());
     List<NodeId> replicas = terms.descriptor().replicas();
-    if (terms.table().strategy().isOfSites()
-        && call.request().envelope().attempts().isOfSite()
+    if (call.request().envelope().attempts().isOfSite()
         && !WriteAttempts.isUndated(call)
         && replicas.contains(host.self())) {
-      int site = replicas.indexOf(host.self()) / terms.replicaCount();
-      nodes.removeIf(
-          node -> replicas.contains(node) && replicas.indexOf(node) / terms.replicaCount() != site);
+      List<NodeId> site =
+          terms.table().strategy().isOfSites()
+              ? terms.descriptor().siteOf(host.self(), terms.table())
+              : List.of();
+      nodes.removeIf(node -> replicas.contains(node) && !site.contains(node));
     }
     return nodes;
   }

@@ -57,10 +57,11 @@ final class WriteAttempts {
   }
 
   /// Returns whether a first attempt was in transit for longer than this replica remembers retries.
+  /// A retry that is confined to this site counts as a first attempt from its arrival.
   static boolean isForgotten(NodeCall call, Leaderless core) {
     Envelope envelope = call.request().envelope();
     return call.request().operation() instanceof Operation.Write
-        && envelope.attempts().ageNanos() == 0
+        && (envelope.attempts().ageNanos() == 0 || envelope.attempts().isOfSite())
         && core.mayBeForgotten(call.arrivedNanos() - envelope.attempts().transitNanos());
   }
 

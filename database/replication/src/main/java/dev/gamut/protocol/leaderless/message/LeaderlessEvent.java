@@ -66,7 +66,6 @@ public sealed interface LeaderlessEvent {
   /// [LeaderlessEffect.WriteRefused] if its name is another write's.
   ///
   /// @param ageNanos since its first attempt was sent
-  /// @param isOfSite whether no attempt went to a replica of another site
   /// @param copies the lowest quorum with which an earlier attempt may have been acknowledged
   /// @param isRepeatable false if the attempt could replace writes that followed an acknowledgment
   /// @param isBlocked whether ruling out the other attempts needs an unreachable node
@@ -77,7 +76,7 @@ public sealed interface LeaderlessEvent {
       Value value,
       WriteName name,
       long ageNanos,
-      boolean isOfSite,
+      Confinement confinement,
       int quorum,
       int copies,
       boolean isRepeatable,
@@ -101,7 +100,7 @@ public sealed interface LeaderlessEvent {
           value,
           name,
           ageNanos,
-          isOfSite,
+          new Confinement(isOfSite, List.of(), false),
           quorum,
           quorum,
           true,

@@ -274,6 +274,12 @@ public final class ReplicaSet {
     return whole.isEmpty() ? self : whole.getFirst();
   }
 
+  /// Returns whether a node is the [#retryCoordinator], or has that role for the retries that are
+  /// confined to this site.
+  public boolean coordinatesRetries(NodeId node) {
+    return node.equals(retryCoordinator()) || node.equals(members.siteOf(self).getFirst());
+  }
+
   /// Whether a quorum is counted of more than one set of replicas, so that all should be asked.
   public boolean isJoint() {
     return sets.size() > 1;

@@ -10,6 +10,7 @@ import dev.gamut.lab.faults.client.Login;
 import dev.gamut.model.Member;
 import dev.gamut.simulation.contract.JavaDriver;
 import dev.gamut.simulation.contract.PublicApiDriver;
+import dev.gamut.simulation.contract.SiteTokens;
 import dev.gamut.world.Credentials;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -36,6 +37,7 @@ public final class Drivers implements AutoCloseable {
   private final GrpcStubs grpc;
   private final @Nullable Path backups;
   private final Map<Member, Gamut> clients = new HashMap<>();
+  private final SiteTokens tokens = new SiteTokens();
   private @Nullable Drivers user;
 
   /// @param credentials null for a cluster without TLS
@@ -68,8 +70,9 @@ public final class Drivers implements AutoCloseable {
           new PublicApiDriver(
               new JavaDriver(
                   "java@" + node, node, clients.computeIfAbsent(member, this::connect), deadline));
-      case "http" -> new HttpDriver(node, () -> new HttpExchange(http, url, token, deadline));
-      case "grpc" -> new GrpcDriver(node, () -> new GrpcExchange(grpc, url, deadline));
+      case "http" ->
+          new HttpDriver(node, tokens, () -> new HttpExchange(http, url, token, deadline));
+      case "grpc" -> new GrpcDriver(node, tokens, () -> new GrpcExchange(grpc, url, deadline));
       case "cli" -> new CliDriver(open(member, "java"), arguments(member), backups);
       default -> throw new IllegalArgumentException("unknown interface " + name);
     };

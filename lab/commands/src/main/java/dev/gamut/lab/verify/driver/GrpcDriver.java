@@ -41,6 +41,7 @@ import dev.gamut.contract.driver.Request.Write;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Result.Item;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.simulation.contract.SiteTokens;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import java.util.ArrayList;
@@ -55,11 +56,13 @@ import java.util.function.Supplier;
 /// The gRPC API of one node. It has no quorums for single requests, and no levels for scans.
 final class GrpcDriver implements Driver {
   private final String node;
+  private final SiteTokens tokens;
   private final Supplier<GrpcExchange> exchanges;
   private final Map<Request.Release, String> claims = new ConcurrentHashMap<>();
 
-  GrpcDriver(String node, Supplier<GrpcExchange> exchanges) {
+  GrpcDriver(String node, SiteTokens tokens, Supplier<GrpcExchange> exchanges) {
     this.node = node;
+    this.tokens = tokens;
     this.exchanges = exchanges;
   }
 
@@ -75,9 +78,18 @@ final class GrpcDriver implements Driver {
 
   @Override
   public Result call(Request request) {
+    return tokens.send(node, request, token -> send(request, token));
+  }
+
+  private SiteTokens.Response send(Request request, String token) {
     try (GrpcExchange grpc = exchanges.get()) {
-      return Items.withReceipt(call(grpc, request), grpc.received("gamut-receipt"))
-          .inSession(grpc.session());
+      if (!token.isEmpty()) {
+        grpc.header("gamut-site-token", token);
+      }
+      Result result =
+          Items.withReceipt(call(grpc, request), grpc.received("gamut-receipt"))
+              .inSession(grpc.session());
+      return new SiteTokens.Response(result, grpc.received("gamut-site-token"));
     }
   }
 

@@ -70,7 +70,8 @@ final class GrpcExchange implements ClientInterceptor, AutoCloseable {
 
   /// Returns a header of the latest response, or an empty string.
   String received(String name) {
-    return value(headers.get(), name);
+    // The headers of a failure arrive as trailers.
+    return value(headers.get() == null ? trailers.get() : headers.get(), name);
   }
 
   /// Returns the stub for the next request.

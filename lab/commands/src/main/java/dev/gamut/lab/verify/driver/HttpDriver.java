@@ -17,6 +17,7 @@ import dev.gamut.contract.driver.Request.Write;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Result.Item;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.simulation.contract.SiteTokens;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,12 +38,14 @@ import tools.jackson.databind.JsonNode;
 /// The HTTP API of one node. It has no quorums for single requests.
 final class HttpDriver implements Driver {
   private final String node;
+  private final SiteTokens tokens;
   private final Supplier<HttpExchange> exchanges;
   private final Map<Request.Release, String> claims = new ConcurrentHashMap<>();
   private final AtomicInteger polls = new AtomicInteger();
 
-  HttpDriver(String node, Supplier<HttpExchange> exchanges) {
+  HttpDriver(String node, SiteTokens tokens, Supplier<HttpExchange> exchanges) {
     this.node = node;
+    this.tokens = tokens;
     this.exchanges = exchanges;
   }
 
@@ -58,7 +61,18 @@ final class HttpDriver implements Driver {
 
   @Override
   public Result call(Request request) {
+    return tokens.send(node, request, token -> send(request, token));
+  }
+
+  private SiteTokens.Response send(Request request, String token) {
     HttpExchange http = exchanges.get();
+    if (!token.isEmpty()) {
+      http.header("Gamut-Site-Token", token);
+    }
+    return new SiteTokens.Response(call(http, request), http.received("Gamut-Site-Token"));
+  }
+
+  private Result call(HttpExchange http, Request request) {
     try {
       Result result =
           switch (request) {

@@ -1,0 +1,31 @@
+package dev.gamut.client.core;
+
+import static dev.gamut.base.Invariant.requireGiven;
+
+/// A write that only the replicas of one site may execute. Intended for gateways. The caller
+/// declares that every earlier attempt had the same scope, so a retry needs no other site.
+///
+/// The scope applies to a single unconditional write to a convergent table. It does not apply to a
+/// batch, whose rejected items the caller could not resend as first attempts.
+public record ConfinedCall(Call.Named call, SiteScope scope) implements Call.OfNodes {
+  /// The reply if the write needs another replica. The caller resends it without a scope.
+  public static final Reply REJECTED =
+      Reply.Failed.of(
+          Failure.Reason.UNAVAILABLE,
+          "the write cannot be confined to the requested site: send it without Gamut-Site-Token");
+
+  public ConfinedCall {
+    requireGiven(call, "call");
+    requireGiven(scope, "scope");
+  }
+
+  @Override
+  public String table() {
+    return call.table();
+  }
+
+  @Override
+  public long timeoutNanos() {
+    return call.timeoutNanos();
+  }
+}

@@ -1,0 +1,118 @@
+package dev.gamut.client.core.operation;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.gamut.channel.RequestChannel;
+import dev.gamut.client.core.ConfinedCall;
+import dev.gamut.client.core.SiteScope;
+import dev.gamut.model.Level;
+import dev.gamut.model.NameGeneration;
+import dev.gamut.model.Table;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.RequestShape;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the attempts of a [ConfinedCall] within its scope, and determines whether the attempts of
+/// any write have stayed in one site.
+final class SiteConfinement {
+  /// A longer timeout does not delay failover further.
+  private static final long BUDGET_NANOS_MAX = 2_000_000_000L;
+
+  private SiteConfinement() {}
+
+  private static SiteScope.@Nullable Replicas replicas(PendingOperation pending, Route route) {
+    return pending.scope != null
+            && route.isLeaderless()
+            && pending.operation instanceof Operation.Write write
+            && RequestShape.of(write, Level.OF_TABLE, 0).guard().isPlain()
+        ? pending.scope.replicasOf(route.partition())
+        : null;
+  }
+
+  private static CatalogView view(PendingOperation pending) {
+    return requireNonNull(pending.dispatcher.catalog().view());
+  }
+
+  private static List<RequestChannel> channels(PendingOperation pending, SiteScope.Replicas site) {
+    return site.nodes().stream().map(view(pending)::nodeOrNull).filter(Objects::nonNull).toList();
+  }
+
+  /// Returns whether an attempt may go to a node. One that forwards it could choose any site.
+  static boolean permits(PendingOperation pending, Route route, RequestChannel peer, long now) {
+    SiteScope.Replicas site = replicas(pending, route);
+    return site == null
+        || (channels(pending, site).contains(peer) && !route.passesOn(pending, peer, now));
+  }
+
+  /// Continues with a write whose route has chosen a node that it may not use.
+  static void divert(PendingOperation pending, Route route, RequestChannel chosen, long now) {
+    OperationDispatcher dispatcher = pending.dispatcher;
+    List<RequestChannel> site = channels(pending, requireNonNull(replicas(pending, route)));
+    if (pending.outcome.outstanding() == 0 && stays(pending, site, chosen, now)) {
+      // An idle connection to an unreachable site looks healthy until it is used.
+      if (chosen.isOpen()) {
+        dispatcher.probe(chosen, now);
+      } else {
+        dispatcher.tryAgain(chosen, now);
+      }
+      site.stream()
+          .filter(peer -> peer.isUsable(now) && permits(pending, route, peer, now))
+          .findFirst()
+          .ifPresentOrElse(
+              peer -> dispatcher.send(pending, peer, route, now),
+              () -> dispatcher.rest(pending, 0, now));
+    } else if (pending.outcome.isCertain()) {
+      dispatcher.finish(pending, ConfinedCall.REJECTED);
+    } else {
+      dispatcher.endWithoutRetry(pending);
+    }
+  }
+
+  /// A retry that leaves its site needs all sites from then on. It therefore leaves only for a
+  /// connected node, and first gives the site half of its time, or a quarter if it is silent.
+  private static boolean stays(
+      PendingOperation pending, List<RequestChannel> site, RequestChannel chosen, long now) {
+    if (site.isEmpty() || pending.ageNanos(now) == 0) {
+      return false;
+    }
+    int share = site.stream().anyMatch(peer -> peer.isInReach(now)) ? 2 : 4;
+    long budgetNanos = Math.min(BUDGET_NANOS_MAX, pending.deadlineNanos - pending.begunNanos);
+    boolean isEarly = now - pending.begunNanos < budgetNanos / share;
+    return !(chosen.isOpen() && chosen.isInReach(now)) || (pending.leader == null && isEarly);
+  }
+
+  /// Returns [dev.gamut.wire.Attempts#isOfSite] for an attempt that is being sent.
+  static boolean isOfSite(OperationAttempt attempt, long now) {
+    PendingOperation pending = attempt.pending;
+    Route route = attempt.route;
+    if (route == null || !route.isLeaderless()) {
+      return false;
+    }
+    if (pending.client == null) {
+      SiteScope.Replicas site = pending.ageNanos(now) == 0 ? null : replicas(pending, route);
+      return site != null && site.epoch() == NameGeneration.partitionEpoch(route.epoch());
+    }
+    if (attempt.earlier == null) {
+      return false;
+    }
+    boolean needsOneCopy = needsOneCopy(pending);
+    for (OperationAttempt each = pending.latest; each != null; each = each.earlier) {
+      boolean wasSent = !each.name.isNone();
+      boolean isLocal = route.isInSite(each.peer) || (needsOneCopy && each.peer == attempt.peer);
+      if (wasSent && (each.passOn || !isLocal)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static boolean needsOneCopy(PendingOperation pending) {
+    Table table = view(pending).catalog().table(pending.table());
+    return table != null
+        && !table.spec().strategy().isOfSites()
+        && !table.spec().quorums().sloppy()
+        && table.spec().quorums().write() == 1;
+  }
+}

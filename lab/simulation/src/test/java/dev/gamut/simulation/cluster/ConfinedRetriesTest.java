@@ -1,0 +1,241 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.ThreeSites.expect;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AttemptAge;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConfinedCall;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SiteScope;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Change;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.TableOptions;
+import dev.gamut.model.Value;
+import dev.gamut.simulation.world.NetworkPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A retry needs no other site if all attempts of its write were confined to one.
+final class ConfinedRetriesTest {
+  private static final Condition ALWAYS = new Condition.Always();
+  private static final AttemptAge FIRST = AttemptAge.first(0);
+  private static final long TIMEOUT_NANOS = 4 * SECOND;
+  private static final Call DELETE = new Call.Delete("t", Key.of("k"), ALWAYS, TIMEOUT_NANOS);
+
+  record Kind(String strategy, String policy, int nodesPerSite) {}
+
+  static List<Kind> kinds() {
+    List<Kind> kinds = new ArrayList<>();
+    for (String policy : List.of("counter", "siblings", "add-wins", "last-writer-wins")) {
+      kinds.add(new Kind("multi-leader", policy, 1));
+      kinds.add(new Kind("leaderless", policy, 1));
+    }
+    kinds.add(new Kind("multi-leader", "siblings", 3));
+    return kinds;
+  }
+
+  static List<Kind> replicatedCounters() {
+    return List.of(new Kind("multi-leader", "counter", 2));
+  }
+
+  @ParameterizedTest
+  @MethodSource({"kinds", "replicatedCounters"})
+  void anIsolatedSiteExecutesARetryOnce(Kind kind) {
+    Run run = new Run(kind);
+    NetworkPartition cut = run.isolate();
+    write(run.gateway, run.confined(run.write(1), 1, run.age()));
+    run.sites.world.runFor(SECOND);
+    write(run.gateway, run.confined(DELETE, 2, run.age()));
+    write(run.gateway, run.confined(run.write(4), 3, run.age()));
+    write(run.gateway, run.confined(DELETE, 2, run.age()));
+    write(run.gateway, run.confined(run.write(1), 1, run.age()));
+    run.sites.heal(cut);
+    assertEquals("4", run.values());
+  }
+
+  @ParameterizedTest
+  @MethodSource("kinds")
+  void aRestartedNodeExecutesOnlyTheRetriesThatItHasNotApplied(Kind kind) {
+    Run run = new Run(kind);
+    NetworkPartition cut = run.isolate();
+    write(run.gateway, run.confined(run.write(1), 1, FIRST));
+    write(run.gateway, run.confined(DELETE, 2, FIRST));
+    run.sites.restart(run.site.getFirst());
+    run.sites.world.runFor(3 * SECOND);
+    write(run.gateway, run.confined(run.write(4), 3, run.age()));
+    Reply _ = run.gateway.await(run.confined(DELETE, 2, run.age()));
+    Reply _ = run.gateway.await(run.confined(run.write(1), 1, run.age()));
+    run.sites.heal(cut);
+    assertEquals("4", run.values());
+  }
+
+  @ParameterizedTest
+  @MethodSource({"kinds", "replicatedCounters"})
+  void aJavaClientRetriesAWriteThatItsConnectionLost(Kind kind) {
+    Run run = new Run(kind);
+    NetworkPartition cut = run.isolate();
+    run.contactNodes();
+    List<Reply> replies = new ArrayList<>();
+    NetworkPartition own =
+        run.sites
+            .world
+            .network()
+            .partition(
+                List.of(run.gateway.machine()), run.site.stream().map(run.sites::machine).toList());
+    run.gateway.submit(run.write(1, 30 * SECOND), replies::add);
+    run.sites.world.runFor(5 * SECOND);
+    run.sites.heal(own);
+    run.sites.world.runFor(15 * SECOND);
+    assertTrue(isApplied(replies.getFirst()), replies::toString);
+    run.sites.heal(cut);
+    assertEquals("1", run.values());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"multi-leader", "leaderless"})
+  void aConfinedWriteIsRejectedInsteadOfLeavingItsSite(String strategy) {
+    Run run = new Run(new Kind(strategy, "counter", 1));
+    SiteScope foreign = run.scopeOf(run.remote).forToken(run.scope.token());
+    Call.Named first = numbered(run.write(1), 1, FIRST);
+    assertEquals(
+        ConfinedCall.REJECTED,
+        run.sites.clientNear(run.remote).await(new ConfinedCall(first, foreign)));
+    run.sites.machine(run.site.getFirst()).supervise(false);
+    run.sites.machine(run.site.getFirst()).crash();
+    run.contactNodes();
+    assertEquals(ConfinedCall.REJECTED, run.gateway.await(new ConfinedCall(first, run.scope)));
+    assertEquals(
+        ConfinedCall.REJECTED, run.gateway.await(run.confined(run.write(4), 2, run.age())));
+    write(run.gateway, first);
+  }
+
+  /// The network splits at each step of an attempt in another site. Then an earlier one arrives.
+  @ParameterizedTest
+  @CsvSource({"multi-leader, 1, false", "multi-leader, 2, false", "leaderless, 1, true"})
+  void aDelayedRetryDoesNotRepeatALaterAttempt(String strategy, int nodes, boolean restarts) {
+    for (int step = 0; step < 8; step++) {
+      Run run = new Run(new Kind(strategy, "counter", nodes));
+      ProgramClient other = run.sites.clientNear(run.remote);
+      write(other, run.write(4));
+      run.sites.setRoundTripExcept(SECOND / 10, other, run.remote);
+      other.submit(numbered(run.write(1), 1, run.age()), _ -> {});
+      run.sites.world.runFor(step * SECOND / 25);
+      NetworkPartition cut = run.isolate();
+      if (restarts) {
+        run.sites.restart(run.site.getFirst());
+        run.sites.world.runFor(3 * SECOND);
+      }
+      Reply late = run.gateway.await(run.confined(run.write(1), 1, run.age()));
+      run.sites.heal(cut);
+      String sum = run.values();
+      assertTrue("5".equals(sum) || ("4".equals(sum) && !isApplied(late)), sum);
+    }
+  }
+
+  private static boolean isApplied(Reply reply) {
+    return reply instanceof Reply.Written written && written.outcome().written() != null;
+  }
+
+  private static void write(ProgramClient client, Call call) {
+    Reply reply = client.await(call);
+    assertTrue(isApplied(reply), reply::toString);
+  }
+
+  private static Call.Named numbered(Call write, long number, AttemptAge age) {
+    return new Call.Named(write, new OperationId(7, number, 1, HybridTime.ofMillis(1L << 44)), age);
+  }
+
+  /// A table, and a gateway in a site that does not have the partition's retry coordinator.
+  private static final class Run {
+    final ThreeSites sites;
+    final Kind kind;
+    final List<NodeId> site;
+    final NodeId remote;
+    final SiteScope scope;
+    final ProgramClient gateway;
+    final long startNanos;
+
+    Run(Kind kind) {
+      this.kind = kind;
+      sites = new ThreeSites(3 * kind.nodesPerSite());
+      Map<String, String> options =
+          new TreeMap<>(Map.of("strategy", kind.strategy(), "conflict", kind.policy()));
+      options.putAll(Map.of("partitions", "1", "replicas", "" + kind.nodesPerSite()));
+      if (kind.strategy().equals("leaderless")) {
+        options.putAll(Map.of("replicas", "3", "writeQuorum", "1", "readQuorum", "1"));
+      }
+      sites.create(TableOptions.create("t", options));
+      List<NodeId> replicas = sites.table("t").partitions().getFirst().replicas();
+      remote = replicas.getFirst();
+      site = replicas.subList(replicas.size() - kind.nodesPerSite(), replicas.size());
+      gateway = sites.clientNear(site.getFirst());
+      ThreeSites.write(gateway, DELETE);
+      sites.world.runFor(12 * SECOND);
+      scope = scopeOf(site.getFirst());
+      startNanos = sites.world.nowNanos();
+    }
+
+    SiteScope scopeOf(NodeId node) {
+      return SiteScope.of(
+          expect(Reply.CatalogIs.class, gateway, new Call.GetCatalog(SECOND)).catalog(), node);
+    }
+
+    NetworkPartition isolate() {
+      var side = new ArrayList<>(site.stream().map(sites::machine).toList());
+      side.add(gateway.machine());
+      var others = sites.world.machines().stream().filter(each -> !side.contains(each)).toList();
+      NetworkPartition cut = sites.world.network().partition(side, others);
+      sites.world.runFor(11 * SECOND);
+      return cut;
+    }
+
+    /// Lets the gateway notice which of its idle connections are dead.
+    void contactNodes() {
+      Reply _ = gateway.await(new Call.GetStatus(TIMEOUT_NANOS));
+      sites.world.runFor(5 * SECOND);
+    }
+
+    String values() {
+      Call get =
+          new Call.Get("t", Key.of("k"), new ReadTerms(Level.eventual(), false, TIMEOUT_NANOS));
+      Item item = requireNonNull(expect(Reply.Read.class, gateway, get).item());
+      return String.join(",", item.live().stream().map(each -> each.value().asText()).toList());
+    }
+
+    AttemptAge age() {
+      return AttemptAge.repeated(sites.world.nowNanos() - startNanos + 1);
+    }
+
+    Call confined(Call write, long number, AttemptAge age) {
+      return new ConfinedCall(numbered(write, number, age), scope);
+    }
+
+    Call write(long value) {
+      return write(value, TIMEOUT_NANOS);
+    }
+
+    Call write(long value, long timeoutNanos) {
+      return kind.policy().equals("counter")
+          ? new Call.Update(
+              "t", Key.of("k"), Change.add(value), ALWAYS, WriteTerms.within(timeoutNanos))
+          : new Call.Put("t", Key.of("k"), Value.text("" + value), ALWAYS, timeoutNanos);
+    }
+  }
+}
