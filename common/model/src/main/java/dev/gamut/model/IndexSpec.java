@@ -1,5 +1,6 @@
 package dev.gamut.model;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -21,7 +22,9 @@ import java.util.regex.Pattern;
 /// @param name the name, which follows the rules for table names
 /// @param fields the field paths, such as `address.city`, in the order by which entries are sorted
 public record IndexSpec(long id, String name, List<String> fields, Scope scope) {
-  /// The location of the index entries.
+  private static final Limit ENTRIES_MAX = new Limit("index.document-entries", Limits.INDEX_ENTRY_COUNT_MAX, 0, 1);
+
+/// The location of the index entries.
   public enum Scope {
     /// Each partition indexes its own items, so a query reads all partitions.
     LOCAL,
@@ -142,7 +145,7 @@ public record IndexSpec(long id, String name, List<String> fields, Scope scope) 
     for (Bytes value : values) {
       for (Bytes entry : entries) {
         size += entry.length() + value.length();
-        if (longer.size() == Limits.INDEX_ENTRY_COUNT_MAX || size > Limits.VALUE_SIZE_MAX) {
+        if (ENTRIES_MAX.isReachedBy(longer.size()) || size > Limits.VALUE_SIZE_MAX) {
           return longer;
         }
         longer.add(entry.isEmpty() ? value : Bytes.concat(entry, value));

@@ -11,6 +11,7 @@ final class ScarcePoints {
           "catalog.short-sequence-report",
           "connection.deferred-queue-full",
           "consensus.archive-bytes",
+"consensus.early-archive",
           "consensus.snapshot-failed",
           "consensus.snapshot-idle-rounds",
           "consensus.transfer-lag",
@@ -48,7 +49,8 @@ final class ScarcePoints {
           "shard.snapshot-slots",
           "shard.stuck-journal",
           "state.conflicts-examined",
-          "state.recent-reports");
+          "state.recent-reports",
+"transaction.lock-missed");
 
   private ScarcePoints() {}
 }

@@ -24,7 +24,10 @@ final class FocusedRun {
   /// Delays and lag leave the feature working, and are most effective among few other faults.
   private static final double INDEPENDENT_FAULTS_KEPT = 0.8;
 
-  private final RandomSource entropy;
+  /// Faults that seldom have an effect at the rates of ordinary mixes.
+private static final List<FaultKind> SCARCE_FAULTS = List.of(FaultKind.CLOCK_MISSET, FaultKind.LOOPS_INCREASED, FaultKind.PARTITION_CHAIN, FaultKind.POWER_LOST_IN_WRITE, FaultKind.PROCESS_KILLED, FaultKind.WRITE_LOST);
+
+private final RandomSource entropy;
   private final Focus focus;
 
   FocusedRun(long seed, Focus focus) {
@@ -61,7 +64,10 @@ final class FocusedRun {
         mix = mix.withAll(Set.of(kind));
       }
     }
-    return mix.withAll(Set.of(FaultKind.STEP_INTERRUPTED, FaultKind.STEP_REPEATED));
+    if (entropy.chance(0.4)) {
+mix = mix.withAll(Set.of(SCARCE_FAULTS.get(entropy.below(SCARCE_FAULTS.size()))));
+}
+return mix.withAll(Set.of(FaultKind.STEP_INTERRUPTED, FaultKind.STEP_REPEATED));
   }
 
   /// Faults that make the feature's rare steps occur, or that reorder its messages.
@@ -76,7 +82,8 @@ final class FocusedRun {
       case LOCKS -> List.of(FaultKind.LEADER_OUTLIVED, FaultKind.CLIENT_KILLED);
       case FAILOVER -> List.of(FaultKind.LEADER_OUTLIVED);
       case PAXOS -> List.of(FaultKind.DECISION_LATE, FaultKind.DECIDER_CUT_OFF);
-      case REPAIR -> List.of(FaultKind.WRITE_LATE, FaultKind.PARTITION_HALVES);
+      case REPAIR -> List.of(FaultKind.WRITE_LATE, FaultKind.PARTITION_HALVES, FaultKind.TRANSFER_LATE, FaultKind.PROCESS_KILLED);
+case REPLICA_MOVES, NODE_CHANGES -> List.of(FaultKind.POWER_LOST_IN_MOVE, FaultKind.TRANSFER_LATE, FaultKind.PARTITION_ONE);
       default -> List.of();
     };
   }
@@ -148,7 +155,7 @@ final class FocusedRun {
     if (focus == Focus.FAILOVER && entropy.chance(0.4)) {
       workloads.add(Workload.CHOSEN_LEADERS);
     }
-    if ((focus == Focus.MIGRATION || focus == Focus.SNAPSHOTS) && entropy.chance(0.3)) {
+    if ((focus == Focus.MIGRATION || focus == Focus.SNAPSHOTS) && entropy.chance(0.4)) {
       workloads.add(Workload.TRANSACTIONS);
     }
     for (Workload application : applications()) {

@@ -145,7 +145,7 @@ public final class Nemesis {
       case DISK_REPLACED -> processes.replaceDisk(victims.damageable());
       case DIRECTORY_RETURNED -> processes.failMount(victims.damageable());
       case DISK_ROLLED_BACK -> processes.rollDiskBack(victims.damageable());
-      case PROCESS_KILLED -> processes.kill(victims.running());
+      case PROCESS_KILLED -> processes.terminate(victims.running());
       case CLIENT_KILLED -> clients.strike(preferredSteps);
       case PAUSED -> processes.pause(kind, victims.running());
       case LEADER_PAUSED -> processes.pause(kind, victims.leader());

@@ -3,6 +3,8 @@ package dev.gamut.simulation.workload;
 import static dev.gamut.simulation.workload.OperatorTables.DOOMED;
 import static dev.gamut.simulation.workload.OperatorTables.KEPT;
 
+import dev.gamut.base.Bytes;
+import dev.gamut.model.PlannedSplit;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
@@ -211,6 +213,9 @@ final class HastyOperator extends Operator {
 
   /// Only a consensus table can have the name of an index or of the lock table.
   private CatalogChange convert(Table table) {
+if (PlannedSplit.partitions(table.spec()) > 1) {
+return new CatalogChange.PreSplitTable(table.id(), List.of(Bytes.utf8("k4")));
+}
     return new CatalogChange.CopyTable(
         table.name().contains(".") ? table.spec() : own.drawSpec(table.name()));
   }

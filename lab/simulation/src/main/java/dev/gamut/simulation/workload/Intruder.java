@@ -1,5 +1,6 @@
 package dev.gamut.simulation.workload;
 
+import dev.gamut.wire.RestoreStep;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
@@ -119,7 +120,7 @@ final class Intruder extends LogicalProcess {
       }
       default ->
           new Call.Change(
-              switch (entropy.below(9)) {
+              switch (entropy.below(12)) {
                 case 0 -> new CatalogChange.DropTable(table);
                 case 1 -> new CatalogChange.CreateIndex(table, new IndexSpec("x", List.of("x")));
                 case 2 -> new CatalogChange.SetFlag(Flag.on(NAME));
@@ -132,7 +133,10 @@ final class Intruder extends LogicalProcess {
                 case 7 ->
                     new CatalogChange.ChangeRights(
                         NAME, new TreeMap<>(Map.of(table, Right.WRITE)), true);
-                default ->
+                case 8 -> new CatalogChange.RenameTable(OWN, "taken");
+case 9 -> new CatalogChange.OfRestore(new RestoreStep.Stage(Load.another("others", target), null, NAME));
+case 10 -> new CatalogChange.RenameTable(table, "taken");
+default ->
                     new SetUser(
                         new User(NAME, digest, Map.of(User.ALL_TABLES, Right.ADMINISTER)),
                         SetUser.Part.TOKEN_AND_RIGHTS);

@@ -32,7 +32,11 @@ final class NodeOperator extends Operator {
     for (Member member : catalog.members()) {
       records.machines().run(member);
     }
-    Member member = catalog.members().get(entropy.below(catalog.members().size()));
+    // A node can be lost only in the short periods in which the cluster has a spare one.
+List<Member> losable = catalog.members().stream().filter(each -> records.mayLose().test(each.id())).toList();
+boolean prefersLosable = catalog.members().size() > nodes && !losable.isEmpty() && entropy.chance(0.5);
+List<Member> candidates = prefersLosable ? losable : catalog.members();
+Member member = candidates.get(entropy.below(candidates.size()));
     NodeId node = member.id();
     switch (member.state()) {
       case ACTIVE, JOINING -> {
@@ -40,7 +44,7 @@ final class NodeOperator extends Operator {
         if (!isFull && joined < JOINED_MAX && entropy.chance(0.5)) {
           joined++;
           add();
-        } else if (records.mayLose().test(node) && entropy.chance(0.3)) {
+        } else if (records.mayLose().test(node) && entropy.chance(0.7)) {
           lose(catalog, node);
         } else {
           set(node, Member.State.DRAINING);

@@ -72,7 +72,7 @@ final class NumberedTransfers extends LogicalProcess {
           TABLES.forEach(table -> create(travelling.drawn(table, entropy)));
           if (await(new Call.GrantClient(LIFETIME_MILLIS, Load.TIMEOUT_NANOS))
               instanceof Reply.Granted client) {
-            takeTurns(150 * MILLI, () -> next(client));
+            travelling.cutovers.takeTurns(this, 150 * MILLI, () -> next(client));
             sleep(6 * SECOND);
             transfers.forEach(this::verify);
             untouched.forEach(this::verifyUntouched);

@@ -57,7 +57,10 @@ final class OperatorTables extends LogicalProcess {
     if (mayBeLocal && entropy.chance(0.1)) {
       kind = TableSpec.local(name);
     }
-    return specs.partitioned(
+    if (kind.strategy().hasQuorums() && entropy.chance(0.4)) {
+return kind.byRange().withPartitions(2);
+}
+return specs.partitioned(
         entropy.chance(0.7) ? kind.withChanges(Duration.ofSeconds(10)) : kind, 2);
   }
 

@@ -12,9 +12,9 @@ final class StandbyWorker extends LogicalProcess {
     super(seat, entropy);
   }
 
-  void begin() {
+  void begin(CutoverSignal cutovers) {
     String owner = seat.process().machine().name();
-    var workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, Interceptor.NONE);
+    var workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, cutovers.interceptor(this));
     script(
         () -> {
           createLocks();

@@ -35,28 +35,7 @@ final class TableConverter extends Operator {
     super(seat, entropy, SECOND / 4, 3 * SECOND);
     this.travelling = travelling;
     String owner = seat.process().machine().name();
-    this.workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, this::submitForCopy);
-  }
-
-  /// Lets faults meet the steps of a copy.
-  private void submitForCopy(
-      Call call, Consumer<Reply> answer, BiConsumer<Call, Consumer<Reply>> client) {
-    if (call instanceof Call.Change(CatalogChange.ProceedCopy proceed, _)) {
-      if (proceed.step() == CatalogChange.CopyStep.SWITCH) {
-        Runnable submit = () -> client.accept(call, answer);
-        // Replicas of a copy that took long remember further back.
-        later(entropy.chance(0.2) ? 5 * SECOND / 2 : 0, () -> beginSwitch(submit));
-        return;
-      }
-      load.copyProceeds(proceed.step());
-    }
-    client.accept(call, answer);
-  }
-
-  /// What a fault holds up from now on is under way when the table is locked.
-  private void beginSwitch(Runnable submit) {
-    load.copyProceeds(CatalogChange.CopyStep.SWITCH);
-    later(entropy.between(1, 200 * MILLI), submit);
+    this.workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, travelling.cutovers.interceptor(this));
   }
 
   void start() {

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.workload;
 
+import dev.gamut.model.SequenceWindow;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.RandomSource;
@@ -45,11 +46,13 @@ final class TravellingTables {
   static final String NUMBERS = "tallies";
 
   private static final long LIFETIME_MILLIS = 600_000;
+private static final long SHORT_LIFETIME_MILLIS = 10_000;
 
   /// Outlasts the run, whatever its clocks show.
   private static final long LONG_TTL_MILLIS = Duration.ofDays(3_000).toMillis();
 
-  private final SimulatedWorld world;
+  final CutoverSignal cutovers = new CutoverSignal();
+private final SimulatedWorld world;
   private final RunParameters shape;
 
   /// The tables for which a multi-leader definition has been drawn.
@@ -151,6 +154,12 @@ final class TravellingTables {
 
     private @Nullable Sent sent;
 
+/// A write with the first client ID, which is retried long after that ID has expired.
+private @Nullable Sent expired;
+
+private boolean expiresEarly;
+private long grantedNanos;
+
     Writer(Seat seat, String name) {
       super(seat, world.entropy(name));
       this.name = name;
@@ -161,18 +170,22 @@ final class TravellingTables {
           this,
           () -> {
             create(drawn(table, entropy));
-            client =
-                await(new Call.GrantClient(LIFETIME_MILLIS, Load.TIMEOUT_NANOS))
-                        instanceof Reply.Granted granted
-                    ? granted
-                    : null;
-            takeTurns(100 * MILLI, this::next);
+            expiresEarly = table.equals(NUMBERS);
+requestId();
+            cutovers.takeTurns(this, 100 * MILLI, this::next);
             sleep(6 * SECOND);
           },
           this::checkFinalState);
     }
 
-    abstract void next();
+    private void requestId() {
+long millis = expiresEarly ? SHORT_LIFETIME_MILLIS : LIFETIME_MILLIS;
+Reply reply = await(new Call.GrantClient(millis, Load.TIMEOUT_NANOS));
+client = reply instanceof Reply.Granted granted ? granted : null;
+grantedNanos = load.nowNanos();
+}
+
+abstract void next();
 
     /// Returns why the check must be repeated, or null.
     abstract @Nullable String checkFinalState();
@@ -184,26 +197,32 @@ final class TravellingTables {
 
     /// Sends it, in some cases numbered, as callers over HTTP do.
     final Reply write(Call write) {
-      Reply.Granted granted = client;
-      if (granted == null || entropy.chance(0.7)) {
+      if (expiresEarly && load.nowNanos() - grantedNanos > SHORT_LIFETIME_MILLIS * MILLI + SECOND) {
+expiresEarly = false;
+requestId();
+}
+Reply.Granted granted = client;
+      if (granted == null || entropy.chance(expiresEarly ? 0.3 : 0.7)) {
         return await(write);
       }
       // Nothing below the one that may come again is asked for any more.
       Sent earlier = sent;
       long lowest = earlier == null ? sequence + 1 : earlier.id().sequence();
-      OperationId id = new OperationId(granted.client(), ++sequence, lowest, granted.expires());
+      sequence += entropy.chance(0.2) ? entropy.below(2 * SequenceWindow.SIZE) : 0;
+OperationId id = new OperationId(granted.client(), ++sequence, lowest, granted.expires());
       long nanos = load.nowNanos();
       Reply reply = await(new Call.Named(write, id, AttemptAge.first(0)));
       if (earlier == null && isDone(reply)) {
         sent = new Sent(write, id, nanos);
+expired = expiresEarly ? sent : expired;
       }
       return reply;
     }
 
     /// Sends an earlier write again, which must change nothing.
     final void repeat() {
-      Sent earlier = sent;
-      if (earlier != null && entropy.chance(0.2)) {
+      Sent earlier = expired != null && !expiresEarly && entropy.chance(0.5) ? expired : sent;
+if (earlier != null && entropy.chance(0.2)) {
         sent = null;
         AttemptAge age = AttemptAge.repeated(load.nowNanos() - earlier.nanos());
         Reply reply = await(new Call.Named(earlier.write(), earlier.id(), age));

@@ -37,7 +37,8 @@ public final class SimulatedProcess implements Network {
   private @Nullable ProcessDisk disk;
   private Network.@Nullable Receiver receiver;
   private final BatonSteps steps = new BatonSteps();
-  private boolean alive = true;
+  private Runnable shutdown = () -> {};
+private boolean alive = true;
 
   SimulatedProcess(SimulatedMachine machine, int loopCount, SeededRandom draws) {
     this.machine = machine;
@@ -170,7 +171,18 @@ public final class SimulatedProcess implements Network {
     }
   }
 
-  public boolean isAlive() {
+  /// Sets the task that [#requestShutdown] runs on the first loop.
+public void onShutdown(Runnable task) {
+shutdown = task;
+}
+
+/// Asks the process to stop its work, as SIGTERM does. The caller must kill it afterward.
+public void requestShutdown() {
+firstLoop().post(shutdown);
+shutdown = () -> {};
+}
+
+public boolean isAlive() {
     return alive;
   }
 

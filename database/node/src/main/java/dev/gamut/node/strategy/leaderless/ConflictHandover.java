@@ -26,7 +26,7 @@ final class ConflictHandover {
   private static final long TIMEOUT_NANOS = 2_000_000_000L;
   private static final Limit PAGE_COUNT = new Limit("leaderless.conflict-page-count", 512, 1, 4);
 
-  private static final RarePath EARLY_TIMEOUT = new RarePath("leaderless.conflict-page-timeout");
+  private static final RarePath PAGE_LOST = new RarePath("leaderless.conflict-page-timeout");
 
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
@@ -83,7 +83,7 @@ final class ConflictHandover {
       first = end;
       below = end = number;
     }
-    if (pageId != 0 && (host.monotonicNanos() >= dueNanos || EARLY_TIMEOUT.isTaken())) {
+    if (pageId != 0 && host.monotonicNanos() >= dueNanos) {
       pageId = 0;
       timeouts++;
     }
@@ -106,7 +106,7 @@ final class ConflictHandover {
   }
 
   private void send(long id, Result result) {
-    if (id != pageId || !(result instanceof Result.ConflictsResult page)) {
+    if (id != pageId || !(result instanceof Result.ConflictsResult page) || PAGE_LOST.isTaken()) {
       return;
     }
     pageFirst = page.below();

@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.transaction;
 
 import static java.time.Duration.ofMillis;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
@@ -63,7 +64,9 @@ public final class LockQueue {
   private static final Limit TURN_COUNT_MAX = new Limit("transaction.queue-length", 10_000, 1, 3);
   private static final Limit PAIRWISE_KEYS_MAX = new Limit("transaction.pairwise-keys", 16, 0, 1);
 
-  private final @Nullable TransactionLocks locks;
+  private static final RarePath LOCK_MISSED = new RarePath("transaction.lock-missed");
+
+private final @Nullable TransactionLocks locks;
   private final LockWaits reads;
   private final LongSupplier nowNanos;
   private long extensionNanos;
@@ -144,7 +147,7 @@ public final class LockQueue {
           case Operation.KeepChanges keep when locks != null -> locks.inTheWayOf(keep);
           default -> Set.of();
         };
-    if (inTheWay.isEmpty()) {
+    if (inTheWay.isEmpty() || LOCK_MISSED.isTaken()) {
       return false;
     }
     long now = nowNanos.getAsLong();
