@@ -46,7 +46,7 @@ final class DuplicateWrites {
   private static final Limit DOUBTS_MAX = new Limit("leaderless.duplicate-checks", 1_024, 1, 3);
 
   /// Rounds of questions, one with each idle exchange, after which nobody remembers anyway.
-  private static final Limit ROUNDS_MAX = new Limit("leaderless.duplicate-rounds", 12, 1, 3);
+  private static final Limit ROUNDS_MAX = new Limit("leaderless.duplicate-rounds", 12, 1, 1);
 
   private final LeaderlessState state;
   private final ReplicaSet replicaSet;

@@ -35,7 +35,7 @@ final class ScarcePoints {
           "leaderless.forgotten-clients",
           "leaderless.peer-scan-timeout",
           "leaderless.retry-promises",
-          "leaderless.scan-changes",
+          
           "leaderless.sync-interruption",
           "leaderless.sync-suspension",
           "leaderless.sync-unfiltered",

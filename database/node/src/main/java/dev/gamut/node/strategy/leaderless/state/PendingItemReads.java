@@ -1,6 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
-import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,7 +11,9 @@ import java.util.Set;
 /// return either the old or the new item.
 public final class PendingItemReads {
   /// The maximum number of changed keys per scan. Above it, every key counts as changed.
-  private static final Limit SCAN_CHANGES_MAX = new Limit("leaderless.scan-changes", 4_096, 0, 1);
+  private static final int SCAN_CHANGES_MAX = 4_096;
+
+private static final RarePath OVERFLOW = new RarePath("leaderless.scan-changes");
 
   private final List<Look> all = new ArrayList<>();
   private final List<Scan> scans = new ArrayList<>();
@@ -29,7 +31,7 @@ public final class PendingItemReads {
   /// A read of a range of items, from its request until its response.
   public static final class Scan {
     private final Set<Bytes> changed = new HashSet<>();
-    private boolean overflowed;
+    private boolean overflowed = OVERFLOW.isTaken();
 
     private Scan() {}
 
@@ -70,7 +72,7 @@ public final class PendingItemReads {
       look.changed |= encodedKeys.contains(look.encodedKey);
     }
     for (Scan scan : scans) {
-      scan.overflowed |= SCAN_CHANGES_MAX.isExceededBy(scan.changed.size() + encodedKeys.size());
+      scan.overflowed |= scan.changed.size() + encodedKeys.size() > SCAN_CHANGES_MAX;
       if (!scan.overflowed) {
         scan.changed.addAll(encodedKeys);
       }
