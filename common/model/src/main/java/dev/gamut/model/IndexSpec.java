@@ -22,9 +22,10 @@ import java.util.regex.Pattern;
 /// @param name the name, which follows the rules for table names
 /// @param fields the field paths, such as `address.city`, in the order by which entries are sorted
 public record IndexSpec(long id, String name, List<String> fields, Scope scope) {
-  private static final Limit ENTRIES_MAX = new Limit("index.document-entries", Limits.INDEX_ENTRY_COUNT_MAX, 0, 1);
+  private static final Limit ENTRIES_MAX =
+      new Limit("index.document-entries", Limits.INDEX_ENTRY_COUNT_MAX, 0, 1);
 
-/// The location of the index entries.
+  /// The location of the index entries.
   public enum Scope {
     /// Each partition indexes its own items, so a query reads all partitions.
     LOCAL,

@@ -1,5 +1,6 @@
 package dev.gamut.protocol.raft;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.NodeId;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// a later term.
 final class SnapshotReceiver {
   private static final long NEVER = Long.MAX_VALUE;
+  private static final RarePath REJECTED = new RarePath("raft.snapshot-rejected");
 
   private final RaftState state;
   private final CommittedEntries applier;
@@ -65,7 +67,7 @@ final class SnapshotReceiver {
       } else if (chunk.chunk() > received || chunk.chunk() < installed) {
         answer(from);
       }
-    } else if (chunk.chunk() == 0 && !isSuperseded(from, chunk)) {
+    } else if (chunk.chunk() == 0 && !isSuperseded(from, chunk) && !REJECTED.isTaken()) {
       // What is committed of the rest is not known; the leader's state machine is.
       if (state.installing || tail.mayGo(state.commit + 1)) {
         begin(from, chunk);

@@ -11,7 +11,7 @@ final class ScarcePoints {
           "catalog.short-sequence-report",
           "connection.deferred-queue-full",
           "consensus.archive-bytes",
-"consensus.early-archive",
+          "consensus.early-archive",
           "consensus.snapshot-failed",
           "consensus.snapshot-idle-rounds",
           "consensus.transfer-lag",
@@ -25,7 +25,6 @@ final class ScarcePoints {
           "jobs.lost-lease",
           "jobs.parallel-partitions",
           "jobs.short-entry",
-          "leaderless.blocked-move",
           "leaderless.check-throttled-looks",
           "leaderless.check-unthrottled-keys",
           "leaderless.conflict-page-count",
@@ -33,9 +32,9 @@ final class ScarcePoints {
           "leaderless.duplicate-checks",
           "leaderless.duplicate-rounds",
           "leaderless.forgotten-clients",
+          "leaderless.full-sync",
           "leaderless.peer-scan-timeout",
           "leaderless.retry-promises",
-          
           "leaderless.sync-interruption",
           "leaderless.sync-suspension",
           "leaderless.sync-unfiltered",
@@ -50,7 +49,7 @@ final class ScarcePoints {
           "shard.stuck-journal",
           "state.conflicts-examined",
           "state.recent-reports",
-"transaction.lock-missed");
+          "transaction.lock-missed");
 
   private ScarcePoints() {}
 }

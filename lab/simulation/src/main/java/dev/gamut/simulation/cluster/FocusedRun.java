@@ -25,9 +25,16 @@ final class FocusedRun {
   private static final double INDEPENDENT_FAULTS_KEPT = 0.8;
 
   /// Faults that seldom have an effect at the rates of ordinary mixes.
-private static final List<FaultKind> SCARCE_FAULTS = List.of(FaultKind.CLOCK_MISSET, FaultKind.LOOPS_INCREASED, FaultKind.PARTITION_CHAIN, FaultKind.POWER_LOST_IN_WRITE, FaultKind.PROCESS_KILLED, FaultKind.WRITE_LOST);
+  private static final List<FaultKind> SCARCE_FAULTS =
+      List.of(
+          FaultKind.CLOCK_MISSET,
+          FaultKind.LOOPS_INCREASED,
+          FaultKind.PARTITION_CHAIN,
+          FaultKind.POWER_LOST_IN_WRITE,
+          FaultKind.PROCESS_KILLED,
+          FaultKind.WRITE_LOST);
 
-private final RandomSource entropy;
+  private final RandomSource entropy;
   private final Focus focus;
 
   FocusedRun(long seed, Focus focus) {
@@ -65,9 +72,9 @@ private final RandomSource entropy;
       }
     }
     if (entropy.chance(0.4)) {
-mix = mix.withAll(Set.of(SCARCE_FAULTS.get(entropy.below(SCARCE_FAULTS.size()))));
-}
-return mix.withAll(Set.of(FaultKind.STEP_INTERRUPTED, FaultKind.STEP_REPEATED));
+      mix = mix.withAll(Set.of(SCARCE_FAULTS.get(entropy.below(SCARCE_FAULTS.size()))));
+    }
+    return mix.withAll(Set.of(FaultKind.STEP_INTERRUPTED, FaultKind.STEP_REPEATED));
   }
 
   /// Faults that make the feature's rare steps occur, or that reorder its messages.
@@ -82,8 +89,14 @@ return mix.withAll(Set.of(FaultKind.STEP_INTERRUPTED, FaultKind.STEP_REPEATED));
       case LOCKS -> List.of(FaultKind.LEADER_OUTLIVED, FaultKind.CLIENT_KILLED);
       case FAILOVER -> List.of(FaultKind.LEADER_OUTLIVED);
       case PAXOS -> List.of(FaultKind.DECISION_LATE, FaultKind.DECIDER_CUT_OFF);
-      case REPAIR -> List.of(FaultKind.WRITE_LATE, FaultKind.PARTITION_HALVES, FaultKind.TRANSFER_LATE, FaultKind.PROCESS_KILLED);
-case REPLICA_MOVES, NODE_CHANGES -> List.of(FaultKind.POWER_LOST_IN_MOVE, FaultKind.TRANSFER_LATE, FaultKind.PARTITION_ONE);
+      case REPAIR ->
+          List.of(
+              FaultKind.WRITE_LATE,
+              FaultKind.PARTITION_HALVES,
+              FaultKind.TRANSFER_LATE,
+              FaultKind.PROCESS_KILLED);
+      case REPLICA_MOVES, NODE_CHANGES ->
+          List.of(FaultKind.POWER_LOST_IN_MOVE, FaultKind.TRANSFER_LATE, FaultKind.PARTITION_ONE);
       default -> List.of();
     };
   }

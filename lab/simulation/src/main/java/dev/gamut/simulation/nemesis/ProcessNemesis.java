@@ -119,23 +119,26 @@ record ProcessNemesis(
   }
 
   /// Kills a process, in half of the cases during or after a graceful shutdown.
-void terminate(@Nullable SimulatedMachine node) {
-SimulatedProcess process = node == null ? null : node.process();
-if (process == null || draws.chance(0.5)) {
-kill(node);
-return;
-}
-SimulatedMachine machine = process.machine();
-world.note(machine + " shuts down");
-process.requestShutdown();
-lastings.add(() -> {
-if (process.isAlive()) {
-killAndRestart(machine);
-}
-}, 50 * MILLI, 200 * MILLI);
-}
+  void terminate(@Nullable SimulatedMachine node) {
+    SimulatedProcess process = node == null ? null : node.process();
+    if (process == null || draws.chance(0.5)) {
+      kill(node);
+      return;
+    }
+    SimulatedMachine machine = process.machine();
+    world.note(machine + " shuts down");
+    process.requestShutdown();
+    lastings.add(
+        () -> {
+          if (process.isAlive()) {
+            killAndRestart(machine);
+          }
+        },
+        50 * MILLI,
+        200 * MILLI);
+  }
 
-void killAndRestart(SimulatedMachine node) {
+  void killAndRestart(SimulatedMachine node) {
     if (node.isRunning()) {
       node.kill();
       lastings.add(node::restart, 50 * MILLI, SECOND / 2);

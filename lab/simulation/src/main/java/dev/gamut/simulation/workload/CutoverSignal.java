@@ -1,8 +1,8 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.wire.CatalogChange;
 import dev.gamut.client.core.Call;
 import dev.gamut.simulation.workload.BackgroundWorkers.Interceptor;
+import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -10,37 +10,39 @@ import java.util.List;
 /// seldom be locked with a write or a prepared transaction in flight.
 final class CutoverSignal {
   private static final int BURST_TURNS = 7;
-private static final long MILLI = LogicalProcess.MILLI;
+  private static final long MILLI = LogicalProcess.MILLI;
 
   private final List<Runnable> sleepers = new ArrayList<>();
   private int cutovers;
 
   /// Lets faults and writes coincide with the steps of the cutovers that a process performs.
-Interceptor interceptor(LogicalProcess owner) {
-return (call, answer, client) -> {
-Runnable submit = () -> client.accept(call, answer);
-if (call instanceof Call.Change(CatalogChange.ProceedCopy proceed, _)) {
-if (proceed.step() == CatalogChange.CopyStep.SWITCH) {
-// Replicas of a copy that took long remember further back.
-owner.later(owner.entropy.chance(0.2) ? 2_500 * MILLI : 0, () -> start(owner, submit));
-return;
-}
-owner.load.copyProceeds(proceed.step());
-}
-submit.run();
-};
-}
+  Interceptor interceptor(LogicalProcess owner) {
+    return (call, answer, client) -> {
+      Runnable submit = () -> client.accept(call, answer);
+      if (call instanceof Call.Change(CatalogChange.ProceedCopy proceed, _)) {
+        if (proceed.step() == CatalogChange.CopyStep.SWITCH) {
+          // Replicas of a copy that took long remember further back.
+          owner.later(owner.entropy.chance(0.2) ? 2_500 * MILLI : 0, () -> start(owner, submit));
+          return;
+        }
+        owner.load.copyProceeds(proceed.step());
+      }
+      submit.run();
+    };
+  }
 
-/// Requests that a fault delays from now on are in flight when the table is locked.
-private void start(LogicalProcess owner, Runnable submit) {
-owner.load.copyProceeds(CatalogChange.CopyStep.SWITCH);
-owner.later(owner.entropy.between(1, 200 * MILLI), () -> {
-wakeWriters();
-submit.run();
-});
-}
+  /// Requests that a fault delays from now on are in flight when the table is locked.
+  private void start(LogicalProcess owner, Runnable submit) {
+    owner.load.copyProceeds(CatalogChange.CopyStep.SWITCH);
+    owner.later(
+        owner.entropy.between(1, 200 * MILLI),
+        () -> {
+          wakeWriters();
+          submit.run();
+        });
+  }
 
-private void wakeWriters() {
+  private void wakeWriters() {
     cutovers++;
     List.copyOf(sleepers).forEach(Runnable::run);
   }

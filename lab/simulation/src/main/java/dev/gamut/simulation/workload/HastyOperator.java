@@ -4,7 +4,6 @@ import static dev.gamut.simulation.workload.OperatorTables.DOOMED;
 import static dev.gamut.simulation.workload.OperatorTables.KEPT;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.model.PlannedSplit;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
@@ -14,6 +13,7 @@ import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PlannedSplit;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
@@ -213,9 +213,9 @@ final class HastyOperator extends Operator {
 
   /// Only a consensus table can have the name of an index or of the lock table.
   private CatalogChange convert(Table table) {
-if (PlannedSplit.partitions(table.spec()) > 1) {
-return new CatalogChange.PreSplitTable(table.id(), List.of(Bytes.utf8("k4")));
-}
+    if (PlannedSplit.partitions(table.spec()) > 1) {
+      return new CatalogChange.PreSplitTable(table.id(), List.of(Bytes.utf8("k4")));
+    }
     return new CatalogChange.CopyTable(
         table.name().contains(".") ? table.spec() : own.drawSpec(table.name()));
   }

@@ -1,6 +1,5 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.wire.RestoreStep;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
@@ -24,6 +23,7 @@ import dev.gamut.model.User;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.SetUser;
+import dev.gamut.wire.RestoreStep;
 import dev.gamut.world.Caller;
 import java.util.List;
 import java.util.Map;
@@ -134,9 +134,11 @@ final class Intruder extends LogicalProcess {
                     new CatalogChange.ChangeRights(
                         NAME, new TreeMap<>(Map.of(table, Right.WRITE)), true);
                 case 8 -> new CatalogChange.RenameTable(OWN, "taken");
-case 9 -> new CatalogChange.OfRestore(new RestoreStep.Stage(Load.another("others", target), null, NAME));
-case 10 -> new CatalogChange.RenameTable(table, "taken");
-default ->
+                case 9 ->
+                    new CatalogChange.OfRestore(
+                        new RestoreStep.Stage(Load.another("others", target), null, NAME));
+                case 10 -> new CatalogChange.RenameTable(table, "taken");
+                default ->
                     new SetUser(
                         new User(NAME, digest, Map.of(User.ALL_TABLES, Right.ADMINISTER)),
                         SetUser.Part.TOKEN_AND_RIGHTS);

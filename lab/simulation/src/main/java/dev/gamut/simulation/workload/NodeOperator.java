@@ -33,10 +33,12 @@ final class NodeOperator extends Operator {
       records.machines().run(member);
     }
     // A node can be lost only in the short periods in which the cluster has a spare one.
-List<Member> losable = catalog.members().stream().filter(each -> records.mayLose().test(each.id())).toList();
-boolean prefersLosable = catalog.members().size() > nodes && !losable.isEmpty() && entropy.chance(0.5);
-List<Member> candidates = prefersLosable ? losable : catalog.members();
-Member member = candidates.get(entropy.below(candidates.size()));
+    List<Member> losable =
+        catalog.members().stream().filter(each -> records.mayLose().test(each.id())).toList();
+    boolean prefersLosable =
+        catalog.members().size() > nodes && !losable.isEmpty() && entropy.chance(0.5);
+    List<Member> candidates = prefersLosable ? losable : catalog.members();
+    Member member = candidates.get(entropy.below(candidates.size()));
     NodeId node = member.id();
     switch (member.state()) {
       case ACTIVE, JOINING -> {

@@ -58,9 +58,9 @@ final class OperatorTables extends LogicalProcess {
       kind = TableSpec.local(name);
     }
     if (kind.strategy().hasQuorums() && entropy.chance(0.4)) {
-return kind.byRange().withPartitions(2);
-}
-return specs.partitioned(
+      return kind.byRange().withPartitions(2);
+    }
+    return specs.partitioned(
         entropy.chance(0.7) ? kind.withChanges(Duration.ofSeconds(10)) : kind, 2);
   }
 

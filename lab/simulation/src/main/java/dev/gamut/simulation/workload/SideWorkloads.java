@@ -167,9 +167,11 @@ final class SideWorkloads {
       travelling.new Author(seat, "author of " + client).begin(TravellingTables.VALUES);
       travelling.new Counter(seat, "counter of " + client).begin(TravellingTables.NUMBERS);
     }
-    if (travelling != null && shape.focus() == Focus.MIGRATION
+    if (travelling != null
+        && shape.focus() == Focus.MIGRATION
         && seat.process().machine() != seat.load().machines().getFirst()) {
-      new StandbyWorker(seat, world.entropy("standby worker of " + client)).begin(travelling.cutovers);
+      new StandbyWorker(seat, world.entropy("standby worker of " + client))
+          .begin(travelling.cutovers);
     }
     if (travelling != null && transactions != null) {
       String name = "transfers of " + client;

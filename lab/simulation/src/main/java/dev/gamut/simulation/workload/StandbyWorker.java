@@ -1,7 +1,6 @@
 package dev.gamut.simulation.workload;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.simulation.workload.BackgroundWorkers.Interceptor;
 
 /// Runs background workers on a further machine, as every server does. They take over a migration
 /// when the worker that holds its lock is paused or isolated for longer than the lease.
@@ -14,7 +13,8 @@ final class StandbyWorker extends LogicalProcess {
 
   void begin(CutoverSignal cutovers) {
     String owner = seat.process().machine().name();
-    var workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, cutovers.interceptor(this));
+    var workers =
+        new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, cutovers.interceptor(this));
     script(
         () -> {
           createLocks();

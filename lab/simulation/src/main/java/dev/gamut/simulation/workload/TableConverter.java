@@ -14,8 +14,6 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /// An operator who has tables replaced by copies with another strategy or other partitions, again
 /// and again, and now and then thinks better of it. Whoever uses them must not notice.
@@ -35,7 +33,9 @@ final class TableConverter extends Operator {
     super(seat, entropy, SECOND / 4, 3 * SECOND);
     this.travelling = travelling;
     String owner = seat.process().machine().name();
-    this.workers = new BackgroundWorkers(seat, entropy, owner, LEASE_MILLIS, travelling.cutovers.interceptor(this));
+    this.workers =
+        new BackgroundWorkers(
+            seat, entropy, owner, LEASE_MILLIS, travelling.cutovers.interceptor(this));
   }
 
   void start() {

@@ -1,6 +1,5 @@
 package dev.gamut.simulation.workload;
 
-import dev.gamut.model.SequenceWindow;
 import com.google.errorprone.annotations.FormatMethod;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.RandomSource;
@@ -21,6 +20,7 @@ import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
+import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
@@ -46,13 +46,13 @@ final class TravellingTables {
   static final String NUMBERS = "tallies";
 
   private static final long LIFETIME_MILLIS = 600_000;
-private static final long SHORT_LIFETIME_MILLIS = 10_000;
+  private static final long SHORT_LIFETIME_MILLIS = 10_000;
 
   /// Outlasts the run, whatever its clocks show.
   private static final long LONG_TTL_MILLIS = Duration.ofDays(3_000).toMillis();
 
   final CutoverSignal cutovers = new CutoverSignal();
-private final SimulatedWorld world;
+  private final SimulatedWorld world;
   private final RunParameters shape;
 
   /// The tables for which a multi-leader definition has been drawn.
@@ -154,11 +154,11 @@ private final SimulatedWorld world;
 
     private @Nullable Sent sent;
 
-/// A write with the first client ID, which is retried long after that ID has expired.
-private @Nullable Sent expired;
+    /// A write with the first client ID, which is retried long after that ID has expired.
+    private @Nullable Sent expired;
 
-private boolean expiresEarly;
-private long grantedNanos;
+    private boolean expiresEarly;
+    private long grantedNanos;
 
     Writer(Seat seat, String name) {
       super(seat, world.entropy(name));
@@ -171,7 +171,7 @@ private long grantedNanos;
           () -> {
             create(drawn(table, entropy));
             expiresEarly = table.equals(NUMBERS);
-requestId();
+            requestId();
             cutovers.takeTurns(this, 100 * MILLI, this::next);
             sleep(6 * SECOND);
           },
@@ -179,13 +179,13 @@ requestId();
     }
 
     private void requestId() {
-long millis = expiresEarly ? SHORT_LIFETIME_MILLIS : LIFETIME_MILLIS;
-Reply reply = await(new Call.GrantClient(millis, Load.TIMEOUT_NANOS));
-client = reply instanceof Reply.Granted granted ? granted : null;
-grantedNanos = load.nowNanos();
-}
+      long millis = expiresEarly ? SHORT_LIFETIME_MILLIS : LIFETIME_MILLIS;
+      Reply reply = await(new Call.GrantClient(millis, Load.TIMEOUT_NANOS));
+      client = reply instanceof Reply.Granted granted ? granted : null;
+      grantedNanos = load.nowNanos();
+    }
 
-abstract void next();
+    abstract void next();
 
     /// Returns why the check must be repeated, or null.
     abstract @Nullable String checkFinalState();
@@ -198,10 +198,10 @@ abstract void next();
     /// Sends it, in some cases numbered, as callers over HTTP do.
     final Reply write(Call write) {
       if (expiresEarly && load.nowNanos() - grantedNanos > SHORT_LIFETIME_MILLIS * MILLI + SECOND) {
-expiresEarly = false;
-requestId();
-}
-Reply.Granted granted = client;
+        expiresEarly = false;
+        requestId();
+      }
+      Reply.Granted granted = client;
       if (granted == null || entropy.chance(expiresEarly ? 0.3 : 0.7)) {
         return await(write);
       }
@@ -209,12 +209,12 @@ Reply.Granted granted = client;
       Sent earlier = sent;
       long lowest = earlier == null ? sequence + 1 : earlier.id().sequence();
       sequence += entropy.chance(0.2) ? entropy.below(2 * SequenceWindow.SIZE) : 0;
-OperationId id = new OperationId(granted.client(), ++sequence, lowest, granted.expires());
+      OperationId id = new OperationId(granted.client(), ++sequence, lowest, granted.expires());
       long nanos = load.nowNanos();
       Reply reply = await(new Call.Named(write, id, AttemptAge.first(0)));
       if (earlier == null && isDone(reply)) {
         sent = new Sent(write, id, nanos);
-expired = expiresEarly ? sent : expired;
+        expired = expiresEarly ? sent : expired;
       }
       return reply;
     }
@@ -222,7 +222,7 @@ expired = expiresEarly ? sent : expired;
     /// Sends an earlier write again, which must change nothing.
     final void repeat() {
       Sent earlier = expired != null && !expiresEarly && entropy.chance(0.5) ? expired : sent;
-if (earlier != null && entropy.chance(0.2)) {
+      if (earlier != null && entropy.chance(0.2)) {
         sent = null;
         AttemptAge age = AttemptAge.repeated(load.nowNanos() - earlier.nanos());
         Reply reply = await(new Call.Named(earlier.write(), earlier.id(), age));

@@ -38,7 +38,7 @@ public final class SimulatedProcess implements Network {
   private Network.@Nullable Receiver receiver;
   private final BatonSteps steps = new BatonSteps();
   private Runnable shutdown = () -> {};
-private boolean alive = true;
+  private boolean alive = true;
 
   SimulatedProcess(SimulatedMachine machine, int loopCount, SeededRandom draws) {
     this.machine = machine;
@@ -172,17 +172,17 @@ private boolean alive = true;
   }
 
   /// Sets the task that [#requestShutdown] runs on the first loop.
-public void onShutdown(Runnable task) {
-shutdown = task;
-}
+  public void onShutdown(Runnable task) {
+    shutdown = task;
+  }
 
-/// Asks the process to stop its work, as SIGTERM does. The caller must kill it afterward.
-public void requestShutdown() {
-firstLoop().post(shutdown);
-shutdown = () -> {};
-}
+  /// Asks the process to stop its work, as SIGTERM does. The caller must kill it afterward.
+  public void requestShutdown() {
+    firstLoop().post(shutdown);
+    shutdown = () -> {};
+  }
 
-public boolean isAlive() {
+  public boolean isAlive() {
     return alive;
   }
 

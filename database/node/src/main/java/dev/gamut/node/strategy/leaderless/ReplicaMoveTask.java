@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
@@ -44,12 +45,9 @@ final class ReplicaMoveTask {
           Duration.ofMillis(200));
 
   /// How long a cutover may block a quorum before the move is canceled.
-  private static final Limit BLOCKED_NANOS_MAX =
-      new Limit(
-          "leaderless.blocked-move",
-          Duration.ofSeconds(3),
-          Duration.ofMillis(200),
-          Duration.ofSeconds(1));
+  private static final long BLOCKED_NANOS_MAX = Duration.ofSeconds(3).toNanos();
+
+  private static final RarePath EARLY_CANCEL = new RarePath("leaderless.blocked-move");
 
   private static final Limit STATES_MAX = new Limit("paxos.move-page-count", 512, 1, 4);
 
@@ -159,7 +157,9 @@ final class ReplicaMoveTask {
     }
     if (!isQuorumBlocked()) {
       unblockedNanos = host.monotonicNanos();
-    } else if (isDue(unblockedNanos, BLOCKED_NANOS_MAX.get())
+    }
+    if ((isDue(unblockedNanos, BLOCKED_NANOS_MAX)
+            || (suppliesJoiningNode() && EARLY_CANCEL.isTaken()))
         && isDue(suggestedNanos, SUGGEST_NANOS.get())) {
       suggestedNanos = host.monotonicNanos();
       host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.epoch(), true));
@@ -170,9 +170,7 @@ final class ReplicaMoveTask {
   /// did not also require the unreachable joining node.
   private boolean isQuorumBlocked() {
     NodeId joining = LeaderlessRoles.joiningNode(descriptor);
-    if (joining == null
-        || !LeaderlessRoles.suppliesJoiningNode(table(), descriptor, host.self())
-        || !host.isUnreachable(joining)) {
+    if (joining == null || !suppliesJoiningNode() || !host.isUnreachable(joining)) {
       return false;
     }
     QuorumRounds rounds = replica.paxos().rounds();
@@ -187,6 +185,10 @@ final class ReplicaMoveTask {
                 terms.majority(),
                 terms.replicaCount() + 1 - quorums.write())
             .contains(count);
+  }
+
+  private boolean suppliesJoiningNode() {
+    return LeaderlessRoles.suppliesJoiningNode(table(), descriptor, host.self());
   }
 
   /// The move in which this node is neither replica nor handoff node; null for none.

@@ -2,8 +2,8 @@ package dev.gamut.node.strategy.transaction;
 
 import static java.time.Duration.ofMillis;
 
-import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Version;
 import dev.gamut.model.Outcome;
@@ -66,7 +66,7 @@ public final class LockQueue {
 
   private static final RarePath LOCK_MISSED = new RarePath("transaction.lock-missed");
 
-private final @Nullable TransactionLocks locks;
+  private final @Nullable TransactionLocks locks;
   private final LockWaits reads;
   private final LongSupplier nowNanos;
   private long extensionNanos;

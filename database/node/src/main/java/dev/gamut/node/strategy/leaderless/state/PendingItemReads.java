@@ -13,7 +13,7 @@ public final class PendingItemReads {
   /// The maximum number of changed keys per scan. Above it, every key counts as changed.
   private static final int SCAN_CHANGES_MAX = 4_096;
 
-private static final RarePath OVERFLOW = new RarePath("leaderless.scan-changes");
+  private static final RarePath OVERFLOW = new RarePath("leaderless.scan-changes");
 
   private final List<Look> all = new ArrayList<>();
   private final List<Scan> scans = new ArrayList<>();
