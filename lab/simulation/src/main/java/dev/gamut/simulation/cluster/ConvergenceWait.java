@@ -92,7 +92,7 @@ final class ConvergenceWait {
     return waitFor(() -> cluster.inAnyTable(look), CONVERGED_WITHIN_NANOS);
   }
 
-  private static boolean mayRetainGarbage(Table table) {
+  static boolean mayRetainGarbage(Table table) {
     Quorums quorums = table.spec().quorums();
     return quorums.conflict() == ConflictPolicy.ADD_WINS
         || (quorums.sloppy() && quorums.conflict() == ConflictPolicy.LAST_WRITER_WINS);

@@ -51,6 +51,7 @@ public record RunOptions(
   /// Runs a seed with its buggify points.
   public RunReport run(Simulation simulation) {
     SimulatedWorld world = simulation.world();
+    world.enableInternalChecks();
     ActivePoints active = new ActivePoints(world.seed(), points, world::isInjectingFaults);
     active.prefer(simulation.preferredPoints());
     return active.during(simulation::run).withPoints(active.firedPoints());

@@ -1,5 +1,7 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.model.Catalog;
+import java.util.Comparator;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
@@ -25,8 +27,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Nodes as servers run them, with one loop each, to be measured: without the tiny limits and the
-/// invariants of [SimulatedCluster], which would only cost time here.
+/// Nodes with production settings and one loop each. Their invariants are checked only in a world
+/// with internal checks.
 public final class ServerCluster {
   private static final JournalConfig JOURNAL =
       new JournalConfig(
@@ -38,6 +40,8 @@ public final class ServerCluster {
   private final List<Member> members = new ArrayList<>();
   private final List<SimulatedMachine> machines = new ArrayList<>();
   private final Map<NodeId, Node> running = new TreeMap<>();
+  private final NodeExits exits = new NodeExits(this::latest);
+  private @Nullable ReplicaChecks checks;
 
   /// What nodes have that others do not.
   public interface Setup {
@@ -46,6 +50,11 @@ public final class ServerCluster {
 
     default NodeSettings settings(NodeSettings usual) {
       return usual;
+    }
+
+    /// Returns whether the run may replace disks.
+    default boolean losesDisks() {
+      return false;
     }
 
     /// The site of a node; empty for none.
@@ -75,7 +84,29 @@ public final class ServerCluster {
   }
 
   public void start() {
-    machines.forEach(machine -> machine.start(this::boot));
+    if (world.hasInternalChecks() && !setup.losesDisks()) {
+      checks = new ReplicaChecks(world, machines, running, Catalog.first(id, members));
+    }
+    for (int i = 0; i < members.size(); i++) {
+      start(members.get(i), machines.get(i));
+    }
+  }
+
+  private void start(Member member, SimulatedMachine machine) {
+    SimulatedMachine.Boot boot = process -> boot(process, member);
+    machine.start(world.hasInternalChecks() ? process -> exits.boot(process, boot) : boot);
+  }
+
+  /// Returns null if the invariants of replicas are not checked.
+  public @Nullable ReplicaChecks checks() {
+    return checks;
+  }
+
+  private Catalog latest() {
+    return running.values().stream()
+        .map(Node::catalog)
+        .max(Comparator.comparingLong(Catalog::version))
+        .orElse(Catalog.first(id, members));
   }
 
   public List<String> addresses() {
@@ -99,11 +130,20 @@ public final class ServerCluster {
   /// Runs such a node on a machine that the caller has added to the world.
   public void run(Member joined, SimulatedMachine machine) {
     machines.add(machine);
-    machine.start(process -> boot(process, joined));
+    start(joined, machine);
   }
 
-  private void boot(SimulatedProcess process) throws Exception {
-    boot(process, members.get(Objects.requireNonNull(process.machine().id()).value() - 1));
+  private void logged(NodeId node, String line) {
+    world.note(node + ": " + line);
+    NodeChecks.logged(world, line);
+  }
+
+  private void exit(SimulatedProcess process, Throwable cause) {
+    if (world.hasInternalChecks()) {
+      exits.fatal(process, cause);
+    } else {
+      process.exit(cause.toString());
+    }
   }
 
   private void boot(SimulatedProcess process, Member member) throws Exception {
@@ -125,12 +165,12 @@ public final class ServerCluster {
                 process.entropy(),
                 List.of(process.openStore(loop)),
                 recovered,
-                what -> world.note(self + ": " + what),
-                cause -> process.exit(cause.toString()),
+                line -> logged(self, line),
+                cause -> exit(process, cause),
                 () -> -1,
-                null));
+                checks == null ? null : checks.watch(process.machine())));
     process.listenToPeers(node.peers());
-    process.listen(member.address(), loop, setup.clients(process, node.clients(0)));
+    process.listen(member.address(), loop, setup.clients(process, NodeChecks.clients(process, node.clients(0))));
     loop.post(
         () -> {
           running.put(self, node);

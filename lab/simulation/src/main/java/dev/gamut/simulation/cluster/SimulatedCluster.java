@@ -230,7 +230,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
                 invariants.watch(process.machine(), mayDamage(process.machine()))));
     process.listenToPeers(node.peers());
     for (int i = 0; i < loops.size(); i++) {
-      process.listen(self + ":1", loops.get(i), forwarded.asked(node.clients(i)));
+      process.listen(self + ":1", loops.get(i), forwarded.asked(NodeChecks.clients(process, node.clients(i))));
     }
     Loop first = loops.getFirst();
     first.post(
@@ -253,6 +253,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
 
   private void told(NodeId self, String what) {
     world.note(self + ": " + what);
+    NodeChecks.logged(world, what);
     world.network().steps().logged(machine(self), what);
     if (what.startsWith("serving")) {
       startup.hasServed(self);

@@ -67,6 +67,11 @@ public final class Preconditions {
     this.cutovers = new CutoverPreconditions(transactions, leaderless, replicas);
   }
 
+  /// Returns the latest committed catalog.
+  public Catalog catalog() {
+    return catalog.get();
+  }
+
   /// Stops checking that each write is applied at most once.
   public void allowDuplicateWrites() {
     writes.allowDuplicates();

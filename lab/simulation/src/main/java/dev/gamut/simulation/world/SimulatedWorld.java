@@ -58,6 +58,7 @@ public final class SimulatedWorld {
   private final double[] chances = new double[FaultKind.values().length];
   private Predicate<Throwable> endsOnlyTheNode = _ -> false;
   private boolean isInjectingFaults;
+  private boolean hasInternalChecks;
   private long now;
   private long eventCount;
   private @Nullable SimulatedLoop currentLoop;
@@ -255,6 +256,15 @@ public final class SimulatedWorld {
   /// Returns the last argument of [#takeChances].
   public boolean isInjectingFaults() {
     return isInjectingFaults;
+  }
+
+  /// Makes the nodes that start later subject to the checks that all seeds of a campaign share.
+  public void enableInternalChecks() {
+    hasInternalChecks = true;
+  }
+
+  public boolean hasInternalChecks() {
+    return hasInternalChecks;
   }
 
   public double chance(FaultKind kind) {

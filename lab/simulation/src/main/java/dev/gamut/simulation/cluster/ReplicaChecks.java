@@ -1,0 +1,125 @@
+package dev.gamut.simulation.cluster;
+
+import dev.gamut.node.statemachine.StoreKeys;
+import java.util.TreeMap;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableId;
+import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.simulation.invariant.AppliedStates;
+import dev.gamut.simulation.invariant.FeedEquality;
+import dev.gamut.simulation.invariant.IndexEquality;
+import dev.gamut.simulation.invariant.ReplicaEquality;
+import dev.gamut.simulation.invariant.StoredReplicas;
+import dev.gamut.simulation.invariant.UniqueDots;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.storage.MemoryStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import dev.gamut.model.Table;
+import dev.gamut.storage.Store;
+import dev.gamut.model.Member;
+import dev.gamut.simulation.invariant.RaftInvariants;
+import dev.gamut.simulation.invariant.Preconditions;
+import dev.gamut.simulation.invariant.Convergence;
+import dev.gamut.node.Node;
+import org.jspecify.annotations.Nullable;
+
+/// Applies the protocol invariants of cluster runs to a [ServerCluster] whose disks lose no data.
+public final class ReplicaChecks {
+  private final SimulatedWorld world;
+  private final Map<NodeId, Node> nodes;
+  private final StoredReplicas replicas;
+  private final Preconditions preconditions;
+  private final RaftInvariants invariants;
+  private Map<PartitionId, Long> lastPositions = Map.of();
+
+  ReplicaChecks(SimulatedWorld world, List<SimulatedMachine> machines, Map<NodeId, Node> nodes, Catalog first) {
+    this.world = world;
+    this.nodes = nodes;
+    replicas = new StoredReplicas(machines);
+    preconditions = new Preconditions(world, replicas, first, this::catalogOf);
+    invariants = new RaftInvariants(world, new UniqueDots(), preconditions);
+    invariants.onApplied(new AppliedStates(replicas, this::partition)::applied);
+  }
+
+  ReplicaObserver watch(SimulatedMachine machine) {
+    return invariants.watch(machine, false);
+  }
+
+  private @Nullable Catalog catalogOf(NodeId id) {
+    Node node = nodes.get(id);
+    return node == null ? null : node.catalog();
+  }
+
+  private @Nullable PartitionDescriptor partition(NodeId node, PartitionId id) {
+    if (id.equals(PartitionId.CATALOG)) {
+      return new PartitionDescriptor(id, TableId.CATALOG, 1, 1, Bytes.EMPTY, null, List.of(node));
+    }
+    Catalog catalog = catalogOf(node);
+    return catalog == null ? null : catalog.partitions().get(id);
+  }
+
+  /// Returns the work that remains after the faults and the load have ended, or null.
+  public @Nullable String unfinished() {
+    return preconditions.catalog().userTables().stream().flatMap(this::unfinished).findFirst().orElse(null);
+  }
+
+  private Stream<String> unfinished(Table table) {
+    List<@Nullable String> found = new ArrayList<>();
+    boolean mayRetainGarbage = ConvergenceWait.mayRetainGarbage(table);
+    if (table.spec().strategy().hasQuorums()) {
+      Convergence convergence = new Convergence(replicas, false);
+      found.add(mayRetainGarbage ? convergence.disagreement(table) : convergence.difference(table));
+    } else {
+      for (PartitionDescriptor partition : table.partitions()) {
+        found.add(new ReplicaEquality(replicas).unfinished(partition));
+        found.add(invariants.misbelief(partition));
+      }
+    }
+    IndexEquality indexes = new IndexEquality(replicas);
+    found.add(mayRetainGarbage ? indexes.difference(table) : indexes.unfinished(table, world.wallMillis()));
+    found.add(new FeedEquality(replicas).difference(table));
+    return found.stream().filter(Objects::nonNull);
+  }
+
+  /// Returns null if the logs of the catalog and of convergent tables have not grown since the
+  /// previous call. Background workers write to ordered tables even without load.
+  public @Nullable String growingLogs() {
+    List<PartitionId> partitions = new ArrayList<>(List.of(PartitionId.CATALOG));
+    for (Table table : preconditions.catalog().userTables()) {
+      if (table.spec().strategy().hasQuorums() && preconditions.catalog().copyOf(table) == null) {
+        table.partitions().forEach(each -> partitions.add(each.id()));
+      }
+    }
+    Map<PartitionId, Long> before = lastPositions;
+    lastPositions = new TreeMap<>();
+    for (PartitionId id : partitions) {
+      lastPositions.put(id, nodes.keySet().stream().mapToLong(node -> replicas.appliedIndex(node, id)).sum());
+    }
+    return before.equals(lastPositions) ? null : "quiescence: logs grow without load, from " + before + " to " + lastPositions;
+  }
+
+  /// Returns which node stores records of a table that no longer exists, or null.
+  public @Nullable String leftover() {
+    Catalog catalog = preconditions.catalog();
+    for (int id = TableId.CATALOG.value() + 1; id < catalog.counters().table(); id++) {
+      TableId table = new TableId(id);
+      Store.Range records = new Store.Range(StoreKeys.item(table, Bytes.EMPTY), StoreKeys.item(new TableId(id + 1), Bytes.EMPTY), 1, Integer.MAX_VALUE);
+      for (Member member : catalog.members()) {
+        MemoryStore store = replicas.running(member.id(), PartitionId.CATALOG);
+        if (catalog.table(table) == null && store != null && !store.look(records).entries().isEmpty()) {
+          return "quiescence: " + member.id() + " retains records of the dropped table " + table;
+        }
+      }
+    }
+    return null;
+  }
+}

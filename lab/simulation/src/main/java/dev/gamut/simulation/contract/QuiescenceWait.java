@@ -1,0 +1,33 @@
+package dev.gamut.simulation.contract;
+
+import dev.gamut.base.Invariant;
+import java.util.function.Function;
+import dev.gamut.contract.driver.Target;
+import dev.gamut.simulation.cluster.ReplicaChecks;
+import dev.gamut.simulation.cluster.ServerCluster;
+import org.jspecify.annotations.Nullable;
+
+/// Checks that a cluster without faults and load finishes its work. The guarantees set no time
+/// limit for garbage collection, so the limit here only detects work that never ends.
+record QuiescenceWait(Target target, ServerCluster cluster) {
+  private static final long POLL_NANOS = 1_000_000_000L;
+  private static final int POLLS_MAX = 400;
+
+  void beforeDrop() {
+    await(ReplicaChecks::unfinished);
+    await(ReplicaChecks::growingLogs);
+  }
+
+  void afterDrop() {
+    await(ReplicaChecks::leftover);
+  }
+
+  private void await(Function<ReplicaChecks, @Nullable String> check) {
+    ReplicaChecks checks = cluster.checks();
+    String remaining;
+    for (int i = 0; checks != null && (remaining = check.apply(checks)) != null; i++) {
+      Invariant.check(i < POLLS_MAX, "%s", remaining);
+      target.sleep(POLL_NANOS);
+    }
+  }
+}

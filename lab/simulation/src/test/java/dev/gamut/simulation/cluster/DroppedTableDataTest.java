@@ -1,0 +1,70 @@
+package dev.gamut.simulation.cluster;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.invariant.ReplicaEquality;
+import dev.gamut.simulation.invariant.StoredReplicas;
+import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.simulation.world.SimulatedWorld;
+import java.util.List;
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.Value;
+import dev.gamut.simulation.world.SimulatedStore;
+import org.junit.jupiter.api.Test;
+
+final class DroppedTableDataTest {
+  private static final long SECOND = 1_000_000_000L;
+
+  private final SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
+  private final ServerCluster cluster = new ServerCluster(world, 3, ServerCluster.Setup.USUAL);
+
+  @Test
+  void aRestartRepeatsADeletionThatWasNotFlushed() {
+    world.enableInternalChecks();
+    cluster.start();
+    world.runFor(3 * SECOND);
+    ProgramClient client = new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    for (String name : List.of("dropped", "retained")) {
+      TableSpec spec = TableSpec.consensus(name).withReplicas(3).withPartitions(1);
+      assertInstanceOf(Reply.Changed.class, client.await(new Call.CreateTable(spec, 10 * SECOND)));
+      assertInstanceOf(Reply.Written.class, client.await(put(name)));
+    }
+    world.runFor(3 * SECOND);
+    SimulatedMachine node = cluster.machines().getFirst();
+    SimulatedProcess process = requireNonNull(node.process());
+    SimulatedStore store = process.stores().getFirst();
+    process.loop(0).post(store::flush);
+    world.runFor(SECOND);
+    assertInstanceOf(Reply.Changed.class, client.await(new Call.DropTable("dropped", 10 * SECOND)));
+    world.runFor(10 * SECOND);
+
+    store.loseUnflushed();
+    node.crash();
+    node.restart();
+    world.runFor(10 * SECOND);
+
+    assertNull(requireNonNull(cluster.checks()).leftover());
+    ReplicaEquality equality = new ReplicaEquality(new StoredReplicas(cluster.machines()));
+    for (var partition : requireNonNull(cluster.node(new NodeId(1))).catalog().partitions().values()) {
+      assertNull(equality.lag(partition));
+      assertNull(equality.difference(partition));
+    }
+    world.end();
+  }
+
+  private static Call put(String table) {
+    return new Call.Put(table, Key.of("k"), Value.bytes(Bytes.utf8("v")), new Condition.Always(), new WriteTerms(true, 0, 10 * SECOND));
+  }
+}
