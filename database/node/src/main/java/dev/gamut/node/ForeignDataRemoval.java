@@ -20,8 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Deletes from a shard's store the partitions that belong to other shards. After the number of
-/// loops was increased, the stores are clones of each other and contain such partitions.
+/// Deletes from a shard's store the partitions that belong to other shards or to dropped tables.
+/// After the number of loops was increased, the stores are clones of each other. A crash can lose
+/// the deletion of a dropped table, whose replicas never start again.
 ///
 /// No replica reads this data, so its removal only reclaims space. Foreign partitions are found by
 /// their metadata records, which are deleted in the same batch as their data. If a crash loses the
@@ -36,6 +37,7 @@ final class ForeignDataRemoval {
   private final Shards shards;
   private final Shard shard;
   private final Catalog catalog;
+  private final Map<PartitionId, PartitionDescriptor> known;
   private final Set<PartitionId> foreign = new TreeSet<>();
   private final Store.Batch batch = new Store.Batch();
 
@@ -43,13 +45,13 @@ final class ForeignDataRemoval {
     this.shards = shards;
     this.shard = shard;
     this.catalog = catalog;
+    this.known = catalog.partitionsWithReplicas();
+    known.put(PartitionId.CATALOG, CatalogStateMachine.descriptor(catalog.members()));
   }
 
   /// @param catalog at least as new as any that this node knew before it started
   static void start(Shards shards, Catalog catalog) {
-    if (shards.all().size() > 1) {
-      shards.forEach(shard -> new ForeignDataRemoval(shards, shard, catalog).scan(METADATA));
-    }
+    shards.forEach(shard -> new ForeignDataRemoval(shards, shard, catalog).scan(METADATA));
   }
 
   private void scan(Bytes from) {
@@ -61,7 +63,9 @@ final class ForeignDataRemoval {
     for (Store.Entry entry : page.entries()) {
       PartitionId partition =
           new PartitionId(ByteBuffer.wrap(entry.key().toByteArray()).getLong(METADATA.length()));
-      if (shards.of(partition) != shard) {
+      boolean isDropped =
+          !known.containsKey(partition) && partition.value() < catalog.counters().partition();
+      if (isDropped || shards.of(partition) != shard) {
         foreign.add(partition);
         batch.delete(entry.key().copy());
       }
@@ -75,8 +79,6 @@ final class ForeignDataRemoval {
   }
 
   private void remove() {
-    Map<PartitionId, PartitionDescriptor> known = catalog.partitionsWithReplicas();
-    known.put(PartitionId.CATALOG, CatalogStateMachine.descriptor(catalog.members()));
     for (PartitionId id : foreign) {
       PartitionDescriptor partition = known.get(id);
       if (partition != null) {

@@ -1,12 +1,12 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.simulation.invariant.ResponseCheck;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import java.util.regex.Pattern;
-import dev.gamut.world.Connection;
-import dev.gamut.simulation.invariant.ResponseCheck;
 
 /// Checks the responses and the log of a node, in any run that has internal checks.
 final class NodeChecks {

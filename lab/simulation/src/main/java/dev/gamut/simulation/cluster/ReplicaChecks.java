@@ -1,35 +1,35 @@
 package dev.gamut.simulation.cluster;
 
-import dev.gamut.node.statemachine.StoreKeys;
-import java.util.TreeMap;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
+import dev.gamut.node.Node;
+import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.simulation.invariant.AppliedStates;
+import dev.gamut.simulation.invariant.Convergence;
 import dev.gamut.simulation.invariant.FeedEquality;
 import dev.gamut.simulation.invariant.IndexEquality;
+import dev.gamut.simulation.invariant.Preconditions;
+import dev.gamut.simulation.invariant.RaftInvariants;
 import dev.gamut.simulation.invariant.ReplicaEquality;
 import dev.gamut.simulation.invariant.StoredReplicas;
 import dev.gamut.simulation.invariant.UniqueDots;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.storage.MemoryStore;
+import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.stream.Stream;
-import dev.gamut.model.Table;
-import dev.gamut.storage.Store;
-import dev.gamut.model.Member;
-import dev.gamut.simulation.invariant.RaftInvariants;
-import dev.gamut.simulation.invariant.Preconditions;
-import dev.gamut.simulation.invariant.Convergence;
-import dev.gamut.node.Node;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the protocol invariants of cluster runs to a [ServerCluster] whose disks lose no data.
@@ -41,7 +41,11 @@ public final class ReplicaChecks {
   private final RaftInvariants invariants;
   private Map<PartitionId, Long> lastPositions = Map.of();
 
-  ReplicaChecks(SimulatedWorld world, List<SimulatedMachine> machines, Map<NodeId, Node> nodes, Catalog first) {
+  ReplicaChecks(
+      SimulatedWorld world,
+      List<SimulatedMachine> machines,
+      Map<NodeId, Node> nodes,
+      Catalog first) {
     this.world = world;
     this.nodes = nodes;
     replicas = new StoredReplicas(machines);
@@ -69,7 +73,10 @@ public final class ReplicaChecks {
 
   /// Returns the work that remains after the faults and the load have ended, or null.
   public @Nullable String unfinished() {
-    return preconditions.catalog().userTables().stream().flatMap(this::unfinished).findFirst().orElse(null);
+    return preconditions.catalog().userTables().stream()
+        .flatMap(this::unfinished)
+        .findFirst()
+        .orElse(null);
   }
 
   private Stream<String> unfinished(Table table) {
@@ -85,7 +92,10 @@ public final class ReplicaChecks {
       }
     }
     IndexEquality indexes = new IndexEquality(replicas);
-    found.add(mayRetainGarbage ? indexes.difference(table) : indexes.unfinished(table, world.wallMillis()));
+    found.add(
+        mayRetainGarbage
+            ? indexes.difference(table)
+            : indexes.unfinished(table, world.wallMillis()));
     found.add(new FeedEquality(replicas).difference(table));
     return found.stream().filter(Objects::nonNull);
   }
@@ -102,9 +112,12 @@ public final class ReplicaChecks {
     Map<PartitionId, Long> before = lastPositions;
     lastPositions = new TreeMap<>();
     for (PartitionId id : partitions) {
-      lastPositions.put(id, nodes.keySet().stream().mapToLong(node -> replicas.appliedIndex(node, id)).sum());
+      lastPositions.put(
+          id, nodes.keySet().stream().mapToLong(node -> replicas.appliedIndex(node, id)).sum());
     }
-    return before.equals(lastPositions) ? null : "quiescence: logs grow without load, from " + before + " to " + lastPositions;
+    return before.equals(lastPositions)
+        ? null
+        : "quiescence: logs grow without load, from " + before + " to " + lastPositions;
   }
 
   /// Returns which node stores records of a table that no longer exists, or null.
@@ -112,10 +125,17 @@ public final class ReplicaChecks {
     Catalog catalog = preconditions.catalog();
     for (int id = TableId.CATALOG.value() + 1; id < catalog.counters().table(); id++) {
       TableId table = new TableId(id);
-      Store.Range records = new Store.Range(StoreKeys.item(table, Bytes.EMPTY), StoreKeys.item(new TableId(id + 1), Bytes.EMPTY), 1, Integer.MAX_VALUE);
+      Store.Range records =
+          new Store.Range(
+              StoreKeys.item(table, Bytes.EMPTY),
+              StoreKeys.item(new TableId(id + 1), Bytes.EMPTY),
+              1,
+              Integer.MAX_VALUE);
       for (Member member : catalog.members()) {
         MemoryStore store = replicas.running(member.id(), PartitionId.CATALOG);
-        if (catalog.table(table) == null && store != null && !store.look(records).entries().isEmpty()) {
+        if (catalog.table(table) == null
+            && store != null
+            && !store.look(records).entries().isEmpty()) {
           return "quiescence: " + member.id() + " retains records of the dropped table " + table;
         }
       }

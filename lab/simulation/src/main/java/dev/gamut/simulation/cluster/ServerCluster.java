@@ -1,10 +1,9 @@
 package dev.gamut.simulation.cluster;
 
-import dev.gamut.model.Catalog;
-import java.util.Comparator;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
+import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.node.Node;
@@ -20,9 +19,9 @@ import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -170,7 +169,10 @@ public final class ServerCluster {
                 () -> -1,
                 checks == null ? null : checks.watch(process.machine())));
     process.listenToPeers(node.peers());
-    process.listen(member.address(), loop, setup.clients(process, NodeChecks.clients(process, node.clients(0))));
+    process.listen(
+        member.address(),
+        loop,
+        setup.clients(process, NodeChecks.clients(process, node.clients(0))));
     loop.post(
         () -> {
           running.put(self, node);

@@ -230,7 +230,8 @@ public final class SimulatedCluster implements RunRecords.Machines {
                 invariants.watch(process.machine(), mayDamage(process.machine()))));
     process.listenToPeers(node.peers());
     for (int i = 0; i < loops.size(); i++) {
-      process.listen(self + ":1", loops.get(i), forwarded.asked(NodeChecks.clients(process, node.clients(i))));
+      process.listen(
+          self + ":1", loops.get(i), forwarded.asked(NodeChecks.clients(process, node.clients(i))));
     }
     Loop first = loops.getFirst();
     first.post(

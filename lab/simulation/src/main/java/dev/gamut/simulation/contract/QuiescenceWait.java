@@ -1,10 +1,10 @@
 package dev.gamut.simulation.contract;
 
 import dev.gamut.base.Invariant;
-import java.util.function.Function;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.simulation.cluster.ReplicaChecks;
 import dev.gamut.simulation.cluster.ServerCluster;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Checks that a cluster without faults and load finishes its work. The guarantees set no time

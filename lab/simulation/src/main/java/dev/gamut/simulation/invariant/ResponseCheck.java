@@ -1,33 +1,31 @@
 package dev.gamut.simulation.invariant;
 
-import dev.gamut.base.Invariant;
-import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Invariant;
 import dev.gamut.base.MalformedException;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.TappedConnections;
 import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Response;
 import dev.gamut.wire.SendTime;
+import dev.gamut.world.Connection;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.BiConsumer;
-import dev.gamut.wire.Request;
-import dev.gamut.wire.Response;
-import dev.gamut.wire.Result;
-import dev.gamut.model.Outcome;
-import dev.gamut.world.Connection;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /// Checks the client connections of one event loop. A client would mask these bugs by retrying:
 ///
 /// - a request receives no response, or more than one;
 /// - a request or response changes if it is decoded and encoded again.
 public final class ResponseCheck implements Connection.Handler {
-  /// How often a request may be found past its deadline. A write that is already in a log waits
-  /// for its commit, so this allows for the recovery that follows a fault.
+  /// How often a request may be found past its deadline. A write that is already in a log waits for
+  /// its commit, so this allows for the recovery that follows a fault.
   private static final int OVERDUE_CHECKS_MAX = 20;
 
   private final SimulatedWorld world;
@@ -76,17 +74,26 @@ public final class ResponseCheck implements Connection.Handler {
       for (Pending each : client.pending.values()) {
         if (world.nowNanos() - each.arrivedNanos > each.request.envelope().remainingNanos()) {
           each.overdueChecks = isHealthy() ? each.overdueChecks + 1 : 0;
-          Invariant.check(each.overdueChecks <= OVERDUE_CHECKS_MAX, "responses: a healthy cluster never responds to %s", each.request);
+          Invariant.check(
+              each.overdueChecks <= OVERDUE_CHECKS_MAX,
+              "responses: a healthy cluster never responds to %s",
+              each.request);
         }
       }
     }
   }
 
   private boolean isHealthy() {
-    List<SimulatedMachine> nodes = world.machines().stream().filter(each -> each.id() != null).toList();
+    List<SimulatedMachine> nodes =
+        world.machines().stream().filter(each -> each.id() != null).toList();
     return !world.isInjectingFaults()
-        && nodes.stream().allMatch(from -> from.isRunning() && !from.isPaused()
-            && nodes.stream().allMatch(to -> from == to || world.network().cutNanos(from, to) == 0));
+        && nodes.stream()
+            .allMatch(
+                from ->
+                    from.isRunning()
+                        && !from.isPaused()
+                        && nodes.stream()
+                            .allMatch(to -> from == to || world.network().cutNanos(from, to) == 0));
   }
 
   private final class Client implements TappedConnections.Tap {
@@ -103,7 +110,10 @@ public final class ResponseCheck implements Connection.Handler {
     @Override
     public void sends(Connection connection, Bytes frame) {
       for (Response response : decode(frame, Response::read, Response::write)) {
-        Invariant.check(pending.remove(response.requestId()) != null, "responses: no request awaits %s", response);
+        Invariant.check(
+            pending.remove(response.requestId()) != null,
+            "responses: no request awaits %s",
+            response);
       }
       connection.send(frame);
     }
@@ -113,7 +123,8 @@ public final class ResponseCheck implements Connection.Handler {
     T read(ByteReader in) throws MalformedException;
   }
 
-  private static <T> List<T> decode(Bytes frame, Decoder<T> decoder, BiConsumer<T, ByteWriter> encoder) {
+  private static <T> List<T> decode(
+      Bytes frame, Decoder<T> decoder, BiConsumer<T, ByteWriter> encoder) {
     List<T> messages = new ArrayList<>();
     ByteReader in = SendTime.messages(frame);
     try {

@@ -1,27 +1,27 @@
 package dev.gamut.simulation.cluster;
 
+import static java.util.Objects.requireNonNull;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.invariant.ReplicaEquality;
 import dev.gamut.simulation.invariant.StoredReplicas;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
+import dev.gamut.simulation.world.SimulatedStore;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.List;
-import static java.util.Objects.requireNonNull;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNull;
-
-import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Reply;
-import dev.gamut.model.Condition;
-import dev.gamut.model.Key;
-import dev.gamut.model.Value;
-import dev.gamut.simulation.world.SimulatedStore;
 import org.junit.jupiter.api.Test;
 
 final class DroppedTableDataTest {
@@ -35,7 +35,8 @@ final class DroppedTableDataTest {
     world.enableInternalChecks();
     cluster.start();
     world.runFor(3 * SECOND);
-    ProgramClient client = new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    ProgramClient client =
+        new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
     for (String name : List.of("dropped", "retained")) {
       TableSpec spec = TableSpec.consensus(name).withReplicas(3).withPartitions(1);
       assertInstanceOf(Reply.Changed.class, client.await(new Call.CreateTable(spec, 10 * SECOND)));
@@ -57,7 +58,8 @@ final class DroppedTableDataTest {
 
     assertNull(requireNonNull(cluster.checks()).leftover());
     ReplicaEquality equality = new ReplicaEquality(new StoredReplicas(cluster.machines()));
-    for (var partition : requireNonNull(cluster.node(new NodeId(1))).catalog().partitions().values()) {
+    for (var partition :
+        requireNonNull(cluster.node(new NodeId(1))).catalog().partitions().values()) {
       assertNull(equality.lag(partition));
       assertNull(equality.difference(partition));
     }
@@ -65,6 +67,11 @@ final class DroppedTableDataTest {
   }
 
   private static Call put(String table) {
-    return new Call.Put(table, Key.of("k"), Value.bytes(Bytes.utf8("v")), new Condition.Always(), new WriteTerms(true, 0, 10 * SECOND));
+    return new Call.Put(
+        table,
+        Key.of("k"),
+        Value.bytes(Bytes.utf8("v")),
+        new Condition.Always(),
+        new WriteTerms(true, 0, 10 * SECOND));
   }
 }
