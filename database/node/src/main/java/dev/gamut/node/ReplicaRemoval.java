@@ -54,7 +54,7 @@ final class ReplicaRemoval {
         end(partition, partition);
       }
     }
-    if (isNewest && !sweptForeign && describesAll(catalog, wanted)) {
+    if (sweptOrdered && !sweptForeign && describesAll(catalog, wanted)) {
       sweptForeign = true;
       ForeignDataRemoval.start(shards, catalog);
     }

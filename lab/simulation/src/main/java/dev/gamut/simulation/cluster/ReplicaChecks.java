@@ -83,7 +83,8 @@ public final class ReplicaChecks {
     List<@Nullable String> found = new ArrayList<>();
     boolean mayRetainGarbage = ConvergenceWait.mayRetainGarbage(table);
     if (table.spec().strategy().hasQuorums()) {
-      Convergence convergence = new Convergence(replicas, false);
+      // A rebuild can discard writes that were never acknowledged.
+      Convergence convergence = new Convergence(replicas, true);
       found.add(mayRetainGarbage ? convergence.disagreement(table) : convergence.difference(table));
     } else {
       for (PartitionDescriptor partition : table.partitions()) {

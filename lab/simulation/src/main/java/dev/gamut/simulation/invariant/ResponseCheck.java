@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiConsumer;
 
 /// Checks the client connections of one event loop. A client would mask these bugs by retrying:
@@ -50,6 +51,7 @@ public final class ResponseCheck implements Connection.Handler {
 
   @Override
   public void opened(Connection connection) {
+    clients.put(connection, new Client());
     client(connection).handler.opened(connection);
   }
 
@@ -65,7 +67,8 @@ public final class ResponseCheck implements Connection.Handler {
   }
 
   private Client client(Connection connection) {
-    return clients.computeIfAbsent(connection, _ -> new Client());
+    // A node ignores frames that arrive after the end of their connection.
+    return Objects.requireNonNullElseGet(clients.get(connection), Client::new);
   }
 
   /// Checks for lost responses. Called once per second.
