@@ -68,7 +68,7 @@ final class SimulatedTarget implements Target {
   SimulatedTarget(SimulatedWorld world, Topology topology, FaultMode mode, Maintenance.Kind work) {
     this.world = world;
     this.topology = topology;
-    cluster = new ServerCluster(world, topology.nodes(), new NodeSetup());
+    cluster = new ServerCluster(world, topology.nodes(), new NodeSetup(mode));
     SimulatedMachine generator = world.addClient("generator", 1);
     generator.start(_ -> {});
     tasks = Objects.requireNonNull(generator.process());
@@ -163,6 +163,7 @@ final class SimulatedTarget implements Target {
     Result flagged = change(new CatalogChange.SetFlag(Flag.on(Request.FLAG)));
     Invariant.check(flagged.isOk(), "cannot set the flag: %s", flagged);
     Report report = Contract.run(plan, this);
+    new QuiescenceWait(this, cluster).afterDrop();
     return switch (topology.clients()) {
       case NEAR_ONE_NODE -> report;
       case NEAR_ALL_NODES -> report.covering(Situation.NEARBY_CLIENTS);
@@ -299,6 +300,13 @@ final class SimulatedTarget implements Target {
   }
 
   @Override
+  public void progress(String phase) {
+    if (phase.equals("dropping tables")) {
+      new QuiescenceWait(this, cluster).beforeDrop();
+    }
+  }
+
+  @Override
   public void startFaults() {
     start(
         () -> {
@@ -337,6 +345,19 @@ final class SimulatedTarget implements Target {
 
   /// Runs the workers for migrations and global indexes on every node, as a server does.
   private final class NodeSetup implements ServerCluster.Setup {
+    private final FaultMode mode;
+
+    NodeSetup(FaultMode mode) {
+      this.mode = mode;
+    }
+
+    @Override
+    public boolean losesDisks() {
+      return mode == FaultMode.DISK_LOSS
+          || mode == FaultMode.OUTDATED_DISK
+          || mode == FaultMode.DISKS_IN_TURN;
+    }
+
     @Override
     public NodeSettings settings(NodeSettings usual) {
       boolean hasFirstDisk =
