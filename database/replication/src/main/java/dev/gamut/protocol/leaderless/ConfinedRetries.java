@@ -54,8 +54,8 @@ final class ConfinedRetries {
   /// Returns the confinement that still holds. A lookup from outside shows that a later attempt has
   /// overtaken this one, whose delay over HTTP is otherwise invisible.
   Confinement of(LookUpRetry retry) {
-    Set<NodeId> nodes = lookups.getOrDefault(retry.name(), Set.of());
-    return retry.confinement().coordinators().containsAll(nodes)
+    Set<NodeId> nodes = lookups.get(retry.name());
+    return nodes == null || retry.confinement().coordinators().containsAll(nodes)
         ? retry.confinement()
         : Confinement.NONE;
   }
