@@ -6,7 +6,7 @@ build_mutation() { # DIRECTORY
   if is_newest "$1/stamp"; then return; fi
   find_maven
   say "building (log: target/gamut/build.log)"
-  rm -rf "$1"
+  rm -rf "$1" "$out/mutation/references"
   mkdir -p "$1"
   : >"$1/started"
   maven -Pfast,'!format' -pl :gamut-mutation -am package -DskipTests \

@@ -1,6 +1,9 @@
 package dev.gamut.mutation;
 
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.constantpool.ConstantPoolBuilder;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -103,7 +106,12 @@ final class MutantGenerator {
     return !remaining.isEmpty();
   }
 
+  /// Returns the mutated class with the original constant pool. If the pool is reordered, HotSpot
+  /// corrupts the annotated components of a record, and then cannot redefine it again.
   static byte[] classFile(Mutant mutant) {
-    return MUTATER.getMutation(mutant.details().getId()).getBytes();
+    ClassFile files = ClassFile.of();
+    ClassModel original = files.parse(SourceFile.classFile(mutant.className()));
+    ClassModel mutated = files.parse(MUTATER.getMutation(mutant.details().getId()).getBytes());
+    return files.build(original.thisClass(), ConstantPoolBuilder.of(original), mutated::forEach);
   }
 }

@@ -208,7 +208,7 @@ public final class MutateCommand implements Callable<Integer> {
         if (done % MutantTester.PROGRESS_SEEDS == 0) {
           progress(Text.format("measuring coverage: %,d of %,d seeds", done, seeds));
         }
-        ReferenceRun run = ReferenceRun.of(firstSeed + done, worker);
+        ReferenceRun run = ReferenceRun.of(firstSeed + done, worker, work.resolve("references"));
         runs.add(run);
         if (!run.result().passed()) {
           progress(

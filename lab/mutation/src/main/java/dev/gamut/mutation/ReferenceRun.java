@@ -1,7 +1,10 @@
 package dev.gamut.mutation;
 
-import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.jacoco.core.analysis.Analyzer;
 import org.jacoco.core.analysis.CoverageBuilder;
@@ -14,16 +17,37 @@ import org.pitest.mutationtest.engine.Location;
 record ReferenceRun(long seed, SeedResult result, Duration cpuTime, ExecutionDataStore coverage) {
   private static final Duration CPU_LIMIT = Duration.ofMinutes(10);
 
-  static ReferenceRun of(long seed, WorkerProcess worker) throws IOException, InterruptedException {
+  /// Runs a seed, unless its run is saved in the directory, which must belong to this build.
+  static ReferenceRun of(long seed, WorkerProcess worker, Path directory)
+      throws IOException, InterruptedException {
+    Path file = directory.resolve(Long.toString(seed));
+    if (!Files.exists(file)) {
+      Path partial = Files.createDirectories(directory).resolve("partial");
+      run(seed, worker, partial);
+      Files.move(partial, file);
+    }
+    try (var in = new DataInputStream(Files.newInputStream(file))) {
+      SeedResult result = new SeedResult(in.readLong(), in.readUTF());
+      Duration cpuTime = Duration.ofMillis(in.readLong());
+      ExecFileLoader loader = new ExecFileLoader();
+      loader.load(in);
+      return new ReferenceRun(seed, result, cpuTime, loader.getExecutionDataStore());
+    }
+  }
+
+  private static void run(long seed, WorkerProcess worker, Path file)
+      throws IOException, InterruptedException {
     Duration start = worker.cpuTime();
     SeedResult result = worker.run(seed, CPU_LIMIT);
     if (!worker.isAlive()) {
       throw new IOException("seed " + seed + " failed without a mutant: " + result.failure());
     }
-    ExecFileLoader loader = new ExecFileLoader();
-    loader.load(new ByteArrayInputStream(worker.coverage()));
-    return new ReferenceRun(
-        seed, result, worker.cpuTime().minus(start), loader.getExecutionDataStore());
+    try (var out = new DataOutputStream(Files.newOutputStream(file))) {
+      out.writeLong(result.traceHash());
+      out.writeUTF(result.failure());
+      out.writeLong(worker.cpuTime().minus(start).toMillis());
+      out.write(worker.coverage());
+    }
   }
 
   /// Returns whether this run may have executed the mutated line. If not, it is the same run with

@@ -44,7 +44,7 @@ final class MutationTest {
     List<ReferenceRun> runs = new ArrayList<>();
     try (WorkerProcess worker = WorkerProcess.forCoverage(ToySimulator.class, directory)) {
       for (long seed = 0; seed < 4; seed++) {
-        runs.add(ReferenceRun.of(seed, worker));
+        runs.add(ReferenceRun.of(seed, worker, directory));
       }
     }
     LineCoverage coverage = new LineCoverage(List.of(TOY), runs);
@@ -73,6 +73,26 @@ final class MutationTest {
       assertEquals(
           Verdict.POSSIBLY_EQUIVALENT,
           tester.test(mutant("seed < 0", "boundary"), _ -> {}).verdict());
+    }
+  }
+
+  @Test
+  void aSavedReferenceRunNeedsNoWorker() throws Exception {
+    WorkerProcess worker = WorkerProcess.forCoverage(ToySimulator.class, directory);
+    ReferenceRun first;
+    try (worker) {
+      first = ReferenceRun.of(2, worker, directory);
+    }
+    assertEquals(first.result(), ReferenceRun.of(2, worker, directory).result());
+  }
+
+  @Test
+  void aRecordWithAnAnnotatedComponentCanBeMutatedAndRestored() throws Exception {
+    Mutant mutant = mutant("count + 8", "addition");
+    try (WorkerProcess worker = WorkerProcess.forMutants(ToySimulator.class, directory)) {
+      worker.define(mutant.className(), MutantGenerator.classFile(mutant));
+      worker.define(mutant.className(), SourceFile.classFile(mutant.className()));
+      assertTrue(worker.run(1, Duration.ofMinutes(1)).passed());
     }
   }
 

@@ -2,9 +2,16 @@ package dev.gamut.mutation;
 
 import java.io.IOException;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /// A program with one mutant of each kind, and a check of its results.
 final class ToySimulator {
+  record Annotated(@Nullable String name, long count) {
+    long next() {
+      return count + 8;
+    }
+  }
+
   private ToySimulator() {}
 
   public static void main(String[] arguments) throws IOException {
