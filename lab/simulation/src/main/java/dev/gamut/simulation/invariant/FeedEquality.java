@@ -26,10 +26,16 @@ import org.jspecify.annotations.Nullable;
 /// The change feed of every replica leads to its items, at any time: each change of a key begins
 /// with what the one before left, and the last one left what is there.
 public record FeedEquality(StoredReplicas replicas) {
+  // The positions of fields in the record of CopyMarks.
+  private static final int LOCKED_FOR = 0;
+  private static final int OPENED_AT = 3;
+
   /// What is wrong now; null for nothing.
   @Nullable
   public String difference(Table table) {
-    if (table.spec().changesMillis() == 0 || TableCopy.isReplaced(table.spec())) {
+    if (table.spec().changesMillis() == 0
+        || TableCopy.isReplaced(table.spec())
+        || TableCopy.isCopy(table.spec())) {
       return null;
     }
     return StoredReplicas.first(
@@ -52,15 +58,21 @@ public record FeedEquality(StoredReplicas replicas) {
   /// Whether the replica has deleted its items after a cutover. After a restart, the catalog of
   /// every running node can be older than that cutover.
   static boolean hasDroppedItems(MemoryStore store, PartitionDescriptor partition) {
+    return copyMark(store, partition, LOCKED_FOR) == Long.MAX_VALUE;
+  }
+
+  private static long copyMark(MemoryStore store, PartitionDescriptor partition, int field) {
     Bytes marks = StoredReplicas.get(store, StoreKeys.state(partition, "copy"));
     if (marks == null) {
-      return false;
+      return 0;
     }
     try {
-      // The format is followed by the locked attempt, see CopyMarks.
       ByteReader in = new ByteReader(marks);
       in.u8();
-      return in.varint() == Long.MAX_VALUE;
+      for (int i = 0; i < field; i++) {
+        in.varint();
+      }
+      return in.varint();
     } catch (MalformedException e) {
       throw new IllegalStateException("the marks of a conversion cannot be read", e);
     }
@@ -71,7 +83,12 @@ public record FeedEquality(StoredReplicas replicas) {
     boolean isOrdered = table.spec().strategy().ordersWrites();
     Map<Bytes, @Nullable Item> last = new HashMap<>();
     Store.Range all = ChangeFeed.all(partition);
+    long openedAt = copyMark(store, partition, OPENED_AT);
     for (Store.Entry entry : StoredReplicas.entries(store, all.from(), all.to())) {
+      if (StoreKeys.changeIndex(entry.key()) <= openedAt) {
+        // Consumers start after the announcements of aborted cutovers.
+        continue;
+      }
       for (ItemChange change : decode(entry.value()).changes()) {
         Bytes key = change.encodedKey();
         if (change.before() == null && change.after() == null) {
