@@ -156,10 +156,6 @@ public enum Defect {
   COUNT_FAR_REPLICAS,
   /// Multi-leader: a tombstone goes although other sites have not seen it.
   COLLECT_WITHOUT_FAR_SITES,
-  /// Multi-leader: a write that is sent again is carried out though another site may have it.
-  RETRY_WITHOUT_ASKING_SITES,
-  /// Leaderless: a replica that has lost what it had counts while it is being rebuilt.
-  COUNT_BEFORE_REBUILT,
   /// Leaderless: a replica that is rebuilt begins again with the origin of the one that was lost.
   REBUILD_WITH_OLD_ORIGIN,
   /// A follower answers a session though it lacks what that has seen.

@@ -1,6 +1,5 @@
 package dev.gamut.protocol.leaderless;
 
-import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.protocol.leaderless.antientropy.AntiEntropy;
 import dev.gamut.protocol.leaderless.message.LeaderlessEvent;
@@ -93,9 +92,7 @@ record LookupMisses(
     ReplicaSet nodes = state.start().replicaSet();
     int needed = nodes.count() - Math.min(retry.copies(), nodes.count() / 2 + 1) + 1;
     return nodes.isQuorum(neverCame, needed, nodes.canHandOff())
-        && (confined.of(retry).isOfSite()
-            || nodes.isQuorumElsewhere(neverCame, needed)
-            || Defect.RETRY_WITHOUT_ASKING_SITES.isPlanted());
+        && (confined.of(retry).isOfSite() || nodes.isQuorumElsewhere(neverCame, needed));
   }
 
   private List<NodeId> others(List<NodeId> neverCame) {

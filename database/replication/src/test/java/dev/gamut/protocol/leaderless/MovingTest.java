@@ -113,12 +113,6 @@ public final class MovingTest {
     assertTrue(replicaSet.isQuorum(List.of(A, D), 2, false));
   }
 
-  @Test
-  void toCountItIsFound() {
-    assertDetected(
-        Defect.COUNT_BEFORE_REBUILT, "A is being rebuilt", MovingTest::countsNobodyWhoIsRebuilt);
-  }
-
   private static void tells(Leaderless core, NodeId from, Frontier seen) {
     receives(core, from, new LeaderlessMessage.FrontierUpdate(seen, HybridTime.ZERO));
   }

@@ -83,30 +83,23 @@ final class RareSequencesTest {
   }
 
   @Test
-  void aRetryThatIgnoresOtherSitesIsDetected() {
-    assertDetected(
-        Defect.RETRY_WITHOUT_ASKING_SITES,
-        ONCE,
-        () -> {
-          var cluster =
-              new ConvertingCluster(RunParameters.toMeasureSites(2, Quorums.majorities(2)));
-          cluster.create(TableSpec.multiLeader("t").withReplicas(2).withPartitions(1));
-          ProgramClient first = clientIn(cluster, "s0");
-          ProgramClient second = clientIn(cluster, "s1");
-          OperationId id = newId(cluster);
-          cluster.world.runFor(5 * SECOND);
-          List<SimulatedMachine> nodes = cluster.cluster.machines();
-          var cut = cluster.world.network().partition(nodes.subList(0, 2), nodes.subList(2, 4));
-          long sentNanos = cluster.world.nowNanos();
-          write(first, new Call.Named(DELETE, id, AttemptAge.first(0)));
-          write(second, PUT);
-          second.await(
-              new Call.Named(
-                  DELETE, id, AttemptAge.repeated(cluster.world.nowNanos() - sentNanos)));
-          cluster.world.network().mend(cut);
-          cluster.world.runFor(15 * SECOND);
-          assertEquals("v", cluster.read("t", "k"), ONCE);
-        });
+  void aRetryInAnotherSiteLeavesALaterWrite() {
+    var cluster = new ConvertingCluster(RunParameters.toMeasureSites(2, Quorums.majorities(2)));
+    cluster.create(TableSpec.multiLeader("t").withReplicas(2).withPartitions(1));
+    ProgramClient first = clientIn(cluster, "s0");
+    ProgramClient second = clientIn(cluster, "s1");
+    OperationId id = newId(cluster);
+    cluster.world.runFor(5 * SECOND);
+    List<SimulatedMachine> nodes = cluster.cluster.machines();
+    var cut = cluster.world.network().partition(nodes.subList(0, 2), nodes.subList(2, 4));
+    long sentNanos = cluster.world.nowNanos();
+    write(first, new Call.Named(DELETE, id, AttemptAge.first(0)));
+    write(second, PUT);
+    second.await(
+        new Call.Named(DELETE, id, AttemptAge.repeated(cluster.world.nowNanos() - sentNanos)));
+    cluster.world.network().mend(cut);
+    cluster.world.runFor(15 * SECOND);
+    assertEquals("v", cluster.read("t", "k"), ONCE);
   }
 
   @Test

@@ -249,7 +249,7 @@ public final class ReplicaSet {
 
   /// Whether a node has not lost what was counted on it.
   private boolean isWhole(NodeId node) {
-    return !members.rebuilding().contains(node) || Defect.COUNT_BEFORE_REBUILT.isPlanted();
+    return !members.rebuilding().contains(node);
   }
 
   /// The handoff nodes but this one.
