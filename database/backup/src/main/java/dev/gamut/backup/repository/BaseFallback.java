@@ -28,10 +28,26 @@ public final class BaseFallback {
     void take(ExportedItem item, Bytes line) throws IOException;
   }
 
+  /// Work that reads a backup or restore point.
+  public interface Work<T> {
+    T run(Selection selection) throws IOException, InterruptedException;
+  }
+
   /// @param progress is told of each fallback
   public BaseFallback(Backups backups, Consumer<String> progress) {
     this.backups = backups;
     this.progress = progress;
+  }
+
+  /// Runs some work, and repeats it from an older base whenever it fails because of a chunk.
+  public <T> T run(Selection first, Work<T> work) throws IOException, InterruptedException {
+    for (Selection selection = first; ; ) {
+      try {
+        return work.run(selection);
+      } catch (BackupException failure) {
+        selection = after(failure, selection);
+      }
+    }
   }
 
   /// Reads each item of a selected table once, in key order.

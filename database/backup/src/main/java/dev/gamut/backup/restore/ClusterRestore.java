@@ -164,7 +164,7 @@ public final class ClusterRestore {
 
   /// Gives tables that are restored by name ids that the backed-up cluster has not used, so that
   /// its change feed positions are recognized as outdated.
-  public void avoidTableIds(Catalog catalog) throws InterruptedException {
+  void avoidTableIds(Catalog catalog) throws InterruptedException {
     int unused = manifest.numbers().table() + TABLES_SINCE_MAX;
     if (catalog.counters().table() >= unused
         || Lineage.of(catalog).continues(manifest.lineage())

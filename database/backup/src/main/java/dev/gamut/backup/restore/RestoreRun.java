@@ -1,5 +1,6 @@
 package dev.gamut.backup.restore;
 
+import java.util.stream.Stream;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ProgressListener;
 import dev.gamut.backup.read.InheritedFences;
@@ -110,6 +111,14 @@ public final class RestoreRun {
     return saved != null
         && backupOf(table).equals(backup)
         && savedNameOf(table).equals(saved.name());
+  }
+
+  /// Returns the tables that have the names of the targets, and are not from this restore.
+  public List<Table> existingTables(Catalog catalog) {
+    return targets.keySet().stream()
+        .flatMap(name -> Stream.ofNullable(catalog.table(name)))
+        .filter(table -> !hasPublished(table))
+        .toList();
   }
 
   /// Returns whether this restore would load the same data under the same name as an earlier one.
@@ -393,7 +402,7 @@ public final class RestoreRun {
   }
 
   /// Makes a prepared table reject older fencing tokens.
-  public void fence(String name, FencingTokens tokens) throws IOException, InterruptedException {
+  void fence(String name, FencingTokens tokens) throws IOException, InterruptedException {
     whileStaged(
         name,
         table -> {

@@ -156,9 +156,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
             injectFaults();
             finish();
           } catch (IOException | RuntimeException | Error e) {
-            StringWriter text = new StringWriter();
-            e.printStackTrace(new PrintWriter(text));
-            failure = text.toString();
+            failure = RunReport.describe(e);
           }
           String description =
               Text.format("%d nodes, %s, %d restores", nodes, checks, operator.restores());

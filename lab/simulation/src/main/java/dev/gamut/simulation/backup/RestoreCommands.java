@@ -1,5 +1,6 @@
 package dev.gamut.simulation.backup;
 
+import dev.gamut.backup.restore.NamedRestore;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
@@ -27,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The steps of `gamut restore` and `gamut restore --undo`. Like them, each invocation starts from
+/// Runs a restore, and checks what it reports. As with `gamut restore`, each invocation starts from
 /// the state in the cluster.
 final class RestoreCommands {
   private final SimulatedRepository repository;
@@ -35,7 +36,7 @@ final class RestoreCommands {
   private final Map<String, String> savedNames;
   private final boolean replaces;
   private Runnable repair = () -> {};
-  private boolean isPublished;
+  private boolean isFinishing;
 
   /// @param repository a copy that nothing prunes
   /// @param savedNames the names in the backup, by the names of the restored tables
@@ -72,29 +73,36 @@ final class RestoreCommands {
     Selection selected =
         new BackupSelector(backups, backup.id(), BackupSelector.Incomplete.REJECT)
             .forTables(savedNames.values(), Lineage.of(command.catalog()));
-    try {
-      restoreFrom(selected, command, beforeSwap);
-    } catch (BackupException failure) {
-      if (failure.file() != null) {
-        repair.run();
-      }
-      restoreFrom(
-          new BaseFallback(backups, command::progress).after(failure, selected),
-          command,
-          beforeSwap);
-    }
-  }
-
-  private void restoreFrom(Selection selected, SimulatedCommand command, Runnable beforeSwap)
-      throws IOException, InterruptedException {
     RestoreCalls calls = new RestoreCalls(command);
-    if (isPublished) {
+    if (isFinishing) {
       // The last step may still take effect, after which the command would reject a repeat.
       calls.take(
           new RestoreStep.End(
               TableRestore.unfinished(calls.catalog()).stream().map(Table::id).toList()));
       return;
     }
+    RestoreRun run;
+    try {
+      run = new BaseFallback(backups, command::progress).run(selected, each -> publish(each, command, beforeSwap));
+    } catch (BackupException failure) {
+      if (failure.file() != null) {
+        repair.run();
+      }
+      throw failure;
+    }
+    if (command.random().chance(0.2)) {
+      throw new IOException("the command is interrupted after the publication");
+    }
+    isFinishing = true;
+    run.finish();
+    Invariant.check(
+        TableRestore.unfinished(calls.catalog()).stream().noneMatch(run::hasPublished),
+        "a restore finishes its tables");
+  }
+
+  private RestoreRun publish(Selection selected, SimulatedCommand command, Runnable beforeSwap)
+      throws IOException, InterruptedException {
+    RestoreCalls calls = new RestoreCalls(command);
     Map<String, TableBackup> targets = targets(selected);
     RestoreRun run =
         new RestoreRun(
@@ -102,31 +110,33 @@ final class RestoreCommands {
     Invariant.check(
         RestoredFences.makeComparable(calls, selected, targets.values()),
         "a cluster can restore its own fencing tokens");
-    run.prepare();
-    run.restoreFences();
-    beforeSwap.run();
-    Catalog catalog = calls.catalog();
-    for (String name : targets.keySet()) {
-      Table previous = catalog.table(name);
-      if (replaces && previous != null && !run.hasPublished(previous)) {
-        run.fence(name, Snapshots.fences(command, name));
-      }
-    }
-    run.publish(replaces);
-    isPublished = true;
-    run.finish();
+    Map<String, String> expected = new TreeMap<>();
+    Map<String, String> kept =
+        new NamedRestore(calls, run, replaces, false)
+            .publish(
+                selected,
+                targets,
+                catalog -> {
+                  beforeSwap.run();
+                  targets.keySet().stream()
+                      .filter(name -> replaces && TableRestore.stagedFor(catalog, name) != null)
+                      .forEach(name -> expected.put(name, name + TableOperator.KEPT));
+                });
+    Invariant.check(kept.equals(expected), "a restore reports the replaced tables: %s", kept);
+    Invariant.check(
+        run.notes().stream().noneMatch(note -> note.contains("0.5.0")),
+        "an upgraded cluster can undo a replacement");
+    checkRepeats(run, calls.catalog());
+    return run;
   }
 
-  void undo(SimulatedCommand command, long number) throws InterruptedException {
-    RestoreCalls calls = new RestoreCalls(command);
-    Catalog catalog = calls.catalog();
-    List<TableSwap> pending =
-        TableSwap.numbered(catalog, number).stream()
-            .filter(swap -> !swap.isUndone(catalog))
-            .toList();
-    for (TableSwap swap : pending) {
-      RestoredFences.transfer(calls, swap.name(), requireNonNull(catalog.table(swap.kept())));
+  private void checkRepeats(RestoreRun run, Catalog catalog) {
+    List<TableSwap> swaps = TableSwap.all(catalog).toList();
+    for (TableSwap swap : swaps) {
+      boolean isOwn = replaces && swap.number() == swaps.getLast().number();
+      boolean mayRepeat = savedNames.containsKey(swap.name()) && swap.source().startsWith(backup.id());
+      Invariant.check(
+          run.repeats(swap) ? mayRepeat : !isOwn, "a repeated replacement is recognized: %s", swap);
     }
-    calls.take(new RestoreStep.Undo(number, List.copyOf(savedNames.keySet())));
   }
 }

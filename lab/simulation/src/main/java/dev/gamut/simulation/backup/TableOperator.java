@@ -1,5 +1,7 @@
 package dev.gamut.simulation.backup;
 
+import dev.gamut.backup.restore.RestoreCalls;
+import dev.gamut.backup.restore.SwapUndo;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
@@ -29,7 +31,7 @@ import java.util.function.Supplier;
 
 /// Creates, renames, migrates and restores tables, and records their names in the history.
 final class TableOperator {
-  private static final String KEPT = "-before-restore";
+  static final String KEPT = "-before-restore";
   private static final String UNDONE = "-before-undo";
 
   private final SimulatedWorld world;
@@ -198,7 +200,7 @@ final class TableOperator {
     List<String> restored = List.copyOf(savedNames.keySet());
     restored.forEach(name -> history.lastBinding(name).table.restoredMillis = world.wallMillis());
     if (replaces) {
-      keepOrUndo(restore, restored);
+      keepOrUndo(restored);
     } else {
       restored.forEach(this::checkAndDrop);
     }
@@ -221,7 +223,7 @@ final class TableOperator {
     return history.fencingToken(name, new Period(world.wallMillis(), world.wallMillis()));
   }
 
-  private void keepOrUndo(RestoreCommands restore, List<String> restored) {
+  private void keepOrUndo(List<String> restored) {
     world.runFor(random.between(1_000_000, 1_000_000_000));
     restored.forEach(this::check);
     if (random.chance(0.5)) {
@@ -236,7 +238,7 @@ final class TableOperator {
     }
     long number = TableSwap.all(latest.get()).toList().getLast().number();
     change.start();
-    commands.run("undo " + restored, command -> restore.undo(command, number));
+    commands.run("undo " + restored, command -> new SwapUndo(new RestoreCalls(command), command.catalog(), number).run(false));
     change.finish();
     for (int i = 0; i < restored.size(); i++) {
       history

@@ -1,5 +1,7 @@
 package dev.gamut.simulation.cluster;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import dev.gamut.simulation.event.FaultReport;
 import dev.gamut.simulation.pairs.Pairs;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -60,6 +62,13 @@ public record RunReport(
         failure == null ? List.of() : world.recentTrace(),
         null,
         Map.of());
+  }
+
+  /// Returns the text by which a report describes a failed check or an exception.
+  public static String describe(Throwable thrown) {
+    StringWriter text = new StringWriter();
+    thrown.printStackTrace(new PrintWriter(text));
+    return text.toString();
   }
 
   RunReport withPoints(Map<String, String> fired) {

@@ -1,5 +1,6 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.restore.NamedRestore;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.read.Snapshots;
 import dev.gamut.backup.repository.BackupSelector;
@@ -190,18 +191,11 @@ public final class RestoreCommand extends DataCommand {
       if (backup.isPoint()) {
         output.progress("using " + at.describe(backup));
       }
-      BaseFallback fallback = new BaseFallback(backups, output::progress);
-      while (true) {
-        try {
-          ExitCode exit = restore(calls, backup, pieces);
-          if (!isDryRun) {
-            ScheduleCommand.warnOfGap(client, output, "a restored table");
-          }
-          return exit;
-        } catch (BackupException failure) {
-          backup = fallback.after(failure, backup);
-        }
+      ExitCode exit = new BaseFallback(backups, output::progress).run(backup, selected -> restore(calls, selected, pieces));
+      if (!isDryRun) {
+        ScheduleCommand.warnOfGap(client, output, "a restored table");
       }
+      return exit;
     } finally {
       output.endProgress();
     }
@@ -268,7 +262,7 @@ public final class RestoreCommand extends DataCommand {
     Map<String, TableBackup> targets = targets(backup.manifest());
     RestoreRun run = new RestoreRun(calls, pieces, backup.id(), targets, output);
     ClusterRestore cluster = new ClusterRestore(calls, run, backup.id(), backup.manifest());
-    RestoreConflicts conflicts = new RestoreConflicts(run, backup, targets.keySet(), at);
+    RestoreConflicts conflicts = new RestoreConflicts(run, backup, at);
     if (isOfCluster) {
       cluster.requireEmpty(catalog);
     } else {
@@ -306,16 +300,8 @@ public final class RestoreCommand extends DataCommand {
               "a restore does not include the backup schedule: check `gamut backup schedule show`");
         }
       } else {
-        cluster.avoidTableIds(calls.catalog());
-        run.prepare();
-        if (replaces && !again) {
-          // A concurrent run may have finished between the first check and the staging.
-          new RestoreConflicts(run, backup, targets.keySet(), at).requireNoRepeat(calls.catalog());
-        }
-        for (Map.Entry<String, TableBackup> target : fenced.entrySet()) {
-          run.fence(target.getKey(), RestoredFences.of(target.getValue()));
-        }
-        kept = publish(calls, run, targets);
+        kept = new NamedRestore(calls, run, replaces, skipsFences).publish(backup, fenced, catalog -> reviewReplacement(run, backup, catalog));
+        run.finish();
       }
     } catch (BackupException failure) {
       if (failure.file() != null) {
@@ -422,54 +408,24 @@ public final class RestoreCommand extends DataCommand {
     return restorable;
   }
 
-  /// Returns the new names of the replaced tables, by their previous names.
-  private Map<String, String> publish(
-      RestoreCalls calls, RestoreRun run, Map<String, TableBackup> targets)
-      throws IOException, InterruptedException {
-    Map<String, TableId> previous = new LinkedHashMap<>();
-    Catalog before = calls.catalog();
-    for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
-      String name = target.getKey();
-      Table table = before.table(name);
-      if (replaces && table != null && !run.hasPublished(table)) {
-        previous.put(name, table.id());
-        run.fence(name, currentFences(calls, run, name));
-        // Without a staged table, the publication below fails.
-        Table staged = TableRestore.stagedFor(before, name);
-        if (staged != null) {
-          RevertedSettings.describe(
-                  before.withGlobalIndexes(table), staged.spec(), target.getValue().indexes())
-              .forEach(run::note);
-        }
-      }
+  /// Rejects a repeated replacement, and reports the settings that the replacement reverts.
+  private void reviewReplacement(RestoreRun run, Selection backup, Catalog catalog) {
+    if (!replaces) {
+      return;
     }
-    run.publish(replaces);
-    Catalog after = calls.catalog();
-    run.finish();
-    Map<String, String> kept = new LinkedHashMap<>();
-    previous.forEach(
-        (name, tableId) -> {
-          Table table = after.table(tableId);
-          if (table != null && !table.name().equals(name)) {
-            kept.put(name, table.name());
-          }
-        });
-    return kept;
-  }
-
-  private FencingTokens currentFences(RestoreCalls calls, RestoreRun run, String name)
-      throws InterruptedException {
-    try {
-      FencingTokens current = Snapshots.fences(calls.client(), name);
-      return skipsFences ? RestoredFences.withoutForeign(current) : current;
-    } catch (BackupException failure) {
-      if (!skipsFences) {
-        throw BackupException.unavailable(
-            failure.text(),
-            "Start the nodes that are down. If a partition is lost, add --skip-fences.");
+    if (!again) {
+      // A concurrent run may have finished between the first check and the staging.
+      new RestoreConflicts(run, backup, at).requireNoRepeat(catalog);
+    }
+    Map<String, TableBackup> targets = targets(backup.manifest());
+    for (Table table : run.existingTables(catalog)) {
+      // Without a staged table, the publication fails.
+      Table staged = TableRestore.stagedFor(catalog, table.name());
+      if (staged != null) {
+        TableBackup saved = Objects.requireNonNull(targets.get(table.name()));
+        RevertedSettings.describe(catalog.withGlobalIndexes(table), staged.spec(), saved.indexes())
+            .forEach(run::note);
       }
-      run.note("table " + name + " keeps only the fencing tokens of the backup: " + failure.text());
-      return FencingTokens.NONE;
     }
   }
 }

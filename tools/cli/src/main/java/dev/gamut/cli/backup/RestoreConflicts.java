@@ -15,9 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /// Checks whether a restore of named tables may publish them.
-///
-/// @param names those that the restored tables will have
-record RestoreConflicts(RestoreRun run, Selection backup, Set<String> names, TimeOption at) {
+record RestoreConflicts(RestoreRun run, Selection backup, TimeOption at) {
   /// Fails if a name is taken, and its table cannot or must not be replaced.
   void requireAvailable(Catalog catalog, boolean replaces) {
     if (TableRestore.isRestoringCluster(catalog)) {
@@ -25,7 +23,7 @@ record RestoreConflicts(RestoreRun run, Selection backup, Set<String> names, Tim
           "a restore of the whole cluster is unfinished",
           "Run it again to complete it, or remove it: gamut restore --abandon");
     }
-    for (Table table : existing(catalog)) {
+    for (Table table : run.existingTables(catalog)) {
       if (!replaces) {
         throw CommandException.refused(
             "table " + table.name() + " already exists",
@@ -39,7 +37,7 @@ record RestoreConflicts(RestoreRun run, Selection backup, Set<String> names, Tim
 
   /// Fails if a table would be rolled back to the same point for a second time.
   void requireNoRepeat(Catalog catalog) {
-    List<String> replaced = existing(catalog).stream().map(Table::name).toList();
+    List<String> replaced = run.existingTables(catalog).stream().map(Table::name).toList();
     for (TableSwap swap : TableSwap.all(catalog).toList().reversed()) {
       // The same command with a relative time selects a later point in each run.
       boolean mayRepeat = at.isRelative() && backup.manifest().cut() < swap.millis();
@@ -55,12 +53,5 @@ record RestoreConflicts(RestoreRun run, Selection backup, Set<String> names, Tim
                 + " --again.");
       }
     }
-  }
-
-  private List<Table> existing(Catalog catalog) {
-    return names.stream()
-        .flatMap(name -> Stream.ofNullable(catalog.table(name)))
-        .filter(table -> !run.hasPublished(table))
-        .toList();
   }
 }

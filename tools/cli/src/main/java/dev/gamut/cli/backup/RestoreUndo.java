@@ -1,5 +1,6 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.backup.restore.SwapUndo;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoredFences;
@@ -75,7 +76,8 @@ final class RestoreUndo {
     List<String> names = all.stream().map(TableSwap::name).toList();
     String time = Instant.ofEpochMilli(named.getFirst().millis()).toString();
     String what = "the replacement of " + String.join(", ", names) + " at " + time;
-    List<TableSwap> pending = pending(all);
+    SwapUndo undo = new SwapUndo(calls, catalog, named.getFirst().number());
+List<TableSwap> pending = undo.pending();
     Map<String, Object> fields =
         JsonFields.of(
             "tables",
@@ -95,13 +97,7 @@ final class RestoreUndo {
     fields.put("replacedEarlier", earlier);
     String notes = describeAbsent(absent) + describeEarlier(earlier);
     if (!isDryRun) {
-      if (!skipsFences) {
-        for (TableSwap swap : pending) {
-          transferFences(swap);
-        }
-      }
-      // A repeat verifies that no unreachable site still serves the restored tables.
-      calls.take(new RestoreStep.Undo(named.getFirst().number(), names));
+undo.run(skipsFences);
     }
     if (pending.isEmpty() || isDryRun) {
       String state = pending.isEmpty() ? " is already undone" : " would be undone";
@@ -140,33 +136,6 @@ final class RestoreUndo {
     return names.stream()
         .map(name -> "\nafter the undo, no table is named " + name + ", as before the restore")
         .collect(Collectors.joining());
-  }
-
-  /// Returns the swaps that are still in effect, or fails if one of them cannot be undone.
-  private List<TableSwap> pending(List<TableSwap> all) {
-    List<TableSwap> pending = all.stream().filter(swap -> !swap.isUndone(catalog)).toList();
-    for (TableSwap swap : pending) {
-      String fault = swap.undoFault(catalog);
-      if (fault != null) {
-        throw CommandException.refused(fault, "No table was changed.");
-      }
-    }
-    return pending;
-  }
-
-  private void transferFences(TableSwap swap) throws InterruptedException {
-    Table previous = catalog.table(swap.kept());
-    if (previous == null || catalog.table(swap.name()) == null) {
-      return;
-    }
-    try {
-      RestoredFences.transfer(calls, swap.name(), previous);
-    } catch (BackupException failure) {
-      throw failure.adding(
-          "To undo the restore without the fencing tokens of "
-              + swap.name()
-              + ", add --skip-fences.");
-    }
   }
 
   /// Returns the new names of the restored tables, by their previous names.
