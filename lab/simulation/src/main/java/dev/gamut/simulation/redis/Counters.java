@@ -1,5 +1,6 @@
 package dev.gamut.simulation.redis;
 
+import dev.gamut.redis.command.Job;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -105,6 +106,27 @@ final class Counters {
           before + increment,
           attempted);
       seen = Math.max(seen, answer.number());
+    }
+  }
+
+  /// Moves a token between keys of the second database, or looks for it. A transaction must find
+  /// exactly one, although a missing key has no version that it could validate.
+  static void moveToken(RedisCaller caller) {
+    for (int left = 2; left > 0; left--) {
+      List<Job.Command> commands = new ArrayList<>();
+      commands.add(caller.command("exists token:0 token:1 token:2"));
+      commands.add(caller.command("exists token:created"));
+      if (caller.entropy.chance(0.4)) {
+        commands.add(caller.command("del token:0 token:1 token:2"));
+        commands.add(caller.command("set token:" + caller.entropy.below(3) + " 1"));
+        commands.add(caller.command("setnx token:created 1"));
+      }
+      RedisCaller.Answer answer =
+          caller.submit(RedisRun.TABLES.getLast(), new Job.Transaction(List.of(), commands));
+      Invariant.check(
+          answer.isFailure() || answer.parts().get(0).equals(answer.parts().get(1)),
+          "a transaction reads a snapshot: %s",
+          answer);
     }
   }
 

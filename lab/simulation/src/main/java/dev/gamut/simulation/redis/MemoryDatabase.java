@@ -1,5 +1,9 @@
 package dev.gamut.simulation.redis;
 
+import dev.gamut.api.v1.Sibling;
+import dev.gamut.base.Invariant;
+import dev.gamut.redis.data.CollectionCopy;
+import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
@@ -51,7 +55,7 @@ final class MemoryDatabase implements ItemSource, Meter {
   }
 
   void check(int commandCount) {
-    OwnKeys own = new OwnKeys("memory", true, "k:", random, NOW_MILLIS);
+    OwnKeys own = new OwnKeys("memory", true, true, "k:", random, NOW_MILLIS);
     for (int i = 0; i < commandCount; i++) {
       List<Job.Command> next = own.nextCommands(commands, 1, true);
       List<Bytes> words = next.getFirst().words();
@@ -66,6 +70,7 @@ final class MemoryDatabase implements ItemSource, Meter {
       own.requireNone(
           isTouched == change.isWrite() ? null : "WATCH misjudges the change " + change);
       if (i % 100 == 99) {
+        List.copyOf(keys.values()).forEach(this::reimport);
         var _ = run(own, own.dump(commands));
       }
     }
@@ -85,6 +90,32 @@ final class MemoryDatabase implements ItemSource, Meter {
               (_, _) -> item == null ? null : new Reply.Row(key, Item.of(version, item.value())));
     }
     return attempt;
+  }
+
+  /// Replaces a large collection with the copy that an import would create.
+  private void reimport(Reply.Row owner) {
+    Item.Sibling header = owner.item().single();
+    if (ItemFormat.collectionOf(header.value()) == null) {
+      return;
+    }
+    CollectionCopy copy = new CollectionCopy(header.value(), random.nextLong());
+    put(copy.registryKey(), Item.of(header.version(), CollectionCopy.registryValue(owner.key())));
+    for (Reply.Row row : List.copyOf(internal.values())) {
+      if (CollectionCopy.sourceOf(row.key()).equals(copy.source())) {
+        Invariant.check(!copy.isComplete(), "a copy is incomplete before %s", row.key());
+        internal.remove(orderOf(row.key()));
+        Key key = copy.add(row.key());
+        if (key != null) {
+          put(key, row.item());
+        }
+      }
+    }
+    Invariant.check(copy.isComplete(), "the copy of %s is complete", owner.key());
+    put(owner.key(), Item.of(header.version(), copy.header()));
+  }
+
+  private void put(Key key, Item item) {
+    rowsOf(key).put(orderOf(key), new Reply.Row(key, item));
   }
 
   private NavigableMap<Bytes, Reply.Row> rowsOf(Key key) {

@@ -17,11 +17,13 @@ import java.util.stream.Collectors;
 final class ModelClient {
   private final List<OwnKeys> databases = new ArrayList<>();
   private final RandomSource random;
+  private final boolean hasForeignWatches;
   private final Function<String, OwnKeys> newKeys;
 
   /// @param newKeys returns unused keys of a table
-  ModelClient(RandomSource random, Function<String, OwnKeys> newKeys) {
+  ModelClient(RandomSource random, boolean hasForeignWatches, Function<String, OwnKeys> newKeys) {
     this.random = random;
+this.hasForeignWatches = hasForeignWatches;
     this.newKeys = newKeys;
     RedisRun.TABLES.forEach(table -> databases.add(newKeys.apply(table)));
   }
@@ -41,7 +43,7 @@ final class ModelClient {
       watch(
           caller,
           keys,
-          random.chance(0.5) || other.isInDoubt() || caller.progress.isReadOnly() ? keys : other);
+          random.chance(0.5) || !hasForeignWatches || other.isInDoubt() || caller.progress.isReadOnly() ? keys : other);
     } else {
       pipeline(caller, keys);
     }
@@ -98,10 +100,13 @@ final class ModelClient {
         watched.generator.keys().stream()
             .filter(it -> random.chance(between.keys().contains(Bytes.utf8(it)) ? 0.9 : 0.2))
             .toList();
+    List<Job.Command> commands = keys.nextCommands(caller.commands, 1 + random.below(6), mayWrite(caller));
+    // A table without transactions accepts a write only if it has no other watched key.
+    String ownKey = keys.generator.keys().stream().filter(it -> commands.getFirst().keys().contains(Bytes.utf8(it))).findFirst().orElse(keys.generator.keys().getFirst());
     boolean isOwn = keys.equals(watched);
     List<Job.Watched> states = names.isEmpty() ? List.of() : caller.watch(watched.table, names);
     List<Job.Watched> own =
-        isOwn ? states : caller.watch(keys.table, List.of(keys.generator.keys().getFirst()));
+        isOwn ? states : caller.watch(keys.table, List.of(ownKey));
     watched.model.watch(names);
     if (states.isEmpty()
         || own.isEmpty()
@@ -115,12 +120,12 @@ final class ModelClient {
     Job exec =
         new Job.Transaction(
             own,
-            keys.nextCommands(caller.commands, 1 + random.below(6), mayWrite(caller)),
+commands,
             isOwn ? List.of() : caller.foreign(watched.table, states));
     Answer answer = keys.run(caller, List.of(exec)).getFirst();
     boolean isAborted = answer.reply() instanceof Resp.Nil;
     boolean isAllowed =
-        answer.isFailure()
+        answer.isFailure() || keys.needsTransactions(exec, answer)
             || switch (change) {
               case NONE -> !isAborted;
               case GROUPS -> !isAborted || (isOwn && !hasSameExecutor(caller, keys, own));

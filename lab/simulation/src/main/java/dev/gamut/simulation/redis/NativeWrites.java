@@ -1,5 +1,6 @@
 package dev.gamut.simulation.redis;
 
+import java.util.stream.IntStream;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
@@ -15,43 +16,54 @@ import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Overwrites a key through the native API while a large transaction appends to it. In either
-/// order, the key must then start with the new value.
+/// Overwrites keys through the native API, one after another, while a large transaction appends to
+/// all of them. In either order, each key must then start with the new value.
 final class NativeWrites {
+  private static final int KEY_COUNT = 6;
+
   private NativeWrites() {}
 
   static void race(RedisCaller caller) {
-    String key = "raced:" + caller.entropy.nextLong();
-    Call put =
-        new Call.Put(
-            RedisRun.TABLE,
-            Key.of(key),
-            Value.bytes(Bytes.utf8("put")),
-            new Condition.Always(),
-            WriteTerms.within(5 * RedisRun.SECOND));
+    String prefix = "raced:" + caller.entropy.nextLong() + ":";
+    List<String> keys = IntStream.range(0, KEY_COUNT).mapToObj(i -> prefix + i).toList();
     List<Reply> replies = new ArrayList<>();
-    caller
-        .host
-        .loop()
-        .schedule(
-            caller.host.nanos() + caller.entropy.below(40_000_000),
-            () -> caller.host.call(RedisHost.NODE, put, replies::add));
-    Job append =
-        new Job.Transaction(
-            List.of(), List.of(caller.padding(), caller.command("append " + key + " +")));
-    List<Resp> appended = caller.submit(RedisRun.TABLE, append).parts();
+    // The first key is left to the transaction.
+    caller.host.loop().post(() -> caller.host.steps().start(() -> overwrite(caller, keys.subList(1, KEY_COUNT)), replies::addAll));
+    List<Job.Command> commands = new ArrayList<>();
+    keys.forEach(key -> commands.add(caller.command("append " + key + " +")));
+    commands.add(caller.padding());
+    List<Resp> appended = caller.submit(RedisRun.TABLE, new Job.Transaction(List.of(), commands)).parts();
     while (replies.isEmpty()) {
       caller.sleep(50_000_000);
     }
-    RedisCaller.Answer last = caller.call("getdel " + key);
-    if (TableClient.isDone(replies.getFirst()) && !last.isError()) {
-      String expected =
-          appended.isEmpty() ? "put.?" : appended.getLast().equals(Resp.of(1)) ? "put" : "put.";
-      Invariant.check(
-          String.join("", last.strings()).matches(expected),
-          "a large commit and a native write are linearizable: %s after %s",
-          last,
-          appended);
+    List<RedisCaller.Answer> values = caller.pipeline(keys.stream().map(key -> "getdel " + key).toList());
+    for (int i = 0; i <= replies.size(); i++) {
+      if ((i == 0 || TableClient.isDone(replies.get(i - 1))) && !values.get(i).isError()) {
+        String suffix =
+            appended.isEmpty() ? ".?" : i > 0 && appended.get(i).equals(Resp.of(1)) ? "" : ".";
+        Invariant.check(
+            String.join("", values.get(i).strings()).matches((i == 0 ? "" : "put") + suffix),
+            "a large commit and native writes are linearizable: %s after %s",
+            values,
+            appended);
+      }
     }
+  }
+
+  /// Stops at the first failure.
+  private static List<Reply> overwrite(RedisCaller caller, List<String> keys) {
+    List<Reply> replies = new ArrayList<>();
+    while (replies.size() < keys.size() && replies.stream().allMatch(TableClient::isDone)) {
+      caller.sleep(caller.entropy.below(30_000_000));
+      replies.add(
+          caller.callNative(
+              new Call.Put(
+                  RedisRun.TABLE,
+                  Key.of(keys.get(replies.size())),
+                  Value.bytes(Bytes.utf8("put")),
+                  new Condition.Always(),
+                  WriteTerms.within(5 * RedisRun.SECOND))));
+    }
+    return replies;
   }
 }

@@ -28,14 +28,17 @@ final class OwnKeys {
   final ModelDatabase model;
   final CommandGenerator generator;
 
+  private final boolean hasTransactions;
+
   /// The jobs that may have been executed, in order.
   private final List<Job> inDoubt = new ArrayList<>();
 
   private final ArrayDeque<List<String>> history = new ArrayDeque<>();
 
-  OwnKeys(String table, boolean hasExecutor, String prefix, RandomSource random, long nowMillis) {
+  OwnKeys(String table, boolean hasExecutor, boolean hasTransactions, String prefix, RandomSource random, long nowMillis) {
     this.table = table;
     this.hasExecutor = hasExecutor;
+this.hasTransactions = hasTransactions;
     this.model = new ModelDatabase(nowMillis);
     this.generator = new CommandGenerator(random, model, prefix, hasExecutor);
   }
@@ -46,7 +49,8 @@ final class OwnKeys {
 
   List<Job.Command> nextCommands(CommandTable known, int count, boolean mayWrite) {
     List<Job.Command> commands = new ArrayList<>();
-    while (commands.size() < count) {
+    // A table without transactions would reject most longer writes.
+    while (commands.size() < (hasTransactions || !mayWrite ? count : 1)) {
       List<String> words = generator.next(mayWrite);
       String script = CommandGenerator.scriptOf(words);
       if (script != null) {
@@ -78,11 +82,24 @@ final class OwnKeys {
               && answer.reply() instanceof Resp.Nil;
       if (answer.isUnknown()) {
         inDoubt.add(job);
-      } else if (!answer.isFailure() && !isAborted) {
+      } else if (!answer.isFailure() && !isAborted && !needsTransactions(job, answer)) {
         compare(job, answer);
       }
     }
     return answers;
+  }
+
+  /// Returns whether a job was rejected, as it may be, because the table has no transactions.
+  boolean needsTransactions(Job job, Answer answer) {
+    return !hasTransactions
+        && !isDivisible(job)
+        && job.keys().stream().distinct().count() > 1
+        && job.commands().stream().anyMatch(it -> it.command().writes())
+        && answer.errorContains("for such batches");
+  }
+
+  private static boolean isDivisible(Job job) {
+    return job instanceof Job.Command only && only.command().isDivisible();
   }
 
   void compare(Job job, Answer answer) {
@@ -132,6 +149,10 @@ final class OwnKeys {
     Answer answer = caller.submit(table, dump);
     if (answer.isFailure()) {
       return false;
+    }
+    if (!hasTransactions && inDoubt.stream().anyMatch(OwnKeys::isDivisible)) {
+      // The command writes one key at a time.
+      return true;
     }
     String difference = difference(dump, answer);
     for (int i = 0; i < inDoubt.size() && difference != null; i++) {

@@ -1,5 +1,8 @@
 package dev.gamut.simulation.redis;
 
+import dev.gamut.base.Invariant;
+import dev.gamut.redis.protocol.Resp;
+import java.util.stream.Stream;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.simulation.redis.Progress.Phase;
@@ -19,7 +22,7 @@ final class RedisLoad {
 
   private final SimulatedWorld world;
   private final RandomSource random;
-  private final boolean isPartitioned;
+  private final RedisShape shape;
   private final boolean hasQueues;
   private final long pauseMillis;
   private final List<Function<RedisCaller, Runnable>> workloads = new ArrayList<>();
@@ -40,17 +43,19 @@ final class RedisLoad {
     EXPIRATIONS
   }
 
-  /// @param isPartitioned whether the second database has no executor
   /// @param pauseMillis the longest pause of a model client; the others together are as active
-  RedisLoad(SimulatedWorld world, Set<Clients> selected, boolean isPartitioned, long pauseMillis) {
+  RedisLoad(SimulatedWorld world, Set<Clients> selected, RedisShape shape, long pauseMillis) {
     this.pauseMillis = pauseMillis;
     this.world = world;
     this.random = world.entropy("redis load");
-    this.isPartitioned = isPartitioned;
+    this.shape = shape;
     this.queues = new Queues(random.chance(0.4));
     Counters counters = new Counters();
     Claims claims = new Claims();
     hasQueues = selected.contains(Clients.QUEUES);
+    if (shape.second() == RedisShape.SecondTable.PARTITIONED) {
+      workloads.add(it -> () -> Counters.moveToken(it));
+    }
     for (Clients clients : selected) {
       workloads.addAll(
           switch (clients) {
@@ -78,10 +83,10 @@ final class RedisLoad {
             _ ->
                 new ModelClient(
                     random,
-                    table ->
+shape.isUpgraded(), table ->
                         new OwnKeys(
                             table,
-                            !isPartitioned || table.equals(RedisRun.TABLE),
+                            shape.hasExecutor(table), shape.hasTransactions(table),
                             ++lastId + ":",
                             random,
                             now)));
@@ -93,6 +98,28 @@ final class RedisLoad {
       repeat(node, it -> () -> queues.pop(it, timeout()), Phase.DRAINING, 200);
       repeat(node, it -> () -> queues.consume(it), Phase.DRAINING, 200);
     }
+  }
+
+  /// Starts two concurrent reads of a missing stream on each node, which must time out.
+  void startBlockingReads() {
+    for (RedisCaller caller : Stream.concat(connect().stream(), connect().stream()).toList()) {
+      if (caller.host.isAlive()) {
+        busy.add(caller);
+        caller.host.loop().post(() -> caller.host.steps().start(() -> block(caller), busy::remove));
+      }
+    }
+  }
+
+  private static RedisCaller block(RedisCaller caller) {
+    long startNanos = caller.host.nanos();
+    RedisCaller.Answer answer = caller.call("xread block 500 streams missing $");
+    Invariant.check(
+        answer.reply() instanceof Resp.Nil
+            && caller.host.nanos() - startNanos >= RedisRun.SECOND / 2
+            && caller.progress.isReadOnly(),
+        "a blocking read times out without a write quorum: %s",
+        answer);
+    return caller;
   }
 
   /// Workers often wait without a timeout, so that a missed wake-up leaves jobs behind.

@@ -1,5 +1,8 @@
 package dev.gamut.simulation.redis;
 
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.lab.faults.client.Clients;
+import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
@@ -77,12 +80,8 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
   private final ServerCluster cluster;
   private final Tuning tuning;
   private final RedisLoad load;
-
-  /// Of the first table; null if the first write creates it as a consensus table.
-  private final @Nullable Acknowledgement mode;
-
-  /// Of the second table.
-  private final int partitions;
+  private final RedisShape shape;
+  private final boolean prefersOwnPoints;
 
   /// Prepares a seed with the faults that it selects.
   public RedisRun(long seed) {
@@ -93,23 +92,28 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
   RedisRun(long seed, FaultMix mix, RedisLoad.@Nullable Clients only) {
     world = new SimulatedWorld(seed, mix);
     random = world.entropy("redis");
-    int dice = random.below(10);
-    mode = dice < 3 ? Acknowledgement.SYNC : dice < 5 ? Acknowledgement.ASYNC : null;
-    partitions = random.chance(0.5) ? 1 : 2;
+shape = RedisShape.draw(random);
+prefersOwnPoints = random.chance(0.5);
     cluster =
         new ServerCluster(
             world,
-            Acknowledgement.SYNC.equals(mode) || random.chance(0.75) ? 3 : 4 + random.below(2),
+            Acknowledgement.SYNC.equals(shape.mode()) || random.chance(0.75) ? 3 : 4 + random.below(2),
             this);
     tuning =
         new Tuning(
             new Database.Layout(random.chance(0.7) ? 4 : 16, 256, 4),
             (random.chance(0.5) ? 20 : 500) << 10,
-            (random.chance(0.5) ? 2 : 32) << 10,
+            (random.chance(0.6) || !shape.isUpgraded() ? 2 : 32) << 10,
             Database.COMMAND_BYTES_MAX);
     Set<RedisLoad.Clients> clients = EnumSet.allOf(RedisLoad.Clients.class);
     clients.removeIf(it -> only == null ? random.chance(0.6) : it != only);
-    load = new RedisLoad(world, clients, partitions > 1, 120L * cluster.machines().size());
+    if (only == null && !shape.isUpgraded()) {
+      // In the log format of 0.5.0, a failover can extend the TTL that a transaction sets.
+      clients.remove(RedisLoad.Clients.EXPIRATIONS);
+      clients.remove(RedisLoad.Clients.CLAIMS);
+      clients.add(RedisLoad.Clients.NATIVE_WRITES);
+    }
+    load = new RedisLoad(world, clients, shape, 120L * cluster.machines().size());
   }
 
   private static FaultMix drawFaults(long seed) {
@@ -134,6 +138,16 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
   }
 
   @Override
+  public List<String> preferredPoints() {
+    return prefersOwnPoints ? List.of("redis.") : List.of();
+  }
+
+  @Override
+  public NodeSettings settings(NodeSettings usual) {
+    return shape.isUpgraded() ? usual : usual.supporting(ClusterVersion.V0_5);
+  }
+
+  @Override
   public RunReport run() {
     TestMode.require("a simulated run");
     return BatonSteps.onVirtualThread(
@@ -142,17 +156,13 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
           try {
             phases();
           } catch (RuntimeException | Error e) {
-            StringWriter text = new StringWriter();
-            e.printStackTrace(new PrintWriter(text));
-            failure = text.toString();
+            failure = RunReport.describe(e);
           }
           String description =
               Text.format(
-                  "Redis, %d nodes, %s, second database %s an executor, log entries of %d bytes",
+                  "Redis, %d nodes, %s, log entries of %d bytes",
                   cluster.machines().size(),
-                  mode == null ? "consensus" : Text.label(mode.mode()),
-                  partitions == 1 ? "with" : "without",
-                  tuning.entryBytes());
+                  shape, tuning.entryBytes());
           RunReport report =
               RunReport.of(
                   world, description, failure, load.progress.jobs, load.progress.succeeded);
@@ -177,17 +187,12 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
     world.runFor(3 * SECOND);
     ProgramClient admin =
         new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
-    if (mode != null) {
-      create(admin, TableSpec.singleLeader(TABLE).with(mode).withPartitions(1));
-    }
-    if (partitions > 1) {
-      create(admin, TableSpec.consensus(TABLES.getLast()).withPartitions(partitions));
-    }
+shape.tables().forEach(spec -> create(admin, spec));
     SharedScripts scripts = new SharedScripts(load.connect().getFirst());
     scripts.change();
     runPhase(Phase.CALM, 2);
     Invariant.check(load.queues.redeliveries() == 0, "without faults, no job is delivered twice");
-    if (Acknowledgement.SYNC.equals(mode)) {
+    if (Acknowledgement.SYNC.equals(shape.mode())) {
       loseReplica();
     }
     Nemesis nemesis =
@@ -212,7 +217,7 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
   }
 
   private static void create(ProgramClient admin, TableSpec spec) {
-    Reply reply = admin.await(new Call.CreateTable(spec.withReplicas(3), 10 * SECOND));
+    Reply reply = admin.await(new Call.CreateTable(spec, 10 * SECOND));
     Invariant.check(reply instanceof Reply.Changed, "the table is created: %s", reply);
   }
 
@@ -234,6 +239,7 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
     victim.supervise(false);
     victim.kill();
     runPhase(Phase.STALLED, 12);
+    load.startBlockingReads();
     runPhase(Phase.DETACHED, 10);
     victim.supervise(true);
     victim.restart();
