@@ -29,7 +29,7 @@ public final class IncrementalReads {
   private static final Limit CHANGED_PARTS_MAX = new Limit("backup.incremental-divisor", 3, 1, 1);
 
   /// Or once they take this many chunks more than its regions.
-  private static final Limit EXTRA_CHUNKS_MAX = new Limit("backup.incremental-chunks", 100, 0, 5);
+  private static final Limit EXTRA_CHUNKS_MAX = new Limit("backup.incremental-chunks", 100, 0, 1);
 
   /// Or after this time. A full read also verifies the checksums of the stored chunks.
   private static final Limit FULL_READ_MILLIS =

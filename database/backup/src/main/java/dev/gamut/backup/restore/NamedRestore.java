@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+
 /// Restores tables by name into a cluster that is in use.
 ///
 /// @param replaces whether existing tables are renamed; otherwise they are an error
@@ -49,8 +50,7 @@ public record NamedRestore(
     return kept;
   }
 
-  private FencingTokens currentFences(String name)
-      throws InterruptedException {
+  private FencingTokens currentFences(String name) throws InterruptedException {
     try {
       FencingTokens current = Snapshots.fences(calls.client(), name);
       return skipsFences ? RestoredFences.withoutForeign(current) : current;

@@ -1,6 +1,5 @@
 package dev.gamut.backup.restore;
 
-import java.util.stream.Stream;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ProgressListener;
 import dev.gamut.backup.read.InheritedFences;
@@ -40,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Restores tables from one backup, atomically:

@@ -136,8 +136,7 @@ public final class RestoredFences {
 
   /// Makes a published table reject the tokens that another table rejects. A partition records the
   /// token of a write even if its condition fails, so this sends deletes that can never apply.
-  static void transfer(RestoreCalls calls, String from, Table to)
-      throws InterruptedException {
+  static void transfer(RestoreCalls calls, String from, Table to) throws InterruptedException {
     if (!to.isCut()) {
       return;
     }

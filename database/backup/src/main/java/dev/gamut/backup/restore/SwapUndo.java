@@ -6,6 +6,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSwap;
 import dev.gamut.wire.RestoreStep;
 import java.util.List;
+
 /// Gives the tables of one replacement their previous names. It is safe to repeat.
 ///
 /// @param number of the replacement, see [TableSwap#numbered]
@@ -25,7 +26,10 @@ public record SwapUndo(RestoreCalls calls, Catalog catalog, long number) {
 
   /// Returns the swaps that are still in effect, or fails if one of them cannot be undone.
   public List<TableSwap> pending() {
-    List<TableSwap> pending = TableSwap.numbered(catalog, number).stream().filter(swap -> !swap.isUndone(catalog)).toList();
+    List<TableSwap> pending =
+        TableSwap.numbered(catalog, number).stream()
+            .filter(swap -> !swap.isUndone(catalog))
+            .toList();
     for (TableSwap swap : pending) {
       String fault = swap.undoFault(catalog);
       if (fault != null) {
@@ -49,5 +53,4 @@ public record SwapUndo(RestoreCalls calls, Catalog catalog, long number) {
               + ", add --skip-fences.");
     }
   }
-
 }

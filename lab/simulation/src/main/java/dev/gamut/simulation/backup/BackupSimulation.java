@@ -33,10 +33,9 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.BackupChange;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.world.BatonSteps;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -250,7 +249,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
   private void write(SimulatedCommand command) {
     load.write(
         command,
-        random.chance(0.5) ? datasets.getFirst() : anyDataset(),
+        random.chance(0.1) ? anyDataset() : datasets.get(random.below(2)),
         Dataset.key(random.below(random.chance(0.5) ? 3 : Dataset.KEYS)));
   }
 
@@ -374,6 +373,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     Invariant.check(
         hasPoint, "liveness: the schedule archives a restore point: %s", latestCatalog().backups());
     background.forEach(SimulatedMachine::retire);
+    operator.apply(new CatalogChange.SetFlag(TableOperator.FLAG));
     commands.run("back up", command -> backUp(command, BackupJob.Options.DEFAULT));
     checks.checkAll();
     repository.advance(Duration.ofDays(8));
@@ -386,7 +386,11 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
           checks.checkFreed(hasRemovedBase);
         });
     checks.checkAll();
-    operator.restore(repository, checks);
+    if (random.chance(0.3)) {
+      operator.restoreCluster(repository, checks, datasets);
+    } else {
+      operator.restore(repository, checks);
+    }
     datasets.forEach(data -> operator.check(data.name));
   }
 }

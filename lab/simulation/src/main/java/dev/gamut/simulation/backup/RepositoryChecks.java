@@ -112,8 +112,29 @@ final class RepositoryChecks {
             Selection point = at(millis);
             points.put(millis, point.startedMillis());
             checkContents(point);
+            checkDefault(point);
           }
         });
+  }
+
+  /// Checks what a restore of a table selects without a time, also right after a rename.
+  private void checkDefault(Selection point) throws IOException {
+    for (String name : point.manifest().tableNames()) {
+      if (stored().stream()
+          .map(each -> each.manifest().table(name))
+          .allMatch(table -> table == null || table.isComplete())) {
+        Selection latest =
+            new BackupSelector(backups, null, Incomplete.REJECT).forTables(List.of(name), null);
+        Invariant.check(
+            latest.manifest().cut() >= point.startedMillis() - ARCHIVER_AHEAD_MILLIS
+                && latest.missing().isEmpty()
+                && !(latest.isOutdated() && latest.skipped().isEmpty()),
+            "the default for table %s is its newest state: %s, after %s",
+            name,
+            latest.id(),
+            point.id());
+      }
+    }
   }
 
   /// Returns when the restore point with a time started, or that time if it has been deleted.
@@ -159,6 +180,10 @@ final class RepositoryChecks {
     return selection.isPoint()
         ? new Period(selection.startedMillis() - ARCHIVER_AHEAD_MILLIS, selection.manifest().cut())
         : requireNonNull(reported.get(selection.id()));
+  }
+
+  Selection lastBackup() throws IOException {
+    return withId(backups.ids().getLast());
   }
 
   /// Returns a random backup or restore point that was reported and is retained, or null.

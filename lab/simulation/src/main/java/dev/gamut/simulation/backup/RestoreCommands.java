@@ -1,10 +1,8 @@
 package dev.gamut.simulation.backup;
 
-import dev.gamut.backup.restore.NamedRestore;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.read.Snapshots;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Backups;
@@ -13,6 +11,8 @@ import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.restore.ClusterRestore;
+import dev.gamut.backup.restore.NamedRestore;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.restore.RestoredFences;
@@ -83,7 +83,9 @@ final class RestoreCommands {
     }
     RestoreRun run;
     try {
-      run = new BaseFallback(backups, command::progress).run(selected, each -> publish(each, command, beforeSwap));
+      run =
+          new BaseFallback(backups, command::progress)
+              .run(selected, each -> publish(each, command, beforeSwap));
     } catch (BackupException failure) {
       if (failure.file() != null) {
         repair.run();
@@ -100,13 +102,36 @@ final class RestoreCommands {
         "a restore finishes its tables");
   }
 
+  void restoreCluster(SimulatedCommand command) throws IOException, InterruptedException {
+    RestoreCalls calls = new RestoreCalls(command);
+    RestoreRun run = newRun(backup, command);
+    ClusterRestore cluster = new ClusterRestore(calls, run, backup.id(), backup.manifest());
+    cluster.requireEmpty(calls.catalog());
+    cluster.restore();
+    Catalog catalog = calls.catalog();
+    Invariant.check(
+        catalog.flags().containsKey(TableOperator.FLAG.name())
+            && !TableRestore.isRestoringCluster(catalog)
+            && TableRestore.unfinished(catalog).isEmpty()
+            && catalog.counters().table() > backup.manifest().numbers().table() + 1_000,
+        "a restored cluster has its flags, unused table IDs and no markers: %s",
+        catalog.flags());
+  }
+
+  private RestoreRun newRun(Selection selected, SimulatedCommand command) {
+    return new RestoreRun(
+        new RestoreCalls(command),
+        new Pieces(repository.open(command).storage()),
+        selected.id(),
+        targets(selected),
+        command);
+  }
+
   private RestoreRun publish(Selection selected, SimulatedCommand command, Runnable beforeSwap)
       throws IOException, InterruptedException {
     RestoreCalls calls = new RestoreCalls(command);
     Map<String, TableBackup> targets = targets(selected);
-    RestoreRun run =
-        new RestoreRun(
-            calls, new Pieces(repository.open(command).storage()), selected.id(), targets, command);
+    RestoreRun run = newRun(selected, command);
     Invariant.check(
         RestoredFences.makeComparable(calls, selected, targets.values()),
         "a cluster can restore its own fencing tokens");
@@ -134,7 +159,8 @@ final class RestoreCommands {
     List<TableSwap> swaps = TableSwap.all(catalog).toList();
     for (TableSwap swap : swaps) {
       boolean isOwn = replaces && swap.number() == swaps.getLast().number();
-      boolean mayRepeat = savedNames.containsKey(swap.name()) && swap.source().startsWith(backup.id());
+      boolean mayRepeat =
+          savedNames.containsKey(swap.name()) && swap.source().startsWith(backup.id());
       Invariant.check(
           run.repeats(swap) ? mayRepeat : !isOwn, "a repeated replacement is recognized: %s", swap);
     }

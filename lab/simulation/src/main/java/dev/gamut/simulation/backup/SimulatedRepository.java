@@ -146,7 +146,9 @@ final class SimulatedRepository {
     public void write(String name, byte[] bytes) throws IOException {
       transmit();
       // Few of the random failures would hit a restore point.
-      if (name.endsWith(".point.gz") && world.isInjectingFaults() && command.random().chance(100 * failureRate)) {
+      if (name.endsWith(".point.gz")
+          && world.isInjectingFaults()
+          && command.random().chance(100 * failureRate)) {
         throw new IOException("the storage rejects the write");
       }
       super.write(name, bytes);

@@ -1,18 +1,19 @@
 package dev.gamut.simulation.backup;
 
-import dev.gamut.backup.restore.RestoreCalls;
-import dev.gamut.backup.restore.SwapUndo;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Manifest.TableBackup;
+import dev.gamut.backup.restore.RestoreCalls;
+import dev.gamut.backup.restore.SwapUndo;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CopyRules;
+import dev.gamut.model.Flag;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
@@ -32,6 +33,7 @@ import java.util.function.Supplier;
 /// Creates, renames, migrates and restores tables, and records their names in the history.
 final class TableOperator {
   static final String KEPT = "-before-restore";
+  static final Flag FLAG = Flag.on("saved");
   private static final String UNDONE = "-before-undo";
 
   private final SimulatedWorld world;
@@ -176,13 +178,8 @@ final class TableOperator {
     }
     NameChange change = new NameChange();
     for (var each : savedNames.entrySet()) {
-      String saved = each.getValue();
       TableModel table =
-          new TableModel(history.lastBinding(saved).table.data, checks.read(backup, saved));
-      table.inheritedTokens.put(
-          0L,
-          Math.max(
-              history.fencingToken(saved, checks.periodOf(backup)), currentToken(each.getKey())));
+          restoredModel(checks, backup, each.getValue(), currentToken(each.getKey()));
       if (replaces) {
         change.add(each.getKey() + KEPT, change.remove(each.getKey()));
       }
@@ -204,6 +201,40 @@ final class TableOperator {
     } else {
       restored.forEach(this::checkAndDrop);
     }
+  }
+
+  private TableModel restoredModel(
+      RepositoryChecks checks, Selection backup, String saved, long token) throws IOException {
+    TableModel table =
+        new TableModel(history.lastBinding(saved).table.data, checks.read(backup, saved));
+    table.inheritedTokens.put(
+        0L, Math.max(history.fencingToken(saved, checks.periodOf(backup)), token));
+    return table;
+  }
+
+  /// Empties the cluster, and restores the last backup, which must have the tables and [#FLAG].
+  void restoreCluster(
+      SimulatedRepository repository, RepositoryChecks checks, List<Dataset> datasets)
+      throws IOException {
+    Selection backup = checks.lastBackup();
+    Map<String, String> savedNames = new TreeMap<>();
+    NameChange change = new NameChange();
+    for (Dataset data : datasets) {
+      // A lock holder of the lost cluster can have a token that is not in the backup.
+      TableModel table = restoredModel(checks, backup, data.name, world.wallMillis() / 2);
+      checkAndDrop(data.name);
+      change.add(data.name, table);
+      savedNames.put(data.name, data.name);
+    }
+    apply(new CatalogChange.RemoveFlag(FLAG.name()));
+    change.start();
+    commands.run(
+        "restore the cluster from " + backup.id(),
+        new RestoreCommands(repository, backup, savedNames, false)::restoreCluster);
+    change.finish();
+    restores++;
+    datasets.forEach(
+        data -> history.lastBinding(data.name).table.restoredMillis = world.wallMillis());
   }
 
   private Map<String, String> drawTables(Selection backup, boolean replaces) {
@@ -238,7 +269,9 @@ final class TableOperator {
     }
     long number = TableSwap.all(latest.get()).toList().getLast().number();
     change.start();
-    commands.run("undo " + restored, command -> new SwapUndo(new RestoreCalls(command), command.catalog(), number).run(false));
+    commands.run(
+        "undo " + restored,
+        command -> new SwapUndo(new RestoreCalls(command), command.catalog(), number).run(false));
     change.finish();
     for (int i = 0; i < restored.size(); i++) {
       history

@@ -1,10 +1,10 @@
 package dev.gamut.simulation.cluster;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import dev.gamut.simulation.event.FaultReport;
 import dev.gamut.simulation.pairs.Pairs;
 import dev.gamut.simulation.world.SimulatedWorld;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

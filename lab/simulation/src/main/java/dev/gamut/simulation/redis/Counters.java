@@ -1,6 +1,5 @@
 package dev.gamut.simulation.redis;
 
-import dev.gamut.redis.command.Job;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -9,6 +8,7 @@ import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
+import dev.gamut.redis.command.Job;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

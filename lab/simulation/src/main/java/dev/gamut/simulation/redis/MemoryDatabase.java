@@ -1,12 +1,9 @@
 package dev.gamut.simulation.redis;
 
-import dev.gamut.api.v1.Sibling;
-import dev.gamut.base.Invariant;
-import dev.gamut.redis.data.CollectionCopy;
-import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
+import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Reply;
@@ -16,7 +13,9 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.data.CollectionCopy;
 import dev.gamut.redis.data.Database;
+import dev.gamut.redis.data.ItemFormat;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.KeyClock;

@@ -3,6 +3,8 @@ package dev.gamut.simulation.redis;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
+import dev.gamut.base.Text;
+import dev.gamut.base.Version;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisCaller.Answer;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Sends generated commands to its own keys in two databases: alone, in pipelines, and in
 /// transactions with and without `WATCH`.
@@ -23,13 +26,13 @@ final class ModelClient {
   /// @param newKeys returns unused keys of a table
   ModelClient(RandomSource random, boolean hasForeignWatches, Function<String, OwnKeys> newKeys) {
     this.random = random;
-this.hasForeignWatches = hasForeignWatches;
+    this.hasForeignWatches = hasForeignWatches;
     this.newKeys = newKeys;
     RedisRun.TABLES.forEach(table -> databases.add(newKeys.apply(table)));
   }
 
   void step(RedisCaller caller) {
-    int index = random.chance(0.7) ? 0 : 1;
+    int index = random.chance(databases.getLast().hasExecutor ? 0.7 : 0.5) ? 0 : 1;
     OwnKeys keys = databases.get(index);
     OwnKeys other = databases.get(1 - index);
     int dice = random.below(100);
@@ -39,11 +42,19 @@ this.hasForeignWatches = hasForeignWatches;
       }
     } else if (dice < 8) {
       keys.scan(caller);
-    } else if (dice < 45) {
+    } else if (dice < 18 && !keys.hasExecutor) {
+      // Such commands have their own paths without an executor.
+      var _ = keys.run(caller, List.of(keys.nextDivisible(caller.commands)));
+    } else if (dice < 50) {
       watch(
           caller,
           keys,
-          random.chance(0.5) || !hasForeignWatches || other.isInDoubt() || caller.progress.isReadOnly() ? keys : other);
+          random.chance(0.5)
+                  || !hasForeignWatches
+                  || other.isInDoubt()
+                  || caller.progress.isReadOnly()
+              ? keys
+              : other);
     } else {
       pipeline(caller, keys);
     }
@@ -100,49 +111,60 @@ this.hasForeignWatches = hasForeignWatches;
         watched.generator.keys().stream()
             .filter(it -> random.chance(between.keys().contains(Bytes.utf8(it)) ? 0.9 : 0.2))
             .toList();
-    List<Job.Command> commands = keys.nextCommands(caller.commands, 1 + random.below(6), mayWrite(caller));
+    List<Job.Command> commands =
+        keys.nextCommands(caller.commands, 1 + random.below(6), mayWrite(caller));
     // A table without transactions accepts a write only if it has no other watched key.
-    String ownKey = keys.generator.keys().stream().filter(it -> commands.getFirst().keys().contains(Bytes.utf8(it))).findFirst().orElse(keys.generator.keys().getFirst());
+    String ownKey =
+        keys.generator.keys().stream()
+            .filter(it -> commands.getFirst().keys().contains(Bytes.utf8(it)))
+            .findFirst()
+            .orElse(keys.generator.keys().getFirst());
     boolean isOwn = keys.equals(watched);
     List<Job.Watched> states = names.isEmpty() ? List.of() : caller.watch(watched.table, names);
-    List<Job.Watched> own =
-        isOwn ? states : caller.watch(keys.table, List.of(ownKey));
+    List<Job.Watched> own = isOwn ? states : caller.watch(keys.table, List.of(ownKey));
     watched.model.watch(names);
     if (states.isEmpty()
         || own.isEmpty()
         || watched.run(caller, List.of(between)).getFirst().isFailure()) {
-
       return;
     }
     ModelDatabase.KeyChange change = watched.model.endWatch();
+    String table = watched.table;
+    if (!isOwn
+        && random.chance(0.2)
+        && states.stream().anyMatch(it -> !it.version().equals(Version.NONE))) {
+      // As if the watched table had been dropped.
+      table = "dropped";
+      change = ModelDatabase.KeyChange.WRITTEN;
+    }
 
     caller.sleep(random.below(RedisRun.SECOND / 3));
-    Job exec =
-        new Job.Transaction(
-            own,
-commands,
-            isOwn ? List.of() : caller.foreign(watched.table, states));
+    Job.Transaction exec =
+        new Job.Transaction(own, commands, isOwn ? List.of() : caller.foreign(table, states));
+    watched.requireNone(execute(caller, keys, exec, change));
+  }
+
+  /// Returns how the reply contradicts the change of the watched keys, or null.
+  private static @Nullable String execute(
+      RedisCaller caller, OwnKeys keys, Job.Transaction exec, ModelDatabase.KeyChange change) {
+    boolean isOwn = exec.foreign().isEmpty();
+    List<Job.Watched> own = exec.watched();
     Answer answer = keys.run(caller, List.of(exec)).getFirst();
     boolean isAborted = answer.reply() instanceof Resp.Nil;
     boolean isAllowed =
-        answer.isFailure() || keys.needsTransactions(exec, answer)
+        answer.isFailure()
+            || keys.needsTransactions(exec, answer)
             || switch (change) {
               case NONE -> !isAborted;
               case GROUPS -> !isAborted || (isOwn && !hasSameExecutor(caller, keys, own));
               case REVERTED -> isAborted || !isOwn || own.stream().allMatch(it -> it.mark() == 0);
               case WRITTEN -> isAborted;
             };
-    watched.requireNone(
-        isAllowed
-            ? null
-            : "EXEC in "
-                + keys.table
-                + " returned "
-                + answer
-                + " after change "
-                + change
-                + " of "
-                + names);
+    return isAllowed
+        ? null
+        : Text.format(
+            "EXEC in %s returned %s after change %s of %s",
+            keys.table, answer, change, isOwn ? own : exec.foreign());
   }
 
   /// Returns whether the executor that tracks some watched keys is still running. The marks of each

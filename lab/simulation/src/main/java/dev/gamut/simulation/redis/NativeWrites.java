@@ -1,6 +1,5 @@
 package dev.gamut.simulation.redis;
 
-import java.util.stream.IntStream;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
@@ -9,12 +8,12 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Value;
-import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.optimistic.TableClient;
 import dev.gamut.redis.protocol.Resp;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /// Overwrites keys through the native API, one after another, while a large transaction appends to
 /// all of them. In either order, each key must then start with the new value.
@@ -28,15 +27,25 @@ final class NativeWrites {
     List<String> keys = IntStream.range(0, KEY_COUNT).mapToObj(i -> prefix + i).toList();
     List<Reply> replies = new ArrayList<>();
     // The first key is left to the transaction.
-    caller.host.loop().post(() -> caller.host.steps().start(() -> overwrite(caller, keys.subList(1, KEY_COUNT)), replies::addAll));
+    caller
+        .host
+        .loop()
+        .post(
+            () ->
+                caller
+                    .host
+                    .steps()
+                    .start(() -> overwrite(caller, keys.subList(1, KEY_COUNT)), replies::addAll));
     List<Job.Command> commands = new ArrayList<>();
     keys.forEach(key -> commands.add(caller.command("append " + key + " +")));
     commands.add(caller.padding());
-    List<Resp> appended = caller.submit(RedisRun.TABLE, new Job.Transaction(List.of(), commands)).parts();
+    List<Resp> appended =
+        caller.submit(RedisRun.TABLE, new Job.Transaction(List.of(), commands)).parts();
     while (replies.isEmpty()) {
       caller.sleep(50_000_000);
     }
-    List<RedisCaller.Answer> values = caller.pipeline(keys.stream().map(key -> "getdel " + key).toList());
+    List<RedisCaller.Answer> values =
+        caller.pipeline(keys.stream().map(key -> "getdel " + key).toList());
     for (int i = 0; i <= replies.size(); i++) {
       if ((i == 0 || TableClient.isDone(replies.get(i - 1))) && !values.get(i).isError()) {
         String suffix =

@@ -35,10 +35,16 @@ final class OwnKeys {
 
   private final ArrayDeque<List<String>> history = new ArrayDeque<>();
 
-  OwnKeys(String table, boolean hasExecutor, boolean hasTransactions, String prefix, RandomSource random, long nowMillis) {
+  OwnKeys(
+      String table,
+      boolean hasExecutor,
+      boolean hasTransactions,
+      String prefix,
+      RandomSource random,
+      long nowMillis) {
     this.table = table;
     this.hasExecutor = hasExecutor;
-this.hasTransactions = hasTransactions;
+    this.hasTransactions = hasTransactions;
     this.model = new ModelDatabase(nowMillis);
     this.generator = new CommandGenerator(random, model, prefix, hasExecutor);
   }
@@ -59,6 +65,11 @@ this.hasTransactions = hasTransactions;
       commands.add(RedisCaller.command(known, words));
     }
     return commands;
+  }
+
+  /// Returns a command that needs no transaction although it can have several keys.
+  Job nextDivisible(CommandTable known) {
+    return RedisCaller.command(known, generator.nextOf(List.of("mset", "del", "mget", "exists")));
   }
 
   static Job jobOf(List<Job.Command> commands) {

@@ -231,7 +231,11 @@ final class RedisCaller {
               public void rerouted() {
                 KeyJob own =
                     KeyJob.of(
-                        RedisHost.NODE, table, job, reply -> done.accept(new Answer(reply, true))).completingOn(host.loop()::post);
+                            RedisHost.NODE,
+                            table,
+                            job,
+                            reply -> done.accept(new Answer(reply, true)))
+                        .completingOn(host.loop()::post);
                 new KeyTransaction(tables, List.of(own), () -> {}).begin();
               }
             });

@@ -1,10 +1,9 @@
 package dev.gamut.simulation.redis;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.redis.protocol.Resp;
-import java.util.stream.Stream;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
+import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.Progress.Phase;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// The clients of a [RedisRun]. Every node has a [ModelClient], and the seed selects the others.
 final class RedisLoad {
@@ -83,10 +83,12 @@ final class RedisLoad {
             _ ->
                 new ModelClient(
                     random,
-shape.isUpgraded(), table ->
+                    shape.isUpgraded(),
+                    table ->
                         new OwnKeys(
                             table,
-                            shape.hasExecutor(table), shape.hasTransactions(table),
+                            shape.hasExecutor(table),
+                            shape.hasTransactions(table),
                             ++lastId + ":",
                             random,
                             now)));

@@ -1,8 +1,6 @@
 package dev.gamut.simulation.redis;
 
 import dev.gamut.base.ClusterVersion;
-import dev.gamut.lab.faults.client.Clients;
-import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
@@ -17,6 +15,7 @@ import dev.gamut.client.core.ScanRange;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.Node;
+import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.redis.Tuning;
 import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.command.CommandTable;
@@ -33,8 +32,6 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.world.BatonSteps;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -92,12 +89,14 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
   RedisRun(long seed, FaultMix mix, RedisLoad.@Nullable Clients only) {
     world = new SimulatedWorld(seed, mix);
     random = world.entropy("redis");
-shape = RedisShape.draw(random);
-prefersOwnPoints = random.chance(0.5);
+    shape = RedisShape.draw(random);
+    prefersOwnPoints = random.chance(0.5);
     cluster =
         new ServerCluster(
             world,
-            Acknowledgement.SYNC.equals(shape.mode()) || random.chance(0.75) ? 3 : 4 + random.below(2),
+            Acknowledgement.SYNC.equals(shape.mode()) || random.chance(0.75)
+                ? 3
+                : 4 + random.below(2),
             this);
     tuning =
         new Tuning(
@@ -161,8 +160,7 @@ prefersOwnPoints = random.chance(0.5);
           String description =
               Text.format(
                   "Redis, %d nodes, %s, log entries of %d bytes",
-                  cluster.machines().size(),
-                  shape, tuning.entryBytes());
+                  cluster.machines().size(), shape, tuning.entryBytes());
           RunReport report =
               RunReport.of(
                   world, description, failure, load.progress.jobs, load.progress.succeeded);
@@ -187,7 +185,7 @@ prefersOwnPoints = random.chance(0.5);
     world.runFor(3 * SECOND);
     ProgramClient admin =
         new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
-shape.tables().forEach(spec -> create(admin, spec));
+    shape.tables().forEach(spec -> create(admin, spec));
     SharedScripts scripts = new SharedScripts(load.connect().getFirst());
     scripts.change();
     runPhase(Phase.CALM, 2);

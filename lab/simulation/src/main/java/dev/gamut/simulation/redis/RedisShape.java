@@ -7,11 +7,12 @@ import dev.gamut.model.TableSpec;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /// The databases and nodes of a [RedisRun].
 ///
 /// @param mode of the first table; null if the first write creates it as a consensus table
 /// @param isUpgraded false if the cluster has the version of 0.5.0, in which staged commits take no
-///     locks, and transactions do not carry the watches of other databases
+///   locks, and transactions do not carry the watches of other databases
 record RedisShape(@Nullable Acknowledgement mode, SecondTable second, boolean isUpgraded) {
   enum SecondTable {
     WITH_EXECUTOR,
@@ -40,7 +41,8 @@ record RedisShape(@Nullable Acknowledgement mode, SecondTable second, boolean is
   List<TableSpec> tables() {
     List<TableSpec> tables = new ArrayList<>();
     if (mode != null) {
-      tables.add(TableSpec.singleLeader(RedisRun.TABLE).with(mode).withPartitions(1).withReplicas(3));
+      tables.add(
+          TableSpec.singleLeader(RedisRun.TABLE).with(mode).withPartitions(1).withReplicas(3));
     }
     String name = RedisRun.TABLES.getLast();
     switch (second) {

@@ -1,8 +1,6 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.restore.NamedRestore;
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.read.Snapshots;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Incomplete;
 import dev.gamut.backup.repository.BackupSelector.Selection;
@@ -14,6 +12,7 @@ import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Pieces;
 import dev.gamut.backup.restore.ClusterRestore;
+import dev.gamut.backup.restore.NamedRestore;
 import dev.gamut.backup.restore.RestoreCalls;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.restore.RestoredFences;
@@ -25,10 +24,8 @@ import dev.gamut.cli.NodeReleases;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.DataCommand;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
@@ -191,7 +188,9 @@ public final class RestoreCommand extends DataCommand {
       if (backup.isPoint()) {
         output.progress("using " + at.describe(backup));
       }
-      ExitCode exit = new BaseFallback(backups, output::progress).run(backup, selected -> restore(calls, selected, pieces));
+      ExitCode exit =
+          new BaseFallback(backups, output::progress)
+              .run(backup, selected -> restore(calls, selected, pieces));
       if (!isDryRun) {
         ScheduleCommand.warnOfGap(client, output, "a restored table");
       }
@@ -300,7 +299,9 @@ public final class RestoreCommand extends DataCommand {
               "a restore does not include the backup schedule: check `gamut backup schedule show`");
         }
       } else {
-        kept = new NamedRestore(calls, run, replaces, skipsFences).publish(backup, fenced, catalog -> reviewReplacement(run, backup, catalog));
+        kept =
+            new NamedRestore(calls, run, replaces, skipsFences)
+                .publish(backup, fenced, catalog -> reviewReplacement(run, backup, catalog));
         run.finish();
       }
     } catch (BackupException failure) {

@@ -11,8 +11,6 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSwap;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /// Checks whether a restore of named tables may publish them.
 record RestoreConflicts(RestoreRun run, Selection backup, TimeOption at) {

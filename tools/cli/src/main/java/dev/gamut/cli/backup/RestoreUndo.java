@@ -1,9 +1,7 @@
 package dev.gamut.cli.backup;
 
-import dev.gamut.backup.restore.SwapUndo;
-import dev.gamut.backup.BackupException;
 import dev.gamut.backup.restore.RestoreCalls;
-import dev.gamut.backup.restore.RestoredFences;
+import dev.gamut.backup.restore.SwapUndo;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
@@ -13,7 +11,6 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSwap;
-import dev.gamut.wire.RestoreStep;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -77,7 +74,7 @@ final class RestoreUndo {
     String time = Instant.ofEpochMilli(named.getFirst().millis()).toString();
     String what = "the replacement of " + String.join(", ", names) + " at " + time;
     SwapUndo undo = new SwapUndo(calls, catalog, named.getFirst().number());
-List<TableSwap> pending = undo.pending();
+    List<TableSwap> pending = undo.pending();
     Map<String, Object> fields =
         JsonFields.of(
             "tables",
@@ -97,7 +94,7 @@ List<TableSwap> pending = undo.pending();
     fields.put("replacedEarlier", earlier);
     String notes = describeAbsent(absent) + describeEarlier(earlier);
     if (!isDryRun) {
-undo.run(skipsFences);
+      undo.run(skipsFences);
     }
     if (pending.isEmpty() || isDryRun) {
       String state = pending.isEmpty() ? " is already undone" : " would be undone";

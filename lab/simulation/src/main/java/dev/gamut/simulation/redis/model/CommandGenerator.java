@@ -76,6 +76,11 @@ public final class CommandGenerator {
     return draw(it -> it.family().equals(wanted) && (mayWrite || !it.writes()), mayWrite);
   }
 
+  /// Returns a command with one of some names.
+  public List<String> nextOf(List<String> names) {
+    return draw(it -> names.contains(it.name()), true);
+  }
+
   /// Returns the first command of a scan.
   public List<String> nextScan() {
     return draw(it -> it.name().endsWith("scan"), false);
