@@ -206,7 +206,10 @@ final class RedisCaller {
                   releases.add(() -> service.release(ticket[0], true));
                 } else if (hold == Ticket.Hold.DELIVERY) {
                   // A worker takes a moment to record its job, and loses it if the node fails
-                  // before.
+                  // before. Few random faults would fall into that moment.
+                  if (progress.phase == Progress.Phase.FAULTS && entropy.chance(0.1)) {
+                    host.crash();
+                  }
                   host.loop()
                       .schedule(
                           host.nanos() + entropy.between(1, 100_000_000),

@@ -1,5 +1,6 @@
 package dev.gamut.simulation.redis;
 
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -82,6 +83,17 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   private void poll() {
     node.gateways().mode(next -> mode = next);
     loop().schedule(nanos() + 500_000_000, this::poll);
+  }
+
+  /// Kills and restarts the process, if faults are being injected.
+  void crash() {
+    SimulatedMachine machine = process.machine();
+    machine.world().after(0, () -> {
+      if (isAlive() && machine.world().isInjectingFaults()) {
+        machine.kill();
+        machine.restart();
+      }
+    });
   }
 
   boolean isAlive() {

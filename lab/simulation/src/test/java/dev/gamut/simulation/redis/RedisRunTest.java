@@ -37,13 +37,15 @@ final class RedisRunTest {
     return report;
   }
 
+  /// A bug that loses, corrupts or reorders writes also affects the model clients, which run in every
+  /// seed and often fail first. Their failure counts only if the seed passes without the bug.
   @ParameterizedTest
   @CsvSource({
-    "REPLY_BEFORE_REDIS_COMMIT, PIPELINES, acknowledged|linearizable",
-    "SWEEP_LIVE_COLLECTION, PIPELINES, a collection is damaged|the model",
+    "REPLY_BEFORE_REDIS_COMMIT, PIPELINES, an acknowledged increment|match the model",
+    "SWEEP_LIVE_COLLECTION, PIPELINES, a collection is damaged",
     "SKIP_REDIS_WAKE_UP, QUEUES, no worker waits",
     "LOSE_UNDELIVERED_POP, QUEUES, a popped job reaches a worker",
-    "ABANDON_REDIS_COMMIT, BATCHES, a large batch is atomic|a collection is damaged|the model",
+    "ABANDON_REDIS_COMMIT, BATCHES, a large batch is atomic|a collection is damaged|match the model",
     "SKIP_REDIS_READ_CHECK, SHARED_COUNTER, the shared counter is linearizable",
     "REORDER_REDIS_PIPELINE, PIPELINES, in order|reordered|match the model"
   })
