@@ -24,8 +24,6 @@ import dev.gamut.simulation.world.ProtocolSteps;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.world.BatonSteps;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -229,17 +227,11 @@ public final class ClusterRun implements Simulation {
     try {
       failure = phases();
     } catch (RuntimeException | Error e) {
-      failure = describe(e);
+      failure = RunReport.describe(e);
     }
     RunReport report = report(failure);
     world.end();
     return report;
-  }
-
-  static String describe(Throwable thrown) {
-    StringWriter text = new StringWriter();
-    thrown.printStackTrace(new PrintWriter(text));
-    return text.toString();
   }
 
   private @Nullable String phases() {

@@ -40,7 +40,7 @@ public final class SimulatorBenchmark {
       String failure = run.begin();
       return failure == null ? measure(run, seconds) : failed(failure);
     } catch (RuntimeException | Error e) {
-      return failed(ClusterRun.describe(e));
+      return failed(RunReport.describe(e));
     } finally {
       run.world().end();
     }

@@ -1,6 +1,5 @@
 package dev.gamut.simulation.redis;
 
-import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -19,6 +18,7 @@ import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.data.KeyClock;
 import dev.gamut.redis.data.Meter;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.world.Loop;
 import dev.gamut.world.Network;
@@ -88,12 +88,16 @@ final class SimulatedRedisHost implements RedisHost, Meter {
   /// Kills and restarts the process, if faults are being injected.
   void crash() {
     SimulatedMachine machine = process.machine();
-    machine.world().after(0, () -> {
-      if (isAlive() && machine.world().isInjectingFaults()) {
-        machine.kill();
-        machine.restart();
-      }
-    });
+    machine
+        .world()
+        .after(
+            0,
+            () -> {
+              if (isAlive() && machine.world().isInjectingFaults()) {
+                machine.kill();
+                machine.restart();
+              }
+            });
   }
 
   boolean isAlive() {

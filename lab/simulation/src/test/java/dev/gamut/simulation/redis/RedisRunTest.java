@@ -37,8 +37,8 @@ final class RedisRunTest {
     return report;
   }
 
-  /// A bug that loses, corrupts or reorders writes also affects the model clients, which run in every
-  /// seed and often fail first. Their failure counts only if the seed passes without the bug.
+  /// A bug that loses, corrupts or reorders writes also affects the model clients, which often fail
+  /// first. Their failure counts only if the bug was reached, and the seed passes without it.
   @ParameterizedTest
   @CsvSource({
     "REPLY_BEFORE_REDIS_COMMIT, PIPELINES, an acknowledged increment|match the model",
