@@ -4,6 +4,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.wire.Result;
@@ -117,13 +118,23 @@ final class TransactionPreconditions {
     for (PartitionId participant : participants) {
       Invariant.check(
           prepared.containsKey(new Branch(participant, coordinator.id()))
-              || finished.contains(participant),
+              || finished.contains(participant)
+              || isLocal(participant),
           "commit precondition: %s commits %s, which is not prepared in %s",
           step,
           coordinator.id(),
           participant);
     }
     committed.put(coordinator, participants);
+  }
+
+  /// A local table takes part only through a Redis `WATCH`. It has no replicated log, so its
+  /// prepares are not observed.
+  private boolean isLocal(PartitionId partition) {
+    return catalog.get().tables().values().stream()
+        .filter(table -> table.spec().strategy() == StrategyKind.LOCAL)
+        .flatMap(table -> table.partitions().stream())
+        .anyMatch(each -> each.id().equals(partition));
   }
 
   private void finish(CommittedCommand step, Branch participant, boolean commits) {

@@ -45,7 +45,7 @@ final class RedisRunTest {
     "SWEEP_LIVE_COLLECTION, PIPELINES, a collection is damaged",
     "SKIP_REDIS_WAKE_UP, QUEUES, no worker waits",
     "LOSE_UNDELIVERED_POP, QUEUES, a popped job reaches a worker",
-    "ABANDON_REDIS_COMMIT, BATCHES, a large batch is atomic|a collection is damaged|match the model",
+    "ABANDON_REDIS_COMMIT, BATCHES, a large batch is atomic|collection is damaged|match the model",
     "SKIP_REDIS_READ_CHECK, SHARED_COUNTER, the shared counter is linearizable",
     "REORDER_REDIS_PIPELINE, PIPELINES, in order|reordered|match the model"
   })
