@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /// The clients of a [RedisRun]. Every node has a [ModelClient], and the seed selects the others.
 final class RedisLoad {
@@ -104,7 +103,9 @@ final class RedisLoad {
 
   /// Starts two concurrent reads of a missing stream on each node, which must time out.
   void startBlockingReads() {
-    for (RedisCaller caller : Stream.concat(connect().stream(), connect().stream()).toList()) {
+    List<RedisCaller> callers = new ArrayList<>(connect());
+    callers.addAll(connect());
+    for (RedisCaller caller : callers) {
       if (caller.host.isAlive()) {
         busy.add(caller);
         caller.host.loop().post(() -> caller.host.steps().start(() -> block(caller), busy::remove));
