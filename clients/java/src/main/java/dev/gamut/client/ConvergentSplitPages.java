@@ -2,6 +2,7 @@ package dev.gamut.client;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// continues in the target table of a migration.
 final class ConvergentSplitPages implements RowPages {
   /// The memory for the rows of one pass over a reordered table.
-  private static final int REORDERED_BYTES_MAX = 32 << 20;
+  private static final Limit REORDERED_BYTES_MAX =
+      new Limit("client.split-reordered-bytes", 32 << 20, 4_000, 6_000);
 
   private static final int ROW_OVERHEAD_BYTES = 256;
 
@@ -109,7 +111,7 @@ final class ConvergentSplitPages implements RowPages {
           bytes += sizeBytes(key, row);
         }
       }
-      while (bytes > REORDERED_BYTES_MAX) {
+      while (rows.size() > 1 && REORDERED_BYTES_MAX.isExceededBy(bytes)) {
         end = rows.lastKey();
         bytes -= sizeBytes(end, requireNonNull(rows.remove(end)));
       }

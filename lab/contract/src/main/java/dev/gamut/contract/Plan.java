@@ -1,8 +1,11 @@
 package dev.gamut.contract;
 
 import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.history.Environment;
+import dev.gamut.contract.history.TableHistory;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /// The parameters of a run.
 ///
@@ -13,6 +16,7 @@ import java.util.Set;
 /// @param pauseNanos the mean pause of a worker between chains of calls
 /// @param options table options, such as `strategy` and `conflict`, that are not drawn at random
 /// @param commands the commands to run during the load
+/// @param epilogue can use each table after its final reads, before it is dropped
 public record Plan(
     long seed,
     String prefix,
@@ -21,4 +25,24 @@ public record Plan(
     long durationNanos,
     long pauseNanos,
     Map<String, String> options,
-    Set<Request.Verb> commands) {}
+    Set<Request.Verb> commands,
+    BiConsumer<TableHistory, Environment> epilogue) {
+  /// Creates a plan without an epilogue.
+  public Plan(
+      long seed,
+      String prefix,
+      int tables,
+      int workers,
+      long durationNanos,
+      long pauseNanos,
+      Map<String, String> options,
+      Set<Request.Verb> commands) {
+    this(seed, prefix, tables, workers, durationNanos, pauseNanos, options, commands, (_, _) -> {});
+  }
+
+  /// Returns a copy with an epilogue.
+  public Plan followedBy(BiConsumer<TableHistory, Environment> action) {
+    return new Plan(
+        seed, prefix, tables, workers, durationNanos, pauseNanos, options, commands, action);
+  }
+}

@@ -67,9 +67,12 @@ public final class Generator {
       target.sleep(Environment.CONVERGENCE_NANOS + SECOND);
       target.progress("reading the final state");
       target.runAll(finalReads());
-      return new Recording(
-          tables.keySet().stream().map(ScratchTable::history).toList(),
-          new Environment(target.sites(), faults, target.skewNanos(), target.roundTripNanos()));
+      Recording recording =
+          new Recording(
+              tables.keySet().stream().map(ScratchTable::history).toList(),
+              new Environment(target.sites(), faults, target.skewNanos(), target.roundTripNanos()));
+      recording.tables().forEach(table -> plan.epilogue().accept(table, recording.environment()));
+      return recording;
     } finally {
       target.progress("dropping tables");
       target.runAll(tables.values().stream().<Runnable>map(each -> each::drop).toList());

@@ -9,6 +9,8 @@ final class ScarcePoints {
           "catalog.close-retried",
           "catalog.cutover-step-retried",
           "catalog.short-sequence-report",
+          "client.split-reordered-bytes",
+          "client.transaction-rerun",
           "connection.deferred-queue-full",
           "consensus.archive-bytes",
           "consensus.early-archive",

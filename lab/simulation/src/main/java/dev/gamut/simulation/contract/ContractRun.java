@@ -94,7 +94,12 @@ public final class ContractRun {
     try {
       SimulatedTarget target = new SimulatedTarget(world, topology, mode, maintenance);
       world.runFor(STARTUP_NANOS);
-      target.start(() -> target.run(plan), reports::add);
+      // Scaling can outlast the load, and prevent a migration.
+      Plan whole =
+          maintenance == Maintenance.Kind.SCALING
+              ? plan
+              : plan.followedBy(new Epilogue(world, target)::run);
+      target.start(() -> target.run(whole), reports::add);
       return world.runUntil(() -> !reports.isEmpty(), LIMIT_NANOS + mode.suspendedNanos())
           ? reports.getFirst()
           : aborted("a call never returned", target.pending());

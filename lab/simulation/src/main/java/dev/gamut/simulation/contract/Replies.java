@@ -1,5 +1,6 @@
 package dev.gamut.simulation.contract;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.client.ChangeEvent;
@@ -20,6 +21,12 @@ import org.jspecify.annotations.Nullable;
 /// Translates the replies of the Java client into results.
 final class Replies {
   private Replies() {}
+
+  /// Returns the reply to a call that must succeed.
+  static <T extends Reply> T require(Class<T> type, Reply reply) {
+    Invariant.check(type.isInstance(reply), "a call without faults succeeds: %s", reply);
+    return type.cast(reply);
+  }
 
   static Result failure(Reply reply) {
     return switch (reply) {

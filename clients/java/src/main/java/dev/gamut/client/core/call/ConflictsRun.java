@@ -2,7 +2,7 @@ package dev.gamut.client.core.call;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Dot;
@@ -56,7 +56,8 @@ final class ConflictsRun {
   /// A node that is silent takes no more than this part of the time left.
   private static final int PATIENCE_PARTS = 4;
 
-  private static final RarePath SHORT_PAGE = new RarePath("client.conflicts-short-page");
+  private static final Limit FIRST_PAGE_BYTES_MAX =
+      new Limit("client.conflicts-short-page", PAGE_BYTES_MAX, 1, 200);
 
   private final OperationDispatcher dispatcher;
   private final Catalog catalog;
@@ -218,7 +219,7 @@ final class ConflictsRun {
   }
 
   private void ask(Source source, Consumer<Reply> answer) {
-    int room = PAGES_BYTES_MAX / sources.size();
+    int bytes = Math.clamp(PAGES_BYTES_MAX / sources.size(), PAGE_BYTES_MIN, PAGE_BYTES_MAX);
     Operation.GetConflicts question =
         new Operation.GetConflicts(
             source.partition,
@@ -227,7 +228,7 @@ final class ConflictsRun {
             found.size() < countMax
                 ? Math.min(countMax, Limits.PAGE_COUNT_MAX)
                 : Limits.PAGE_COUNT_MAX,
-            SHORT_PAGE.isTaken() ? 1 : Math.clamp(room, PAGE_BYTES_MIN, PAGE_BYTES_MAX));
+            source.below == Long.MAX_VALUE ? FIRST_PAGE_BYTES_MAX.cap(bytes) : bytes);
     askNode(source.node, question, answer);
   }
 
