@@ -324,7 +324,7 @@ public abstract sealed class GamutException extends RuntimeException {
   static GamutException of(Failure failure) {
     String message = failure.message();
     return switch (failure.reason()) {
-      case UNAVAILABLE -> new UnavailableException(message);
+      case UNAVAILABLE, NAME_STILL_SERVED -> new UnavailableException(message);
       case CLUSTER_REPLACED -> new ClusterReplacedException(message);
       case OVERLOADED -> new OverloadedException(message);
       case READ_ONLY -> new ReadOnlyException(message);

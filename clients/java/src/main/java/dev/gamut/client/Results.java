@@ -82,7 +82,8 @@ final class Results {
   static boolean canReportOutage(Reply reply) {
     return reply instanceof Reply.Statuses
         || (reply instanceof Reply.Failed(Failure failure)
-            && failure.reason() == Failure.Reason.UNAVAILABLE);
+            && (failure.reason() == Failure.Reason.UNAVAILABLE
+                || failure.reason() == Failure.Reason.NAME_STILL_SERVED));
   }
 
   static GamutException failure(Reply reply) {

@@ -40,7 +40,11 @@ public record Failure(Reason reason, String message) {
 
     /// A transaction with its caller's operation id was aborted. The abort is stored under that id,
     /// so only a retry with a new id can commit.
-    TRANSACTION_ABORTED(Refusal.TRANSACTION_CONFLICT);
+    TRANSACTION_ABORTED(Refusal.TRANSACTION_CONFLICT),
+
+    /// A table cannot lose its name, because unreachable nodes could continue to serve it. The call
+    /// has already waited for them.
+    NAME_STILL_SERVED(Refusal.UNAVAILABLE);
 
     private final Refusal refusal;
 

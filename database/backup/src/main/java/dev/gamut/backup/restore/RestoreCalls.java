@@ -120,8 +120,6 @@ public record RestoreCalls(ClusterClient client) {
   private static boolean isTransient(Reply reply) {
     return switch (reply) {
       case Reply.Written(Outcome.Unknown _, _) -> true;
-      // A rejected name change has already waited for its nodes. The operator must decide.
-      case Reply.Failed(Failure failure) when failure.message().contains("--force") -> false;
       case Reply.Failed(Failure failure) ->
           failure.reason() == Failure.Reason.UNAVAILABLE
               || failure.reason() == Failure.Reason.OVERLOADED;

@@ -130,7 +130,7 @@ public final class Turn {
 
   private void fail(Failure failure, Runnable again) {
     switch (failure.reason()) {
-      case UNAVAILABLE, OVERLOADED, READ_ONLY -> again.run();
+      case UNAVAILABLE, NAME_STILL_SERVED, OVERLOADED, READ_ONLY -> again.run();
       default -> end();
     }
   }

@@ -65,7 +65,7 @@ final class Replies {
       case FORBIDDEN -> Status.FORBIDDEN;
       case CHANGES_GONE -> Status.GONE;
       case TRANSACTION_ABORTED -> Status.CONFLICT;
-      case UNAVAILABLE, CLUSTER_REPLACED, READ_ONLY -> Status.UNAVAILABLE;
+      case UNAVAILABLE, NAME_STILL_SERVED, CLUSTER_REPLACED, READ_ONLY -> Status.UNAVAILABLE;
       case CLOSED -> Status.UNKNOWN;
       case NO_SUCH_TABLE -> Status.NO_TABLE;
       case FENCED -> Status.FENCED;

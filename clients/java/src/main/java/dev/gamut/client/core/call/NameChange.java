@@ -136,6 +136,7 @@ final class NameChange {
             requireQuorums(step, version, next);
           } else {
             fail(
+                Failure.Reason.NAME_STILL_SERVED,
                 Text.format(
                     "the unreachable nodes %s could continue to serve table %s under that name;"
                         + " retry when they are reachable, or run the `gamut` command with --force",
@@ -198,9 +199,13 @@ final class NameChange {
   }
 
   private void fail(String cause) {
+    fail(Failure.Reason.UNAVAILABLE, cause);
+  }
+
+  private void fail(Failure.Reason reason, String cause) {
     asked.answer(
         dispatcher.isClosed()
             ? ErrorMessages.closed()
-            : Reply.Failed.of(Failure.Reason.UNAVAILABLE, "not applied: " + cause));
+            : Reply.Failed.of(reason, "not applied: " + cause));
   }
 }
