@@ -11,12 +11,12 @@ import dev.gamut.base.Version;
 import dev.gamut.model.CallerWrites;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -49,7 +49,9 @@ final class RecentWrites {
       new Limit("leaderless.forgotten-clients", 16_384, 0, 1);
 
   private static final int FOUND_COUNT_MAX = 1_000;
-  private static final Limit REPLACED_COUNT_MAX = new Limit("leaderless.recent-markers", 256, 1, 3);
+
+  /// The number of ranges of operation IDs in one generation of [#replaced].
+  private static final int REPLACED_RANGES_MAX = 1_024;
 
   /// Names of a partition: 2 MiB.
   static final Limit CAPACITY_MAX = new Limit("leaderless.recent-ids", 32_768, 32, 128);
@@ -87,8 +89,11 @@ final class RecentWrites {
   /// Names that nobody has had, until their writes are carried out. Only looked up.
   private final Set<WriteName> found = new HashSet<>();
 
-  /// The latest markers that list puts without their versions.
-  private final LinkedHashSet<Marker.Replaced> replaced = new LinkedHashSet<>();
+  /// The puts that markers have listed without their versions since [#replacedSinceNanos].
+  private Frontier replaced = Frontier.EMPTY;
+
+  private Frontier previouslyReplaced = Frontier.EMPTY;
+  private long replacedSinceNanos = Long.MIN_VALUE;
 
   /// @param capacityMax the number of names at which the ring stops growing
   /// @param keptNanos as long as the oldest is younger, more room is taken
@@ -129,7 +134,7 @@ final class RecentWrites {
     }
     int from = slot(count) * FIELDS;
     if (count >= capacity) {
-      completeSinceNanos = entries[from + 5] + 1;
+      completeSinceNanos = Math.max(completeSinceNanos, entries[from + 5] + 1);
       overwrite(new WriteName(entries[from], entries[from + 1]));
     }
     entries[from] = name.client();
@@ -143,17 +148,21 @@ final class RecentWrites {
     link();
   }
 
-  void noteReplaced(Marker.Replaced puts) {
-    replaced.addLast(puts);
-    if (REPLACED_COUNT_MAX.isExceededBy(replaced.size())) {
-      replaced.removeFirst();
+  void noteReplaced(Marker.Replaced puts, long nowNanos) {
+    replaced = replaced.join(puts.names());
+    if (replaced.originCount() + replaced.gapCount() > REPLACED_RANGES_MAX) {
+      completeSinceNanos = Math.max(completeSinceNanos, replacedSinceNanos);
+      previouslyReplaced = replaced;
+      replaced = Frontier.EMPTY;
+      replacedSinceNanos = nowNanos + 1;
     }
   }
 
   /// Returns whether a recent marker, or a write of another key, has an operation ID.
   boolean isUsed(WriteName name, Bytes encodedKey) {
     return isOfAnotherKey(name, encodedKey)
-        || replaced.stream().anyMatch(puts -> puts.contains(name));
+        || NameDots.covers(replaced, name)
+        || NameDots.covers(previouslyReplaced, name);
   }
 
   private void overwrite(WriteName name) {

@@ -268,7 +268,7 @@ final class WriteDeduplication {
         Item.Sibling named = new Item.Sibling(attempt.version(), Value.TOMBSTONE, attempt.name());
         note(encodedKey, named, RecentWrites.ANY_VALUE);
       } else if (marker instanceof Marker.Replaced puts) {
-        recentWrites.noteReplaced(puts);
+        recentWrites.noteReplaced(puts, state.nowNanos());
       }
     }
   }

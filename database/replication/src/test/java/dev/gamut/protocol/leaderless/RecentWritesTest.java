@@ -12,6 +12,8 @@ import dev.gamut.base.Now;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.NameDots;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import java.util.HashMap;
@@ -39,6 +41,32 @@ final class RecentWritesTest {
   private void note(WriteName name, Version version, Now now) {
     recentWrites.note(
         PLACE, new Item.Sibling(version, VALUE, name), RecentWrites.fingerprint(VALUE), now);
+  }
+
+  @Test
+  void aPutThatAMarkerListedIsNeverRuledOut() {
+    int count = 3_000;
+    for (int i = 1; i <= count; i++) {
+      recentWrites.noteReplaced(new Marker.Replaced(NameDots.of(new WriteName(1, 2L * i))), i);
+    }
+    for (int i = 1; i <= count; i++) {
+      assertTrue(
+          recentWrites.isUsed(new WriteName(1, 2L * i), PLACE) || !recentWrites.isCompleteSince(i),
+          "put " + i);
+      assertFalse(recentWrites.isUsed(new WriteName(1, 2L * i + 1), PLACE));
+    }
+    assertFalse(recentWrites.isCompleteSince(1));
+    assertTrue(recentWrites.isCompleteSince(count - 1_000));
+  }
+
+  @Test
+  void overwritingAnEntryDoesNotRuleOutTheWritesOfAPredecessor() {
+    for (int i = 1; i <= 1_024; i++) {
+      note(new WriteName(1, i), version(i), at(1));
+    }
+    recentWrites.begin(100);
+    note(new WriteName(2, 1), version(2_000), at(101));
+    assertFalse(recentWrites.isCompleteSince(99));
   }
 
   @Test
