@@ -442,7 +442,7 @@ final class Caller {
     return grant.result().isOk()
         ? new Request.Attempt(
             grant.result().token(),
-            table.nextNumber(),
+            table.nextSequence(),
             draws.chance(table.current.policy().equals("counter") ? 0.02 : 0.25) ? -1 : 0)
         : null;
   }

@@ -69,6 +69,13 @@ final class ScratchTable {
     names.add(name);
   }
 
+  /// Returns a sequence number for a write. The numbers jump once, so that nodes must remember the
+  /// early ones as ranges.
+  long nextSequence() {
+    long number = nextNumber();
+    return number < 60 ? number : number + 5_000;
+  }
+
   long nextNumber() {
     return numbers.incrementAndGet();
   }

@@ -168,6 +168,7 @@ public final class ServerCluster {
                 cause -> exit(process, cause),
                 () -> -1,
                 checks == null ? null : checks.watch(process.machine())));
+    process.onShutdown(new GracefulShutdown(process, node));
     process.listenToPeers(node.peers());
     process.listen(
         member.address(),

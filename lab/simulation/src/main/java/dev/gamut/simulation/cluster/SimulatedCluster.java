@@ -228,6 +228,7 @@ public final class SimulatedCluster implements RunRecords.Machines {
                 cause -> exits.fatal(process, cause),
                 () -> -1,
                 invariants.watch(process.machine(), mayDamage(process.machine()))));
+    process.onShutdown(new GracefulShutdown(process, node));
     process.listenToPeers(node.peers());
     for (int i = 0; i < loops.size(); i++) {
       process.listen(
