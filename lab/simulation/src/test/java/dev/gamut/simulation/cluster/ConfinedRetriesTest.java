@@ -23,6 +23,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,6 +148,47 @@ final class ConfinedRetriesTest {
       String sum = run.values();
       assertTrue("5".equals(sum) || ("4".equals(sum) && !isApplied(late)), sum);
     }
+  }
+
+  /// The site answers the lookup of a later attempt, but is isolated before that write arrives.
+  @ParameterizedTest
+  @CsvSource({
+    "multi-leader, siblings, 1, true",
+    "multi-leader, add-wins, 3, false",
+    "leaderless, last-writer-wins, 1, true",
+    "leaderless, siblings, 1, false"
+  })
+  void aDelayedDeleteIsNotRepeatedAfterARestartOrManyLookups(
+      String strategy, String policy, int nodes, boolean restarts) {
+    Run run = new Run(new Kind(strategy, policy, nodes));
+    var world = run.sites.world;
+    ProgramClient other = run.sites.clientNear(run.remote);
+    write(other, run.write(1));
+    LinkProfile distant = new LinkProfile(SECOND / 20, 0, 1L << 30, 1L << 26);
+    for (NodeId from : run.sites.nodes().stream().filter(it -> !run.site.contains(it)).toList()) {
+      run.site.forEach(
+          to -> world.network().between(run.sites.machine(from), run.sites.machine(to), distant));
+    }
+    world.runFor(3 * SECOND);
+    List<Reply> replies = new ArrayList<>();
+    other.submit(numbered(DELETE, 1, run.age()), replies::add);
+    world.runFor(SECOND / 200);
+    for (int number = 2; !restarts && number < 300; number++) {
+      Call unrelated = new Call.Delete("t", Key.of("k" + number), ALWAYS, TIMEOUT_NANOS);
+      other.submit(numbered(unrelated, number, run.age()), _ -> {});
+    }
+    assertTrue(world.runUntil(() -> !replies.isEmpty(), world.nowNanos() + SECOND));
+    assertTrue(isApplied(replies.getFirst()), replies::toString);
+    NetworkPartition cut = run.isolate();
+    if (restarts) {
+      run.sites.restart(run.site.getFirst());
+      run.contactNodes();
+    }
+    write(run.gateway, run.confined(run.write(4), 300, run.age()));
+    world.runFor(SECOND);
+    Reply _ = run.gateway.await(run.confined(DELETE, 1, run.age()));
+    run.sites.heal(cut);
+    assertEquals("4", run.values());
   }
 
   private static boolean isApplied(Reply reply) {

@@ -27,6 +27,7 @@ final class CallPreparation {
   private final Leaderless core;
   private final PaxosHost replica;
   private final CounterPromises promises;
+  private final RemoteLookups lookups;
   private final PartitionPolls polls;
   private final ReusedIds reused;
   private final UndatedWrites undated;
@@ -51,6 +52,7 @@ final class CallPreparation {
     this.core = shared.core();
     this.replica = shared.paxos();
     this.promises = new CounterPromises(host, shared);
+    this.lookups = new RemoteLookups(host, shared);
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host, this::mustBePrompt);
     this.reused = new ReusedIds(shared, items);
@@ -240,7 +242,7 @@ final class CallPreparation {
   }
 
   /// Consumes a message of a poll, even a late one, or a lookup that must wait.
-  boolean receive(NodeId from, LeaderlessMessage message) {
+  boolean receive(NodeId from, LeaderlessMessage message, Runnable redeliver) {
     long id =
         switch (message) {
           case LeaderlessMessage.ItemResponse response -> response.id();
@@ -251,7 +253,7 @@ final class CallPreparation {
     if (id < PartitionPolls.FIRST_ID) {
       return id < QuorumRounds.FIRST_ID
           && message instanceof LeaderlessMessage.RetryLookupRequest lookup
-          && promises.withholds(lookup);
+          && (promises.withholds(lookup) || lookups.defers(from, lookup, redeliver));
     }
     if (message instanceof LeaderlessMessage.RetryLookupRequest request) {
       undated.respond(from, request);

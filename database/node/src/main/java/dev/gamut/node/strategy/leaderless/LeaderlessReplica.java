@@ -348,7 +348,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     if (isCurrent
         && (!message.isLogged() || host.hasDiskSpace())
         && !calls.sync.isOutdatedRead(from, message)
-        && !preparation.receive(from, message)
+        && !preparation.receive(from, message, () -> accept(from, epoch, message))
         && !calls.rounds().receive(from, message)) {
       step(new LeaderlessEvent.Received(from, message));
     }

@@ -35,10 +35,10 @@ record LookupQuorums(
 
   /// Returns where the earlier attempts of a write may have been executed.
   Confinement confinement(Envelope envelope, ClientSequences sequences) {
-    if (!envelope.attempts().isOfSite()) {
+    WriteName name = WriteName.of(envelope.operation());
+    if (!envelope.attempts().isOfSite() || sequences.wasLookedUp(name)) {
       return Confinement.NONE;
     }
-    WriteName name = WriteName.of(envelope.operation());
     boolean isPartitioned = Contexts.hasUnreachableNode(terms.descriptor(), host);
     return new Confinement(
         isPartitioned || !name.isOfCaller(),

@@ -52,6 +52,9 @@ public final class ClientSequences {
   /// The entry that follows all numbers of a replica. Its receiver stores it, but never sends it.
   private static final long COMPLETE = EXPIRED - 1;
 
+  /// Added to a client ID for the numbers that other sites have looked up here. They are not sent.
+  private static final long LOOKED_UP = 1L << 62;
+
   private static final Limit PAGE_COUNT = new Limit("leaderless.client-page-count", 1_024, 1, 3);
   private static final int PAGE_BYTES = 1 << 16;
 
@@ -114,6 +117,22 @@ public final class ClientSequences {
     return numbers != null && numbers.all.contains(name.sequence());
   }
 
+  /// Returns whether another site may have looked up an application's write here.
+  public boolean wasLookedUp(WriteName name) {
+    return name.isOfCaller()
+        && mayBeUsed(new WriteName(LOOKED_UP + name.client(), name.sequence()));
+  }
+
+  /// Returns the log record for [#wasLookedUp], or null if none is needed.
+  public @Nullable Bytes recordOfLookup(WriteName name, long nowMillis) {
+    UsedNumbers used = UsedNumbers.grantedBy(SequenceWindow.of(name.sequence()), nowMillis);
+    return wasLookedUp(name) ? null : recordOf(Map.of(LOOKED_UP + name.client(), used));
+  }
+
+  private static boolean isShared(long client) {
+    return client != COMPLETE && client < LOOKED_UP;
+  }
+
   /// Records the expiry of a client ID whose write is about to run.
   public void recordExpiry(OperationId id) {
     if (WriteName.of(id).isOfCaller()) {
@@ -153,7 +172,7 @@ public final class ClientSequences {
   /// Returns the forgotten writes, for the table that replaces this one in a migration.
   public List<CallerWrites> forgotten() {
     return clients.entrySet().stream()
-        .filter(each -> each.getKey() != COMPLETE && each.getValue().forgotten.highest() > 0)
+        .filter(each -> isShared(each.getKey()) && each.getValue().forgotten.highest() > 0)
         .map(
             each ->
                 new CallerWrites(
@@ -251,7 +270,7 @@ public final class ClientSequences {
 
   void list(BiConsumer<Long, SequenceWindow> each) {
     clients.entrySet().stream()
-        .filter(entry -> entry.getKey() != COMPLETE)
+        .filter(entry -> isShared(entry.getKey()))
         .forEach(entry -> each.accept(entry.getKey(), entry.getValue().all));
   }
 
@@ -265,7 +284,7 @@ public final class ClientSequences {
     List<Map.Entry<Long, Numbers>> later =
         clients.reversed().entrySet().stream()
             .takeWhile(each -> each.getValue().change > change)
-            .filter(each -> each.getKey() != COMPLETE)
+            .filter(each -> isShared(each.getKey()))
             .toList()
             .reversed();
     int size = 0;
