@@ -1,6 +1,7 @@
 package gamutdb
 
 import (
+	"bytes"
 	"net/http"
 	"sync/atomic"
 	"time"
@@ -31,7 +32,8 @@ func (s *site) confine(header http.Header) {
 func (s *site) record(r *request, received *response) bool {
 	token, sent := received.header.Get(siteHeader), r.header.Get(siteHeader)
 	if token == "" {
-		if received.status == http.StatusServiceUnavailable && received.mediaType == "text/html" {
+		if received.status == http.StatusServiceUnavailable &&
+			!bytes.Contains(received.body, []byte(`"outcome"`)) {
 			s.token.Store(nil) // A proxy's error page may hide a rejection.
 			r.header = r.header.Clone()
 			delete(r.header, siteHeader)

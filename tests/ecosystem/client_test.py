@@ -189,6 +189,17 @@ class SharedTest(unittest.TestCase):
         self.assertEqual(tokens(), ["a", "a", "a", "a", None, None, "b"])
 
     @each_client()
+    def test_a_proxy_may_replace_the_rejection_of_a_site_token(self):
+        def script(call):
+            if "/clients" in call.path:
+                return 200, {"client": "1-1"}, ("Gamut-Site-Token", "stale")
+            if call.headers["Gamut-Site-Token"]:
+                return 503, {"message": "Service Unavailable"}
+
+        self.cluster.script = script
+        self.driver(timeout_ms=5_000).ok("put", **ITEM, value=1)
+
+    @each_client()
     def test_a_write_returns_to_its_site_after_a_broken_connection(self):
         def script(call):
             header = ("Gamut-Site-Token", str(call.port))

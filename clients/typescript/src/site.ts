@@ -19,7 +19,7 @@ export class Site {
   /** Records the token of a response, and returns whether it rejects that of the request. */
   record(request: Attempt, response: Response): boolean {
     const token = response.headers["gamut-site-token"];
-    if (!token && response.status === 503 && response.mediaType === "text/html") {
+    if (!token && response.status === 503 && !response.body.includes('"outcome"')) {
       this.token = ""; // A proxy's error page may hide a rejection.
       delete request.headers["gamut-site-token"];
     }

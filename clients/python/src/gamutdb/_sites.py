@@ -26,7 +26,7 @@ class Site:
         """Records the token of a response, and returns whether it rejects that of the request."""
         token = response.headers.get("gamut-site-token")
         if not token:
-            if response.status == 503 and response.media_type == "text/html":
+            if response.status == 503 and b'"outcome"' not in response.body:
                 self._token = ""  # A proxy's error page may hide a rejection.
                 sent.pop(HEADER, None)
             return False
