@@ -35,7 +35,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -82,8 +81,8 @@ public final class Gamut implements AutoCloseable, Locks {
   /// Null when nobody listens.
   private final @Nullable ObservedCalls observed;
 
-  /// Counted down when the core does nothing more.
-  private final CountDownLatch ended = new CountDownLatch(1);
+  /// Completed when the core has stopped.
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   private Gamut(ClientOptions options, ClientWorld world, Scheduler scheduler) {
     this.world = world;
@@ -111,7 +110,7 @@ public final class Gamut implements AutoCloseable, Locks {
     mailbox.broken(cause);
     resources.endAll(new OpenResources.Ending(new Reply.Broken(cause), Thread.currentThread()));
     steps.end();
-    ended.countDown();
+    ended.complete(null);
   }
 
   /// Connects to a cluster through any of the given nodes. Returns immediately and connects in the
@@ -138,8 +137,8 @@ public final class Gamut implements AutoCloseable, Locks {
   }
 
   /// Connects a client whose blocking methods are called from `steps` and wait in the virtual time
-  /// of `world`. Intended for Gamut's simulator. Flags, [AsyncDocuments] and [#close] use threads
-  /// of their own and are not supported.
+  /// of `world`. Intended for Gamut's simulator. Flags and [AsyncDocuments] use threads of their
+  /// own and are not supported.
   ///
   /// @throws IllegalStateException unless this JVM was started for testing
   public static Gamut simulated(ClientOptions options, ClientWorld world, Steps steps) {
@@ -589,9 +588,11 @@ public final class Gamut implements AutoCloseable, Locks {
               core.close();
               mailbox.end();
               steps.end();
-              ended.countDown();
+              ended.complete(null);
             });
-    awaitUninterruptibly(ended);
+    while (!ended.isDone()) {
+      scheduler.awaitUninterruptibly(ended, RELEASE_WAIT);
+    }
     closeWorld();
   }
 
@@ -600,21 +601,6 @@ public final class Gamut implements AutoCloseable, Locks {
       world.resources().close();
     } catch (Exception e) {
       throw new IllegalStateException("the client's resources could not be closed", e);
-    }
-  }
-
-  /// Waits for what is bound to happen soon, and leaves an interrupt to whoever comes next.
-  private static void awaitUninterruptibly(CountDownLatch happened) {
-    boolean isInterrupted = false;
-    while (happened.getCount() > 0) {
-      try {
-        happened.await();
-      } catch (InterruptedException e) {
-        isInterrupted = true;
-      }
-    }
-    if (isInterrupted) {
-      Thread.currentThread().interrupt();
     }
   }
 }

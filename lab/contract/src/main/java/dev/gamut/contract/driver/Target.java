@@ -65,6 +65,9 @@ public interface Target {
   /// Blocks until the next call may start. The wait is not part of the call.
   default void beforeCall() {}
 
+  /// Runs after the last request of a complete run, while its tables still exist.
+  default void beforeDrop() {}
+
   /// Announces a phase of the run.
   default void progress(String phase) {}
 }

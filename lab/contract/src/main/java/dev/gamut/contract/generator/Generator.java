@@ -72,6 +72,7 @@ public final class Generator {
               tables.keySet().stream().map(ScratchTable::history).toList(),
               new Environment(target.sites(), faults, target.skewNanos(), target.roundTripNanos()));
       recording.tables().forEach(table -> plan.epilogue().accept(table, recording.environment()));
+      target.beforeDrop();
       return recording;
     } finally {
       target.progress("dropping tables");

@@ -65,6 +65,9 @@ final class Epilogue {
         .map(TableSpec::name)
         .filter(name -> name.matches(history.name() + "(-\\d+)?"))
         .forEach(new FinalMigrations(this, commands, key -> !recent.contains(key))::run);
+    if (random.chance(0.3)) {
+      new ClosingClient(this, connect(nodes), gamut).run();
+    }
     if (random.chance(0.25)) {
       new CausalTransactions(this, commands).run();
     }

@@ -96,6 +96,7 @@ final class MigratedLosses {
     do {
       SimulatedTarget.sleep(epilogue.process, Duration.ofSeconds(2).toNanos());
     } while (!puts.stream().allMatch(CompletableFuture::isDone));
+    clients.forEach(Gamut::close);
   }
 
   boolean exist() {

@@ -300,10 +300,8 @@ final class SimulatedTarget implements Target {
   }
 
   @Override
-  public void progress(String phase) {
-    if (phase.equals("dropping tables")) {
-      new QuiescenceWait(this, cluster).beforeDrop();
-    }
+  public void beforeDrop() {
+    new QuiescenceWait(this, cluster).beforeDrop();
   }
 
   @Override
