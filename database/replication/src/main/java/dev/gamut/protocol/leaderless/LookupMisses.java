@@ -7,6 +7,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Decides whether to execute a retry that its lookup has not found. Write quorums need not
 /// intersect if they are sloppy, small or in different sites, so other nodes may have acknowledged
@@ -101,6 +102,17 @@ record LookupMisses(
     others.add(nodes.self());
     others.removeAll(neverCame);
     return others;
+  }
+
+  /// Returns whether a confined put waits for reachable nodes. During a network partition that has
+  /// just ended, they may have executed a later attempt without this site; see [#mayBypass].
+  boolean awaitsOtherSites(
+      LeaderlessEvent.LookUpRetry retry, Set<NodeId> answered, long begunNanos) {
+    return !state.start().rules().keepsSiblings()
+        && !retry.value().isTombstone()
+        && !answered.containsAll(retry.confinement().awaited())
+        && state.nowNanos() - begunNanos
+            < Math.min(REPLICA_WAIT_NANOS, (retry.deadlineNanos() - begunNanos) / 2);
   }
 
   /// Returns whether the remaining nodes get more time to find an old write, or to rule out one

@@ -170,6 +170,11 @@ final class ConfinedRetriesTest {
           to -> world.network().between(run.sites.machine(from), run.sites.machine(to), distant));
     }
     world.runFor(3 * SECOND);
+    // In a site with several replicas, the first one misses the lookup.
+    var missing = run.site.stream().limit(nodes / 2).map(run.sites::machine).toList();
+    var remote = run.sites.nodes().stream().filter(it -> !run.site.contains(it));
+    NetworkPartition partial =
+        world.network().partition(remote.map(run.sites::machine).toList(), missing);
     List<Reply> replies = new ArrayList<>();
     other.submit(numbered(DELETE, 1, run.age()), replies::add);
     world.runFor(SECOND / 200);
@@ -180,6 +185,7 @@ final class ConfinedRetriesTest {
     assertTrue(world.runUntil(() -> !replies.isEmpty(), world.nowNanos() + SECOND));
     assertTrue(isApplied(replies.getFirst()), replies::toString);
     NetworkPartition cut = run.isolate();
+    world.network().mend(partial);
     if (restarts) {
       run.sites.restart(run.site.getFirst());
       run.contactNodes();
@@ -188,6 +194,25 @@ final class ConfinedRetriesTest {
     world.runFor(SECOND);
     Reply _ = run.gateway.await(run.confined(DELETE, 1, run.age()));
     run.sites.heal(cut);
+    assertEquals("4", run.values());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"multi-leader", "leaderless"})
+  void aDelayedPutFindsTheAttemptThatBypassedItsSite(String strategy) {
+    Run run = new Run(new Kind(strategy, "last-writer-wins", 1));
+    ProgramClient other = run.sites.clientNear(run.remote);
+    write(other, run.write(2));
+    run.sites.setRoundTripExcept(SECOND / 10, run.gateway, run.site.getFirst());
+    NetworkPartition cut = run.isolate();
+    write(other, numbered(run.write(1), 1, run.age()));
+    run.sites.world.runFor(2 * SECOND);
+    write(other, run.write(4));
+    run.sites.world.runFor(2 * SECOND);
+    run.sites.world.network().mend(cut);
+    run.sites.world.runFor(SECOND / 2);
+    Reply _ = run.gateway.await(run.confined(run.write(1), 1, run.age()));
+    run.sites.world.runFor(10 * SECOND);
     assertEquals("4", run.values());
   }
 

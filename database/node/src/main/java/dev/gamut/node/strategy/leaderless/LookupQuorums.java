@@ -45,7 +45,12 @@ record LookupQuorums(
         coordinators(envelope),
         name.isOfCaller()
             && !sequences.mayBeUsed(name)
-            && !sequences.hasExpired(envelope.operation()));
+            && !sequences.hasExpired(envelope.operation()),
+        name.isOfCaller()
+            ? terms.descriptor().replicas().stream()
+                .filter(it -> !it.equals(host.self()) && !host.isUnreachable(it))
+                .toList()
+            : List.of());
   }
 
   private List<NodeId> coordinators(Envelope envelope) {

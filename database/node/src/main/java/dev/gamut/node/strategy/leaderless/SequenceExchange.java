@@ -116,7 +116,12 @@ final class SequenceExchange {
       return;
     }
     SortedMap<Long, UsedNumbers> page = new TreeMap<>();
-    long last = sequences.changedAfter(peer.acknowledged, replica.pageBytesMax() / 2, page);
+    LeaderlessCapabilities terms = replica.paxos().terms();
+    boolean isInSite =
+        terms.table().strategy().isOfSites()
+            && terms.descriptor().siteOf(host.self(), terms.table()).contains(node);
+    long last =
+        sequences.changedAfter(peer.acknowledged, isInSite, replica.pageBytesMax() / 2, page);
     if (peer.awaitsCompletion && last == sequences.lastChange()) {
       ClientSequences.markComplete(page);
     }

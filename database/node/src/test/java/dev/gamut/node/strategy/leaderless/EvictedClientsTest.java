@@ -33,7 +33,7 @@ final class EvictedClientsTest {
     }
     first.evictExpired(9_000_000);
     Map<Long, UsedNumbers> page = new TreeMap<>();
-    assertEquals(first.lastChange(), first.changedAfter(0, 1 << 20, page));
+    assertEquals(first.lastChange(), first.changedAfter(0, false, 1 << 20, page));
     page.forEach(second::addRemote);
 
     for (long client = 1; client <= 20_000; client++) {

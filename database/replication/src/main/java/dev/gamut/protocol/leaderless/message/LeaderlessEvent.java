@@ -100,7 +100,7 @@ public sealed interface LeaderlessEvent {
           value,
           name,
           ageNanos,
-          new Confinement(isOfSite, List.of(), false),
+          new Confinement(isOfSite, List.of(), false, List.of()),
           quorum,
           quorum,
           true,

@@ -52,7 +52,7 @@ public final class ClientSequences {
   /// The entry that follows all numbers of a replica. Its receiver stores it, but never sends it.
   private static final long COMPLETE = EXPIRED - 1;
 
-  /// Added to a client ID for the numbers that other sites have looked up here. They are not sent.
+  /// Added to a client ID for the numbers that other sites have looked up in this site.
   private static final long LOOKED_UP = 1L << 62;
 
   private static final Limit PAGE_COUNT = new Limit("leaderless.client-page-count", 1_024, 1, 3);
@@ -117,7 +117,7 @@ public final class ClientSequences {
     return numbers != null && numbers.all.contains(name.sequence());
   }
 
-  /// Returns whether another site may have looked up an application's write here.
+  /// Returns whether another site may have looked up an application's write in this site.
   public boolean wasLookedUp(WriteName name) {
     return name.isOfCaller()
         && mayBeUsed(new WriteName(LOOKED_UP + name.client(), name.sequence()));
@@ -280,11 +280,14 @@ public final class ClientSequences {
   }
 
   /// Fills a page with the clients that changed after `change`, and returns its last change.
-  public long changedAfter(long change, int bytesMax, Map<Long, UsedNumbers> page) {
+  ///
+  /// @param withLookups whether to include the numbers of [#wasLookedUp]
+  public long changedAfter(
+      long change, boolean withLookups, int bytesMax, Map<Long, UsedNumbers> page) {
     List<Map.Entry<Long, Numbers>> later =
         clients.reversed().entrySet().stream()
             .takeWhile(each -> each.getValue().change > change)
-            .filter(each -> isShared(each.getKey()))
+            .filter(each -> withLookups ? each.getKey() != COMPLETE : isShared(each.getKey()))
             .toList()
             .reversed();
     int size = 0;
