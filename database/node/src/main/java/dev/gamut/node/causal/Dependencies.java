@@ -9,7 +9,12 @@ import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.WriteName;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -20,7 +25,7 @@ import java.util.function.UnaryOperator;
 record Dependencies(List<Entry> entries) {
   static final Dependencies NONE = new Dependencies(List.of());
 
-  /// Limits what is added to each peer frame, and to the journal, to about 3 kB.
+  /// Limits the entries beyond the first of each [Group]. Every peer frame repeats all entries.
   static final Limit ENTRIES_MAX = new Limit("causal.dependencies", 96, 1, 6);
 
   /// One key, all keys of a table, or everything.
@@ -60,39 +65,73 @@ record Dependencies(List<Entry> entries) {
     }
   }
 
-  /// Adds entries. While there are too many, it forgets the withdrawn ones, and then the attempts,
-  /// keys, dots and tables of the others.
+  /// Identifies the entries that one entry can replace without a wildcard.
+  private record Group(int table, long origin) {
+    static Group of(Entry entry) {
+      return new Group(entry.scope().table(), entry.dot().origin());
+    }
+  }
+
+  /// Adds entries. While there are too many, it forgets the withdrawn ones, and then widens as few
+  /// others as possible, because readers then wait for writes that are not in their past.
   ///
   /// @param wildcard stands for all writes so far
   Dependencies and(List<Entry> added, Dot wildcard) {
     List<Entry> all = new ArrayList<>(entries);
     all.addAll(added);
     all = distinct(all, entry -> entry);
-    if (ENTRIES_MAX.isExceededBy(all.size())) {
+    if (hasTooManyKeys(all) || hasTooManyGroups(all)) {
       all.removeIf(Entry::isWithdrawn);
     }
-    List<UnaryOperator<Entry>> precisions =
-        List.of(
-            entry -> new Entry(entry.scope(), entry.dot()),
-            entry -> new Entry(entry.scope().wholeTable(), entry.dot()),
-            entry -> new Entry(entry.scope().wholeTable(), wildcard),
-            _ -> new Entry(Scope.EVERYTHING, wildcard));
-    for (int i = 0; ENTRIES_MAX.isExceededBy(all.size()); i++) {
-      all = distinct(all, precisions.get(i));
+    if (hasTooManyGroups(all)) {
+      all = distinct(all, entry -> new Entry(entry.scope().wholeTable(), wildcard));
+    }
+    if (hasTooManyGroups(all)) {
+      all = List.of(new Entry(Scope.EVERYTHING, wildcard));
+    }
+    while (hasTooManyKeys(all)) {
+      Group largest = Collections.max(sizes(all).entrySet(), Map.Entry.comparingByValue()).getKey();
+      List<Entry> active = widen(all, largest, scope -> scope);
+      all = active.size() < all.size() ? active : widen(all, largest, Scope::wholeTable);
     }
     return new Dependencies(all);
   }
 
+  private static boolean hasTooManyKeys(List<Entry> entries) {
+    return ENTRIES_MAX.isExceededBy(entries.size() - sizes(entries).size());
+  }
+
+  private static boolean hasTooManyGroups(List<Entry> entries) {
+    return sizes(entries).size() > CausalPast.DOTS_MAX;
+  }
+
+  private static Map<Group, Integer> sizes(List<Entry> entries) {
+    Map<Group, Integer> sizes = new LinkedHashMap<>();
+    entries.forEach(each -> sizes.merge(Group.of(each), 1, Integer::sum));
+    return sizes;
+  }
+
+  /// Activates the entries of a group, and replaces their scopes.
+  private static List<Entry> widen(List<Entry> entries, Group group, UnaryOperator<Scope> scope) {
+    return distinct(
+        entries,
+        each ->
+            Group.of(each).equals(group) ? new Entry(scope.apply(each.scope()), each.dot()) : each);
+  }
+
   private static List<Entry> distinct(List<Entry> entries, UnaryOperator<Entry> precision) {
-    List<Entry> kept = new ArrayList<>();
+    Map<Long, List<Entry>> byOrigin = new LinkedHashMap<>();
     for (Entry entry : entries) {
       Entry next = precision.apply(entry);
+      List<Entry> kept = byOrigin.computeIfAbsent(next.dot().origin(), _ -> new ArrayList<>());
       if (kept.stream().noneMatch(each -> each.implies(next))) {
         kept.removeIf(next::implies);
         kept.add(next);
       }
     }
-    return kept;
+    List<Entry> all = new ArrayList<>();
+    byOrigin.values().forEach(all::addAll);
+    return all;
   }
 
   Dependencies withdraw(LongPredicate attempts) {
@@ -130,13 +169,13 @@ record Dependencies(List<Entry> entries) {
 
   /// Returns the dots that a reader of a scope inherits.
   SessionMark of(Scope read) {
-    SessionMark inherited = SessionMark.NONE;
+    Map<Long, Dot> inherited = new TreeMap<>();
     for (Entry entry : entries) {
       if (entry.attempt() == 0 && (entry.scope().contains(read) || read.contains(entry.scope()))) {
-        inherited = inherited.and(entry.dot());
+        inherited.merge(entry.dot().origin(), entry.dot(), BinaryOperator.maxBy(Dot::compareTo));
       }
     }
-    return inherited;
+    return new SessionMark(List.copyOf(inherited.values()));
   }
 
   /// Returns the entries that apply to some key of a table.

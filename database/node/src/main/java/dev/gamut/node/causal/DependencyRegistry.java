@@ -7,6 +7,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.CausalPast;
 import dev.gamut.model.Member;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SiteTolerance;
@@ -91,10 +92,10 @@ final class DependencyRegistry {
   /// @param attempt 0 if the write has already been applied
   void add(List<Dependencies.Scope> scopes, SessionMark remainder, long attempt, WriteName write) {
     List<Dot> dots =
-        Dependencies.ENTRIES_MAX.isExceededBy(remainder.dots().size())
+        remainder.dots().size() > CausalPast.DOTS_MAX
             ? List.of(confirmations.wildcard())
             : remainder.dots();
-    boolean fits = !Dependencies.ENTRIES_MAX.isExceededBy((long) scopes.size() * dots.size());
+    boolean fits = !Dependencies.ENTRIES_MAX.isExceededBy((scopes.size() - 1L) * dots.size());
     boolean isWithdrawn = withdrawn.contains(attempt);
     List<Dependencies.Entry> added =
         scopes.stream()

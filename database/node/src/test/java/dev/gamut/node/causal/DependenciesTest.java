@@ -29,11 +29,7 @@ final class DependenciesTest {
 
   private static List<Entry> overflow(IntFunction<Entry> entry) {
     return Dependencies.NONE
-        .and(
-            IntStream.rangeClosed(2, Dependencies.ENTRIES_MAX.getInt() + 2)
-                .mapToObj(entry)
-                .toList(),
-            WILDCARD)
+        .and(IntStream.rangeClosed(2, CausalPast.DOTS_MAX + 2).mapToObj(entry).toList(), WILDCARD)
         .entries();
   }
 
@@ -46,6 +42,15 @@ final class DependenciesTest {
     assertEquals(
         List.of(new Entry(Scope.EVERYTHING, WILDCARD)),
         overflow(i -> new Entry(new Scope(i, 1), DOT)));
+  }
+
+  @Test
+  void theOnlyEntryOfAnOriginStaysExact() {
+    List<Entry> entries =
+        IntStream.range(2, CausalPast.DOTS_MAX + 2)
+            .mapToObj(i -> new Entry(new Scope(3, i), new Dot(i, 1), i, WRITE, false))
+            .toList();
+    assertEquals(entries, Dependencies.NONE.and(entries, WILDCARD).entries());
   }
 
   @Test

@@ -197,6 +197,22 @@ final class CausalReadsTest extends CausalScenario {
   }
 
   @Test
+  void manyEffectsOfReachableCausesDoNotSpreadAnUnreachableOne() {
+    cluster.create(leaderless("all", 1).with(new Quorums(1, 3, false, ConflictPolicy.SIBLINGS)));
+    writeCause(leaderless("effects", 1));
+    author.put(MAJORITY, "effects", KEY);
+    User busy = new User();
+    busy.write(MAJORITY, new Call.Put("all", KEY, VALUE, ALWAYS, busy.writing(1)));
+    for (int i = 0; i < 100; i++) {
+      busy.put(MAJORITY, "effects", Key.of("k" + i));
+    }
+    reader.observe(MAJORITY, Key.of("old"));
+    assertEquals("missing", reader.readCause());
+    reader.observe(MAJORITY, KEY);
+    assertWaitsForCause();
+  }
+
+  @Test
   void aCauseThatIsLostNoLongerBlocksReaders() {
     writeCause(leaderless("effects", 1));
     author.put(MAJORITY, "effects", KEY);
