@@ -373,8 +373,18 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   public void runMaintenance() {
     log.runMaintenance();
     look();
+    expireHeldBack();
     reached.look();
     tellLosses();
+  }
+
+  /// Requests would otherwise occupy the node's budget for as long as a replica is down.
+  private void expireHeldBack() {
+    while (!heldBack.isEmpty() && host.monotonicNanos() >= heldBack.getFirst().deadlineNanos()) {
+      heldBack
+          .remove()
+          .answerNow(new Result.Written(new Outcome.Unknown(Outcome.Cause.TIMED_OUT)), null);
+    }
   }
 
   @Override
