@@ -209,6 +209,7 @@ final class SequenceReports {
   }
 
   private void send(NameDeparture departure, Report report) {
+    report.clients.headMap(departure.firstClient(node.catalog().get().instance())).clear();
     report
         .clients
         .entrySet()
@@ -222,13 +223,13 @@ final class SequenceReports {
       }
       page.put(each.getKey(), each.getValue());
     }
-    ReportSequences.Page part =
-        page.size() < report.clients.size() ? ReportSequences.Page.MORE : ReportSequences.Page.LAST;
+    ReportSequences.Page last =
+        report.isComplete ? ReportSequences.Page.LAST : ReportSequences.Page.LOST;
     proposals.make(
         new ReportSequences(
             departure.number(),
             node.settings().self(),
-            report.isComplete ? part : ReportSequences.Page.LOST,
+            page.size() < report.clients.size() ? ReportSequences.Page.MORE : last,
             page));
   }
 

@@ -39,8 +39,11 @@ import org.jspecify.annotations.Nullable;
 /// membership changes, and any node can respond alone. It is not part of the [Catalog], which every
 /// client downloads. A departure is retained for as long as a client id can be valid.
 public final class FormerWrites {
-  /// Beyond this size of all departures, the oldest lose their numbers.
+  /// Beyond this size of all departures, the oldest lose the numbers of earlier IDs.
   private static final Limit BYTES_MAX = new Limit("catalog.departure-bytes", 2 << 20, 20, 200);
+
+  /// Beyond this size of the numbers that then remain, the oldest departures lose those too.
+  private static final int REMAINING_BYTES_MAX = 2 << 20;
 
   private static final String PREFIX = "departure/";
 
@@ -98,7 +101,7 @@ public final class FormerWrites {
     boolean isLater = true;
     for (NameDeparture each : former) {
       boolean isBlocked = each.pending().stream().anyMatch(isDown);
-      if (each.millis() > grantedMillis && (isBlocked || each.mayLack(id))) {
+      if ((isBlocked && each.millis() > grantedMillis) || each.mayLack(id)) {
         return Verdict.UNKNOWN;
       }
       isPending |= !isBlocked && !each.pending().isEmpty();
@@ -128,14 +131,14 @@ public final class FormerWrites {
             .forEach(event -> start(after, table, event.name(), event.millis()));
       }
     } else if (change instanceof ReportSequences report) {
-      add(report);
+      add(report, after.instance());
     } else if (change.removesName()) {
       TableHistories.losingNames(before, after)
           .forEach(table -> start(after, table, table.name(), millis));
     } else {
       return;
     }
-    trim(millis);
+    trim(millis, after.instance());
   }
 
   private void start(Catalog catalog, Table table, String name, long millis) {
@@ -154,7 +157,7 @@ public final class FormerWrites {
             new TreeMap<>()));
   }
 
-  private void add(ReportSequences report) {
+  private void add(ReportSequences report, long instance) {
     NameDeparture departure = departures.get(report.departure());
     if (departure == null || !departure.pending().contains(report.node())) {
       return;
@@ -162,10 +165,11 @@ public final class FormerWrites {
     report
         .clients()
         .forEach((client, used) -> departure.clients().merge(client, used, SequenceWindow::union));
-    if (report.part() == ReportSequences.Page.LAST) {
+    if (report.part() != ReportSequences.Page.MORE) {
       departure.pending().remove(report.node());
     }
-    put(report.part() == ReportSequences.Page.LOST ? departure.lost() : departure);
+    boolean isLost = departure.isLost() || report.part() == ReportSequences.Page.LOST;
+    put(isLost ? departure.lost(instance) : departure);
   }
 
   private void put(NameDeparture departure) {
@@ -173,15 +177,28 @@ public final class FormerWrites {
     changed.add(departure.number());
   }
 
-  private void trim(long millis) {
+  private void trim(long millis, long instance) {
     int size = 0;
     for (NameDeparture each : List.copyOf(departures.values()).reversed()) {
       boolean isEmpty = !each.isLost() && each.pending().isEmpty() && each.clients().isEmpty();
       if (isEmpty || each.millis() < millis - TableHistory.RETENTION_MILLIS) {
         departures.remove(each.number());
         changed.add(each.number());
-      } else if (BYTES_MAX.isExceededBy(size + each.sizeBytes())) {
-        put(each.lost());
+      } else if (!each.isLost() && BYTES_MAX.isExceededBy(size + each.sizeBytes())) {
+        put(each.lost(instance));
+      } else if (!each.isLost()) {
+        size += each.sizeBytes();
+      }
+    }
+    trimLost(millis);
+  }
+
+  private void trimLost(long millis) {
+    int size = 0;
+    for (NameDeparture each :
+        departures.reversed().values().stream().filter(NameDeparture::isLost).toList()) {
+      if (size + each.sizeBytes() > REMAINING_BYTES_MAX) {
+        put(each.clearedAt(millis));
       } else {
         size += each.sizeBytes();
       }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 /// [FormerWrites] modifies the collections.
 ///
 /// @param version the catalog version in which the table lost the name
-/// @param isLost whether the numbers will never be complete
+/// @param isLost whether the numbers of IDs granted before `millis` will never be complete
 /// @param pending the nodes that have yet to report their numbers
 public record NameDeparture(
     long number,
@@ -38,16 +38,32 @@ public record NameDeparture(
 
   /// Returns whether the numbers of a client ID may be incomplete.
   boolean mayLack(OperationId id) {
-    return isLost || usedBy(EarlierWrites.EVICTED_IDS).contains(id.expires().millis());
+    return (isLost && millis > OperationId.grantedMillis(id.expires()))
+        || usedBy(EarlierWrites.EVICTED_IDS).contains(id.expires().millis());
   }
 
   int sizeBytes() {
     return clients.values().stream().mapToInt(SequenceWindow::sizeBytes).sum();
   }
 
-  NameDeparture lost() {
+  /// Returns the lowest client ID whose numbers are retained.
+  public long firstClient(long instance) {
+    return isLost ? ClientGrants.clientId(instance, 0, millis) : 0;
+  }
+
+  /// Discards the numbers of the IDs that the catalog granted before the change. Later IDs remain
+  /// valid, so their numbers are still needed. The random IDs of nodes sort after them.
+  NameDeparture lost(long instance) {
+    SortedMap<Long, SequenceWindow> later =
+        clients.tailMap(ClientGrants.clientId(instance, 0, millis));
     return new NameDeparture(
-        number, version, millis, name, table, true, List.of(), new TreeMap<>());
+        number, version, millis, name, table, true, pending, new TreeMap<>(later));
+  }
+
+  /// Discards all numbers, which expires the IDs that were granted before the given time.
+  NameDeparture clearedAt(long nowMillis) {
+    return new NameDeparture(
+        number, version, nowMillis, name, table, true, List.of(), new TreeMap<>());
   }
 
   Bytes encode() {

@@ -144,6 +144,11 @@ final class FormerTables {
             asked.answer(RepeatedWrite.UNKNOWN);
           } else if (verdict == Verdict.UNKNOWN && needsVerdict) {
             asked.answer(reply instanceof Reply.Changed ? EXPIRED : reply);
+          } else if (verdict == Verdict.UNKNOWN
+              && reply instanceof Reply.Changed
+              && sinceMillis == OperationId.grantedMillis(id.expires())) {
+            // The ID is later than the change, but its own numbers were discarded.
+            asked.answer(EXPIRED);
           } else {
             dispatcher.steps().run(asked.done(), next);
           }
