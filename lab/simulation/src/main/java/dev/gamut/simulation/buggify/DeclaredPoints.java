@@ -7,6 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.channel.RequestChannel;
 import dev.gamut.client.Gamut;
 import dev.gamut.jobs.TableWorkers;
+import dev.gamut.model.Catalog;
 import dev.gamut.node.Node;
 import dev.gamut.protocol.raft.message.RaftConfig;
 import dev.gamut.redis.cluster.RedisService;
@@ -37,6 +38,7 @@ public final class DeclaredPoints {
   private static final List<Class<?>> MODULES =
       List.of(
           NodeId.class,
+          Catalog.class,
           Envelope.class,
           RequestChannel.class,
           RetryBudget.class,
