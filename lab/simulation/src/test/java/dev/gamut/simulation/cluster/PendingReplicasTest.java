@@ -130,7 +130,8 @@ final class PendingReplicasTest {
     assertFalse(scenario.reads("k"), "the lost replica serves no reads");
   }
 
-  /// The node receives the catalog, but none of its proposals reach the leader.
+  /// The node receives the catalog, but none of its proposals reach the leader. A write can succeed
+  /// only after the partition has been assigned to another node.
   @Test
   void aReplicaAcknowledgesNothingUntilItIsAccepted() {
     for (int node = 1; node <= 3; node++) {
@@ -147,7 +148,7 @@ final class PendingReplicasTest {
       scenario.wipe(requireNonNull(muted.id()).value());
       cuts.forEach(scenario.world.network()::mend);
       scenario.restartAll();
-      assertFalse(isAcknowledged && scenario.reads(key), "an acknowledged write disappeared");
+      assertFalse(isAcknowledged && scenario.isMissing(key), "an acknowledged write disappeared");
     }
   }
 
@@ -233,6 +234,11 @@ final class PendingReplicasTest {
     boolean reads(String key) {
       Call get = new Call.Get("t", Key.of(key), ReadTerms.within(TIMEOUT_NANOS));
       return client.await(get) instanceof Reply.Read;
+    }
+
+    boolean isMissing(String key) {
+      Call get = new Call.Get("t", Key.of(key), ReadTerms.within(TIMEOUT_NANOS));
+      return client.await(get) instanceof Reply.Read read && read.item() == null;
     }
 
     void assertAvailable() {
