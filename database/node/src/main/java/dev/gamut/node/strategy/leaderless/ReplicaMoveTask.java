@@ -236,8 +236,10 @@ final class ReplicaMoveTask {
   }
 
   private boolean hasLeft() {
+    // A withdrawing node ignores Paxos messages, so a round that a scan started there never ends.
+    // It has proposed no write of its own.
     return replica.log().isIdle()
-        && replica.paxos().isSettled()
+        && (replica.paxos().isSettled() || !LeaderlessRoles.promises(descriptor, host.self()))
         && !replica.core().isBusy()
         && replica.core().antiEntropy().isHandedOver()
         && hasHandedNotes()
