@@ -258,7 +258,7 @@ final class RetryLookup {
     if (!found
         && (promises != null || !waits(one))
         && misses.confined().finish(one.of, lacking(one), one.begunNanos)) {
-      lacking(one).forEach(node -> leases.release(one.of.name(), node));
+      leases.releaseFinished(one.of.name(), lacking(one));
       return true;
     }
     if (!found && promises != null && !Defect.COUNT_AGAIN_AFTER_QUORUM.isPlanted()) {
@@ -299,7 +299,7 @@ final class RetryLookup {
       state.add(new LeaderlessEffect.WriteUnknown(one.of.call(), List.of()));
     } else {
       recentWrites.isNew(one.of.name());
-      saying.forEach(node -> leases.release(one.of.name(), node));
+      leases.releaseFinished(one.of.name(), saying);
       state.add(new LeaderlessEffect.NotFound(one.of.call()));
     }
     return true;

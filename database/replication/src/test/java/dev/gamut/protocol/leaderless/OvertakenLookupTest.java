@@ -116,6 +116,21 @@ final class OvertakenLookupTest extends LookupFixture {
     assertNextWriteWins(4);
   }
 
+  @Test
+  void aLookupThatYieldedMissesTheWriteOfItsRival() {
+    start(ConflictPolicy.LAST_WRITER_WINS, 3);
+    runFor(100);
+    isDelayed = it -> it.from + it.to == 5 || (it.to == 3 && lookupId(it) == 0);
+    retriedMillis = millis;
+    lookUp(3, 2);
+    lookUp(1, 1);
+    runFor(30);
+    // Node 3 stops yielding when node 1 is silent, and still has its negative response.
+    isDelayed = it -> Math.max(it.from, it.to) == 3;
+    runFor(50);
+    assertNextWriteWins(4, 1_000);
+  }
+
   private void enterEpoch(List<NodeId> rebuilding) {
     messages.clear();
     var members = new ReplicaSet.Members(nodes, List.of(), null, null, false, null, rebuilding);
@@ -150,6 +165,10 @@ final class OvertakenLookupTest extends LookupFixture {
   }
 
   private void assertNextWriteWins(int respondsLate) {
+    assertNextWriteWins(respondsLate, 300);
+  }
+
+  private void assertNextWriteWins(int respondsLate, long delayMillis) {
     while (acknowledged.isEmpty() && millis < 5_000) {
       runFor(10);
     }
@@ -162,7 +181,7 @@ final class OvertakenLookupTest extends LookupFixture {
         new LeaderlessEvent.Put(8, Bytes.utf8("x"), NEW, new WriteName(8, 1), null, 1, 1L << 60);
     replicas.getLast().step(other, now());
     isDelayed = it -> Math.min(it.from, it.to) < respondsLate;
-    runFor(300);
+    runFor(delayMillis);
     isDelayed = _ -> false;
     runFor(3_000);
     for (HomeReplica replica : replicas) {
