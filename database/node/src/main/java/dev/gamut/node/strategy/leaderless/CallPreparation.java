@@ -34,6 +34,7 @@ final class CallPreparation {
   private final SessionPastReads pastReads;
   private final Consumer<NodeCall> dispatch;
   private final UnseenAttempts unseen;
+  private final OvertakenAttempts overtaken;
   private final Consumer<NodeCall> execute;
   private @Nullable NodeCall compared;
   private @Nullable NodeCall prepared;
@@ -58,6 +59,7 @@ final class CallPreparation {
     this.reused = new ReusedIds(shared, items);
     this.undated = new UndatedWrites(host, polls, core, machine.sequences(), machine.copyRecords());
     this.unseen = new UnseenAttempts(host, shared, items, polls);
+    this.overtaken = new OvertakenAttempts(host, shared, lookups, polls);
     this.execute = execute;
     this.pastReads =
         new SessionPastReads(host, machine, core.clock(), replica, polls, this::resume);
@@ -134,11 +136,20 @@ final class CallPreparation {
     return isForgotten;
   }
 
-  /// Returns whether a put that is ready to run must wait for [UnseenAttempts].
-  boolean holdsPut(NodeCall call) {
-    return WriteAttempts.mayBeRetry(call)
-        && !call.equals(released)
-        && unseen.check(call, () -> release(call));
+  /// Returns whether a write that is ready to run must wait for a check of its other attempts.
+  boolean holdsWrite(NodeCall call) {
+    return !call.equals(released)
+        && (overtaken.check(call, this::releaseUnlessUnseen) || checksUnseen(call));
+  }
+
+  private boolean checksUnseen(NodeCall call) {
+    return WriteAttempts.mayBeRetry(call) && unseen.check(call, () -> release(call));
+  }
+
+  private void releaseUnlessUnseen(NodeCall call) {
+    if (!checksUnseen(call)) {
+      release(call);
+    }
   }
 
   private void release(NodeCall call) {

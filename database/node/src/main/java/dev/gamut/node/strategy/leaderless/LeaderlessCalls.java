@@ -179,7 +179,7 @@ final class LeaderlessCalls {
     NodeCall attempt = DeleteViews.forLookup(call, host.monotonicNanos());
     Envelope envelope = attempt.request().envelope();
     WriteName name = WriteName.of(envelope.operation());
-    boolean isLate = WriteAttempts.isUndated(call) && machine.sequences().mayHaveForgotten(name);
+    boolean isLate = WriteAttempts.isLate(call, machine, core);
     if (!open
         || (envelope.attempts().ageNanos() == 0 && !isKnown && !isLate)
         || name.isNone()

@@ -302,7 +302,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       paxos.begin(call);
       return;
     }
-    if (calls.isOpen() && (changes.serve(call, calls.scans()) || preparation.holdsPut(call))) {
+    if (calls.isOpen() && (changes.serve(call, calls.scans()) || preparation.holdsWrite(call))) {
       return;
     }
     LeaderlessEvent event = calls.admit(sessions.observingDeletes(call));

@@ -5,37 +5,80 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.leaderless.state.ClientSequences;
+import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRequest;
+import java.util.ArrayList;
+import java.util.List;
 
-/// Durably records that another site has looked up an application's write, and may execute it. A
-/// delayed attempt that still claims to be confined to this site then needs the other sites too.
+/// Durably records that another node has looked up an application's write, and may execute it; see
+/// [OvertakenAttempts]. A lookup from another site also ends the write's confinement to this one.
+/// Counters have [CounterPromises] instead.
 record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
-  /// Returns whether a lookup must be logged first, and if so, runs `redeliver` afterwards.
+  /// Returns whether a lookup must be logged first, and if so, runs `redeliver` afterwards. Once a
+  /// full disk has exhausted the journal's reserve, such a lookup receives no response.
   boolean defers(NodeId from, RetryLookupRequest request, Runnable redeliver) {
-    if (!request.name().isOfCaller()
-        || !endsConfinement(from)
+    WriteName name = request.name();
+    if (!name.isOfCaller()
+        || replica.machine().rules().counts()
         || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        || !host.hasDiskSpace()
-        || replica.core().known(request.encodedKey(), request.name()) != null) {
+        || replica.core().known(request.encodedKey(), name) != null) {
       return false;
     }
-    Bytes record = replica.machine().sequences().recordOfLookup(request.name(), host.wallMillis());
-    if (record != null) {
-      replica.log().append(record, HybridTime.ZERO, _ -> redeliver.run());
+    ClientSequences sequences = replica.machine().sequences();
+    boolean isOfOtherSite = endsConfinement(from);
+    Bytes record =
+        sequences.recordOf(
+            ClientSequences.lookup(name, List.of(from), isOfOtherSite, host.wallMillis()));
+    if (record != null && host.mayAppend(record.length()) && !host.backpressure().isBacklogFull()) {
+      Runnable logged = isOfOtherSite ? redeliver : () -> {};
+      replica.log().append(record, HybridTime.ZERO, _ -> logged.run());
     }
-    return record != null;
+    if (record != null && isOfOtherSite) {
+      return true;
+    }
+    if (sequences.wasLookedUp(name) && replica.paxos().terms().table().strategy().isOfSites()) {
+      share(name, isOfOtherSite ? site() : List.of(from));
+    }
+    return false;
   }
 
-  /// Counters have [CounterPromises] instead.
-  private boolean endsConfinement(NodeId from) {
-    LeaderlessCapabilities terms = replica.paxos().terms();
-    TableSpec table = terms.table();
-    if (replica.machine().rules().counts() || table.quorums().sloppy()) {
-      return false;
+  /// Returns the other nodes that have looked up a write, or all if those have left the partition.
+  List<NodeId> requesters(WriteName name) {
+    ClientSequences sequences = replica.machine().sequences();
+    List<NodeId> others = new ArrayList<>(replica.paxos().terms().descriptor().participants());
+    others.remove(host.self());
+    List<NodeId> nodes = others.stream().filter(it -> sequences.wasLookedUpBy(it, name)).toList();
+    return sequences.wasLookedUp(name) && nodes.stream().noneMatch(this::endsConfinement)
+        ? others
+        : nodes;
+  }
+
+  /// Notifies replicas of this site that may have missed a lookup, ahead of the response.
+  private void share(WriteName name, List<NodeId> nodes) {
+    var page = ClientSequences.lookup(name, requesters(name), true, host.wallMillis());
+    for (NodeId node : nodes) {
+      if (!node.equals(host.self())) {
+        host.send(
+            node,
+            out -> {
+              out.u8(replica.channel()).u8(SequenceExchange.PAGE).varint(SequenceExchange.URGENT);
+              UsedNumbers.write(page, out);
+            });
+      }
     }
-    return table.strategy().isOfSites()
-        ? !terms.descriptor().siteOf(host.self(), table).contains(from)
-        : table.quorums().write() == 1;
+  }
+
+  private List<NodeId> site() {
+    LeaderlessCapabilities terms = replica.paxos().terms();
+    return terms.descriptor().siteOf(host.self(), terms.table());
+  }
+
+  private boolean endsConfinement(NodeId from) {
+    TableSpec table = replica.paxos().terms().table();
+    return !table.quorums().sloppy()
+        && (table.strategy().isOfSites() ? !site().contains(from) : table.quorums().write() == 1);
   }
 }

@@ -26,6 +26,9 @@ final class SequenceExchange {
   static final int PAGE = 5;
   static final int ACKNOWLEDGMENT = 6;
 
+  /// The ID of a page that takes effect on arrival, before it is logged.
+  static final long URGENT = 0;
+
   private static final Limit INTERVAL_NANOS =
       new Limit(
           "leaderless.sequence-resend",
@@ -140,7 +143,11 @@ final class SequenceExchange {
     long id = in.varint();
     Runnable acknowledge =
         () -> host.send(from, out -> out.u8(replica.channel()).u8(ACKNOWLEDGMENT).varint(id));
-    Bytes record = sequences.recordOf(UsedNumbers.read(in));
+    Map<Long, UsedNumbers> page = UsedNumbers.read(in);
+    Bytes record = sequences.recordOf(page);
+    if (id == URGENT) {
+      page.forEach(sequences::addRemote);
+    }
     if (record == null) {
       acknowledge.run();
     } else {

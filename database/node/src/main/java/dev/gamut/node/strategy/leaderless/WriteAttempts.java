@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.model.Condition;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -54,6 +55,21 @@ final class WriteAttempts {
     WriteName name = WriteName.of(call.request().envelope().operation());
     return call.request().operation() instanceof Operation.Write write
         && (core.known(write.encodedKey(), name) != null || core.mayHaveForgotten(name));
+  }
+
+  /// Returns whether only its number shows that a write may have been applied. The numbers of a
+  /// counter also include its [CounterPromises].
+  static boolean isLate(NodeCall call, LeaderlessStateMachine machine, Leaderless core) {
+    WriteName name = WriteName.of(call.request().envelope().operation());
+    if (isUndated(call)) {
+      return machine.sequences().mayHaveForgotten(name);
+    }
+    return name.isOfCaller()
+        && call.request().envelope().attempts().ageNanos() == 0
+        && call.request().operation().isUnconditionalWrite()
+        && !machine.rules().counts()
+        && machine.sequences().isUsed(name)
+        && !mayBeApplied(call, core);
   }
 
   /// Returns whether a first attempt was in transit for longer than this replica remembers retries.

@@ -5,6 +5,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
 import dev.gamut.model.CallerWrites;
 import dev.gamut.model.Item;
 import dev.gamut.model.OperationId;
@@ -54,6 +55,9 @@ public final class ClientSequences {
 
   /// Added to a client ID for the numbers that other sites have looked up in this site.
   private static final long LOOKED_UP = 1L << 62;
+
+  /// The number of ranges of client IDs above that one, for the lookups of individual nodes.
+  private static final int NODE_RANGES = 127;
 
   private static final Limit PAGE_COUNT = new Limit("leaderless.client-page-count", 1_024, 1, 3);
   private static final int PAGE_BYTES = 1 << 16;
@@ -117,16 +121,39 @@ public final class ClientSequences {
     return numbers != null && numbers.all.contains(name.sequence());
   }
 
+  /// Like [#mayBeUsed], but returns false for a number that is too low to be tracked exactly.
+  public boolean isUsed(WriteName name) {
+    Numbers numbers = clients.get(name.client());
+    return numbers != null
+        && numbers.all.highest() - name.sequence() < SequenceWindow.SIZE
+        && numbers.all.contains(name.sequence());
+  }
+
   /// Returns whether another site may have looked up an application's write in this site.
   public boolean wasLookedUp(WriteName name) {
     return name.isOfCaller()
         && mayBeUsed(new WriteName(LOOKED_UP + name.client(), name.sequence()));
   }
 
-  /// Returns the log record for [#wasLookedUp], or null if none is needed.
-  public @Nullable Bytes recordOfLookup(WriteName name, long nowMillis) {
+  /// Returns whether a node may have looked up an application's write.
+  public boolean wasLookedUpBy(NodeId node, WriteName name) {
+    return mayBeUsed(new WriteName(lookupsOf(node) + name.client(), name.sequence()));
+  }
+
+  /// Returns the numbers for [#wasLookedUpBy] and, if `isOfOtherSite`, for [#wasLookedUp].
+  public static SortedMap<Long, UsedNumbers> lookup(
+      WriteName name, List<NodeId> nodes, boolean isOfOtherSite, long nowMillis) {
     UsedNumbers used = UsedNumbers.grantedBy(SequenceWindow.of(name.sequence()), nowMillis);
-    return wasLookedUp(name) ? null : recordOf(Map.of(LOOKED_UP + name.client(), used));
+    SortedMap<Long, UsedNumbers> page = new TreeMap<>();
+    nodes.forEach(node -> page.put(lookupsOf(node) + name.client(), used));
+    if (isOfOtherSite) {
+      page.put(LOOKED_UP + name.client(), used);
+    }
+    return page;
+  }
+
+  private static long lookupsOf(NodeId node) {
+    return LOOKED_UP + (1 + node.value() % NODE_RANGES) * WriteName.OWN_CLIENT_MIN;
   }
 
   private static boolean isShared(long client) {

@@ -1,0 +1,109 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupResponse;
+import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.wire.Attempts;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Result;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Checks a first or confined attempt of an application's write that other nodes have looked up.
+///
+/// A delay before the gateway is invisible, so those nodes may have executed a later attempt. They
+/// may also have rejected an earlier one, so the write proceeds if all of them rule it out.
+record OvertakenAttempts(
+    ReplicaHost host, ReplicaMoveTask.Shared replica, RemoteLookups lookups, PartitionPolls polls) {
+  /// Starts a check, or returns false if the call needs none. The check either ends the call or
+  /// passes it to `proceed`.
+  boolean check(NodeCall call, Consumer<NodeCall> proceed) {
+    WriteName name = WriteName.of(call.request().envelope().operation());
+    if (!name.isOfCaller()
+        || !(call.request().operation() instanceof Operation.Write write)
+        || !replacesLaterWrites(call)
+        || !reliesOnItsClaim(call, name)) {
+      return false;
+    }
+    List<NodeId> nodes = lookups.requesters(name);
+    return !nodes.isEmpty()
+        && replica.core().known(write.encodedKey(), name) == null
+        && polls.start(
+            call,
+            replica.paxos().terms().descriptor(),
+            false,
+            new Check(call, write.encodedKey(), nodes, proceed));
+  }
+
+  private boolean replacesLaterWrites(NodeCall call) {
+    MergeRules rules = replica.machine().rules();
+    return call.request().operation() instanceof Operation.Put
+        ? rules.conflict() != ConflictPolicy.SIBLINGS
+        : WriteAttempts.deletesLatest(call, rules);
+  }
+
+  /// Returns whether an attempt may have omitted a lookup because it is the first, or confined.
+  private boolean reliesOnItsClaim(NodeCall call, WriteName name) {
+    return !WriteAttempts.mayBeRetry(call)
+        || (call.request().envelope().attempts().isOfSite()
+            && replica.machine().sequences().wasLookedUp(name));
+  }
+
+  private final class Check implements PartitionPolls.Poll {
+    private final NodeCall call;
+    private final Bytes key;
+    private final List<NodeId> nodes;
+    private final Consumer<NodeCall> proceed;
+    private boolean mayBeApplied;
+
+    Check(NodeCall call, Bytes key, List<NodeId> nodes, Consumer<NodeCall> proceed) {
+      this.call = call;
+      this.key = key;
+      this.nodes = nodes;
+      this.proceed = proceed;
+    }
+
+    @Override
+    public LeaderlessMessage request(long id) {
+      WriteName name = WriteName.of(call.request().envelope().operation());
+      return new LeaderlessMessage.RetryLookupRequest(id, key, name, 1);
+    }
+
+    @Override
+    public void accept(LeaderlessMessage response) {
+      mayBeApplied |=
+          response instanceof RetryLookupResponse lookup
+              && lookup.kind() != RetryLookupResponse.Kind.NEVER_CAME;
+    }
+
+    @Override
+    public boolean isCompleteWithout(List<NodeId> missing) {
+      return mayBeApplied || Collections.disjoint(nodes, missing);
+    }
+
+    /// A rejection leaves the outcome to the gateway's other attempts, which may still be running.
+    @Override
+    public void finish(boolean isComplete) {
+      if (!isComplete || mayBeApplied || mayHaveBeenResent()) {
+        call.answer(Result.Refused.LOOKUP_BLOCKED, null);
+      } else {
+        proceed.accept(call);
+      }
+    }
+
+    /// After the rejection, the gateway sends an attempt that it does not overtake.
+    private boolean mayHaveBeenResent() {
+      Attempts attempts = call.request().envelope().attempts();
+      return attempts.equals(Attempts.FIRST)
+          && host.monotonicNanos() - call.arrivedNanos() >= Request.SENT_AGAIN_NANOS;
+    }
+  }
+}
