@@ -81,14 +81,8 @@ final class LookupLeases {
     return state.nowNanos() < lease.untilNanos();
   }
 
-  /// Ends the leases of the rivals for which this node has waited (see [RivalLookups]). A rival
-  /// with a higher ID has only yielded, and can resume with the responses that it has.
-  void releaseFinished(WriteName name, Collection<NodeId> responded) {
-    NodeId self = state.start().replicaSet().self();
-    responded.stream().filter(it -> it.compareTo(self) <= 0).forEach(it -> release(name, it));
-  }
-
-  /// Ends the lease of a node that has executed the write, or has finished its lookup.
+  /// Ends the lease of a node that has executed the write. A node that has only yielded (see
+  /// [RivalLookups]) retains its lease, because it can resume with the same responses.
   void release(WriteName name, NodeId holder) {
     removeExpired();
     Grants grants = writes.get(name);

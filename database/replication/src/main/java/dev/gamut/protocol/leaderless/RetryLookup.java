@@ -258,7 +258,6 @@ final class RetryLookup {
     if (!found
         && (promises != null || !waits(one))
         && misses.confined().finish(one.of, lacking(one), one.begunNanos)) {
-      leases.releaseFinished(one.of.name(), lacking(one));
       return true;
     }
     if (!found && promises != null && !Defect.COUNT_AGAIN_AFTER_QUORUM.isPlanted()) {
@@ -299,7 +298,6 @@ final class RetryLookup {
       state.add(new LeaderlessEffect.WriteUnknown(one.of.call(), List.of()));
     } else {
       recentWrites.isNew(one.of.name());
-      leases.releaseFinished(one.of.name(), saying);
       state.add(new LeaderlessEffect.NotFound(one.of.call()));
     }
     return true;

@@ -47,6 +47,9 @@ final class CrossingLookupsTest extends LookupFixture {
     lookUp(0, 300);
     lookUp(1, 10_000);
     runFor(1_000);
+    assertEquals(1, executed);
+    // The rival may still be running, so the acknowledgment waits until it has the write.
+    runFor(400);
     assertEquals(1, acknowledged);
   }
 

@@ -131,6 +131,24 @@ final class OvertakenLookupTest extends LookupFixture {
     assertNextWriteWins(4, 1_000);
   }
 
+  @Test
+  void aSilentRivalHasNotFinishedItsLookup() {
+    start(ConflictPolicy.LAST_WRITER_WINS, 3);
+    runFor(100);
+    retriedMillis = millis;
+    lookUp(1, 1);
+    long id = lookupId(messages.getLast());
+    isDelayed = it -> lookupId(it) == id && (it.to == 2 || (isResponse(it) && it.to == 1));
+    lookUp(3, 2);
+    runFor(30);
+    isDelayed = it -> it.from + it.to == 4 || (it.from + it.to == 3 && lookupId(it) != 0);
+    assertNextWriteWins(1);
+  }
+
+  private static boolean isResponse(Message message) {
+    return message.event.message() instanceof LeaderlessMessage.RetryLookupResponse;
+  }
+
   private void enterEpoch(List<NodeId> rebuilding) {
     messages.clear();
     var members = new ReplicaSet.Members(nodes, List.of(), null, null, false, null, rebuilding);
