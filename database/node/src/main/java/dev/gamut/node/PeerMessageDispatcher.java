@@ -66,7 +66,10 @@ final class PeerMessageDispatcher implements Network.Receiver {
         long epoch = message.varint();
         Bytes body = message.rest();
         if (partition.equals(DependencyNetwork.CHANNEL)) {
-          causal.receive(from, new ByteReader(body));
+          if (!causal.receive(
+              from, new ByteReader(body), frame.length(), () -> receive(from, frame))) {
+            return;
+          }
           continue;
         }
         if (partition.equals(CatalogProposals.CHANNEL)) {

@@ -6,6 +6,7 @@ import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionGaps;
 import dev.gamut.model.SessionMark;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /// Stores a [CausalPast] in a token's mark of the catalog. One that is too large is replaced by a
 /// shorter description of more writes.
@@ -15,12 +16,17 @@ final class CausalPastCodec {
   private static final long ALL_MARKS = SessionMarks.FIRST_GAPS_ORIGIN + SessionGaps.WORDS;
 
   private static final Limit OWN_DOTS_MAX = new Limit("client.causal-own-dots", 8, 0, 2);
-  private static final Limit INHERITED_DOTS_MAX =
-      new Limit("client.causal-inherited-dots", 16, 0, 2);
+
+  /// The dots of each part that even a full token lists, at the expense of its oldest marks.
+  private static final int RESERVED_OWN_DOTS = 8;
+
+  private static final int RESERVED_INHERITED_DOTS = 16;
 
   private CausalPastCodec() {}
 
-  static SessionMark encode(CausalPast past, Map<PartitionId, SessionMark> marks) {
+  /// @param fits whether the token has room for a result
+  static SessionMark encode(
+      CausalPast past, Map<PartitionId, SessionMark> marks, Predicate<SessionMark> fits) {
     if (past.isEmpty()) {
       return SessionMark.NONE;
     }
@@ -30,9 +36,13 @@ final class CausalPastCodec {
       SessionMark marked = join(marks);
       own = own.filter(dot -> dot.sequence() > marked.sequenceOf(dot.origin()));
     }
-    return new CausalPast(limit(own, OWN_DOTS_MAX), limit(past.inherited(), INHERITED_DOTS_MAX))
-        .embed(ALL_MARKS)
-        .and(SessionMark.of(ALL_MARKS, usesMarks ? 1 : 0));
+    SessionMark flag = SessionMark.of(ALL_MARKS, usesMarks ? 1 : 0);
+    SessionMark exact = new CausalPast(own, past.inherited()).embed(ALL_MARKS).and(flag);
+    CausalPast bounded =
+        new CausalPast(
+            limit(own, RESERVED_OWN_DOTS), limit(past.inherited(), RESERVED_INHERITED_DOTS));
+    SessionMark shorter = bounded.embed(ALL_MARKS).and(flag);
+    return shorter.equals(exact) || fits.test(exact) ? exact : shorter;
   }
 
   static CausalPast decode(
@@ -44,8 +54,8 @@ final class CausalPastCodec {
             new CausalPast(hasOverflowed ? CausalPast.UNKNOWN : join(marks), SessionMark.NONE));
   }
 
-  private static SessionMark limit(SessionMark mark, Limit dotsMax) {
-    return dotsMax.isExceededBy(mark.dots().size()) ? CausalPast.UNKNOWN : mark;
+  private static SessionMark limit(SessionMark mark, int dotsMax) {
+    return mark.dots().size() > dotsMax ? CausalPast.UNKNOWN : mark;
   }
 
   private static SessionMark join(Map<PartitionId, SessionMark> marks) {

@@ -63,6 +63,10 @@ final class RecentPuts {
     return puts.isEmpty();
   }
 
+  int bytesMax() {
+    return puts.size() * DOT_BYTES_MAX;
+  }
+
   /// Returns the mark with as many of the puts as take less than `spareBytes`.
   SessionMark appendTo(SessionMark ofCatalog, int spareBytes) {
     List<Dot> dots = new ArrayList<>(ofCatalog.dots());

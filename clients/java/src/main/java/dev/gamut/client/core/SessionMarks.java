@@ -234,13 +234,23 @@ public final class SessionMarks implements SessionView {
                       : tables
                           .encode()
                           .and(holders.words())
-                          .and(SessionGaps.embed(gaps, FIRST_GAPS_ORIGIN))
-                          .and(CausalPastCodec.encode(past, marks))));
+                          .and(SessionGaps.embed(gaps, FIRST_GAPS_ORIGIN))));
+    }
+    if (cluster != 0 && !past.isEmpty()) {
+      SessionMark encoded = CausalPastCodec.encode(past, marks, dots -> hasRoom(all, dots));
+      all.merge(PartitionId.CATALOG, encoded, SessionMark::and);
     }
     if (cluster != 0 && !puts.isEmpty()) {
       int spareBytes = SessionToken.spareBytes(all);
       all.computeIfPresent(PartitionId.CATALOG, (unused, mark) -> puts.appendTo(mark, spareBytes));
     }
     return new SessionToken(stamp, all, isCut, hasTransacted);
+  }
+
+  /// Returns whether more dots in the catalog's mark displace neither a mark nor a recent put.
+  private boolean hasRoom(Map<PartitionId, SessionMark> all, SessionMark dots) {
+    Map<PartitionId, SessionMark> grown = new LinkedHashMap<>(all);
+    grown.merge(PartitionId.CATALOG, dots, SessionMark::and);
+    return SessionToken.spareBytes(grown) > puts.bytesMax();
   }
 }

@@ -3,7 +3,6 @@ package dev.gamut.node.causal;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.base.Crc32c;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
@@ -19,6 +18,8 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Token;
+import dev.gamut.node.causal.Dependency.Scope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.TransactionRequest;
@@ -77,7 +78,7 @@ final class CatalogIndex {
   }
 
   /// Returns the keys that a request reads or writes.
-  List<Dependencies.Scope> scopesOf(Request request) {
+  List<Scope> scopesOf(Request request) {
     TableId table = tableIds.getOrDefault(request.envelope().partition(), TableId.CATALOG);
     return switch (request.operation()) {
       case Operation.Get get -> List.of(scope(table, get.encodedKey()));
@@ -90,32 +91,29 @@ final class CatalogIndex {
     };
   }
 
-  private List<Dependencies.Scope> scopesOf(List<TransactionRequest.Step> steps) {
+  private List<Scope> scopesOf(List<TransactionRequest.Step> steps) {
     return steps.stream().map(step -> scope(step.table(), step.encodedKey())).toList();
   }
 
   /// Returns a scope that survives renames and migrations. A global index reflects its whole table.
-  private Dependencies.Scope scope(TableId id, Bytes encodedKey) {
+  private Scope scope(TableId id, Bytes encodedKey) {
     Table table = tables.get(id);
     Table owner = table == null ? null : catalog.table(GlobalIndex.ownerOf(table.name()));
     if (owner == null) {
-      return Dependencies.Scope.EVERYTHING;
+      return Scope.EVERYTHING;
     }
-    int hash =
-        owner.id().equals(id) && !encodedKey.isEmpty()
-            ? hash(owner.spec(), encodedKey)
-            : Dependencies.Scope.ANY;
-    return new Dependencies.Scope(TableIdentity.of(owner).table().value(), hash);
+    long hash =
+        owner.id().equals(id) && !encodedKey.isEmpty() ? hash(owner.spec(), encodedKey) : Scope.ANY;
+    return new Scope(TableIdentity.of(owner).table().value(), hash);
   }
 
-  private static int hash(TableSpec table, Bytes encodedKey) {
+  private static long hash(TableSpec table, Bytes encodedKey) {
     try {
       return 1
-          + (Crc32c.of(Key.atPlace(table.partitionBy(), encodedKey).place(PartitionBy.RANGE))
-              >>> 4);
+          + (Token.of(Key.atPlace(table.partitionBy(), encodedKey).place(PartitionBy.RANGE)) >>> 2);
     } catch (MalformedException _) {
       // The router rejects the request.
-      return Dependencies.Scope.ANY;
+      return Scope.ANY;
     }
   }
 }

@@ -19,6 +19,7 @@ import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.causal.Dependency.Scope;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.StoredDots;
@@ -84,17 +85,30 @@ public final class CausalRequests {
     registry.runMaintenance();
   }
 
-  /// Handles a message of [DependencyNetwork#CHANNEL].
-  public void receive(NodeId from, ByteReader in) throws MalformedException {
+  /// Handles a message of [DependencyNetwork#CHANNEL]. Returns false if the rest of its frame must
+  /// not be delivered yet.
+  ///
+  /// @param redeliver receives the whole frame again
+  public boolean receive(NodeId from, ByteReader in, int frameBytes, Runnable redeliver)
+      throws MalformedException {
     int kind = in.u8();
     boolean isAdmitted = first.reachability().isAdmitted(from);
-    if (kind == DependencyNetwork.DEPENDENCIES) {
-      registry.receive(from, in.rest());
+    if (kind == DependencyNetwork.TAIL) {
+      return registry.receiverOf(from).admit(in.rest(), frameBytes, redeliver);
+    } else if (kind == DependencyNetwork.RANGE) {
+      registry.receiverOf(from).receive(DependencyRange.read(in));
+    } else if (kind == DependencyNetwork.FETCH) {
+      registry.sender().fetched(from, in.varint(), in.varint());
+    } else if (kind == DependencyNetwork.POSITION_REQUEST) {
+      registry.receiverOf(from).acknowledge();
+    } else if (kind == DependencyNetwork.POSITION_RESPONSE) {
+      registry.sender().acknowledged(from, in.varint(), in.varint());
     } else if (kind == DependencyNetwork.DOTS_REQUEST && isAdmitted) {
       confirmations.requested(from, in.varint(), new PartitionId(Math.max(0, in.varint())));
     } else if (kind == DependencyNetwork.DOTS_RESPONSE && isAdmitted) {
       confirmations.responded(from, in.varint(), StoredDots.read(in));
     }
+    return true;
   }
 
   /// Passes a call to the router; on the loop of `from`.
@@ -133,7 +147,7 @@ public final class CausalRequests {
   }
 
   private boolean hasDependencies() {
-    return !registry.current().entries().isEmpty();
+    return !registry.isEmpty();
   }
 
   /// A transaction reaches its other partitions in requests, which can overtake peer frames. So can
@@ -141,7 +155,7 @@ public final class CausalRequests {
   private void prepare(NodeCall call) {
     SessionMark attempts = SessionMark.NONE;
     SessionMark dots = dependenciesOf(call.request());
-    for (Dependencies.Entry each : registry.current().pendingFor(List.of(nameOf(call)))) {
+    for (Dependency each : registry.current().pendingFor(nameOf(call))) {
       attempts = attempts.and(new Dot(each.attempt(), 1));
       dots = dots.and(each.dot());
     }
@@ -205,9 +219,8 @@ public final class CausalRequests {
 
   /// Returns the dots that may be confirmed soon, unlike those that are already recorded.
   private List<Dot> awaited(Waiting write) {
-    List<Dot> recorded = registry.current().dots();
     return remainder(write).dots().stream()
-        .filter(dot -> dot.origin() != CausalPast.WILDCARD && !recorded.contains(dot))
+        .filter(dot -> dot.origin() != CausalPast.WILDCARD && !registry.current().contains(dot))
         .toList();
   }
 
@@ -303,8 +316,9 @@ public final class CausalRequests {
 
   private SessionMark dependenciesOf(Request request) {
     return confirmations.index().scopesOf(request).stream()
-        .map(registry.current().without(confirmations::isConfirmed)::of)
-        .reduce(SessionMark.NONE, SessionMark::and);
+        .map(registry.current()::of)
+        .reduce(SessionMark.NONE, SessionMark::and)
+        .filter(dot -> !confirmations.isConfirmed(dot));
   }
 
   public void close() {
@@ -335,25 +349,24 @@ public final class CausalRequests {
       if (result instanceof Result.CopyState && hasDependencies()) {
         first.run(
             () -> {
-              Dependencies awaited =
-                  registry.current().within(confirmations.index().scopesOf(request()).getFirst());
-              confirmations.poll(awaited.dots());
-              answerOnceShared(awaited, result, receipt);
+              confirmations.poll(registry.current().sampleDots());
+              answerOnceShared(registry.current().end(), result, receipt);
             });
       } else {
         call.answer(result, receipt);
       }
     }
 
-    private void answerOnceShared(Dependencies awaited, Result result, @Nullable Receipt receipt) {
+    private void answerOnceShared(long position, Result result, @Nullable Receipt receipt) {
       long nowNanos = first.monotonicNanos();
-      if (registry.isSharedWithCatalog(awaited)) {
+      Scope table = confirmations.index().scopesOf(request()).getFirst();
+      if (!registry.current().affects(table) || registry.sender().shareWithCatalog(position)) {
         call.answer(result, receipt);
       } else if (nowNanos < deadlineNanos()) {
         var _ =
             first
                 .loop()
-                .schedule(nowNanos + POLL_NANOS, () -> answerOnceShared(awaited, result, receipt));
+                .schedule(nowNanos + POLL_NANOS, () -> answerOnceShared(position, result, receipt));
       } else {
         call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.TIMED_OUT)), null);
       }
@@ -388,7 +401,7 @@ public final class CausalRequests {
     @Override
     public void answer(Result result, @Nullable Receipt receipt) {
       if (attempt != 0 && isRejection(result)) {
-        first.run(() -> registry.withdraw(attempt));
+        first.run(() -> registry.withdraw(nameOf(this), attempt));
       }
       if (receipt != null && isPrepare(request) && !CausalPast.of(receipt).isEmpty()) {
         first.run(

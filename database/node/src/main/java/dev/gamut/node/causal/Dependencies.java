@@ -1,232 +1,269 @@
 package dev.gamut.node.causal;
 
-import dev.gamut.base.Buggify.Limit;
-import dev.gamut.base.ByteReader;
-import dev.gamut.base.ByteWriter;
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Dot;
-import dev.gamut.base.MalformedException;
-import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.node.causal.Dependency.State;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
-import java.util.function.LongPredicate;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/// The unconfirmed writes on which the writes of some keys depend. Immutable.
-///
-///     count · (table · key hash · origin · sequence · attempt · write · is withdrawn u8)…
-record Dependencies(List<Entry> entries) {
-  static final Dependencies NONE = new Dependencies(List.of());
+/// An indexed set of dependencies. Each has a *position*, which increases with every addition. Not
+/// thread-safe.
+final class Dependencies {
+  private static final int SAMPLES_PER_ORIGIN = 96;
 
-  /// Limits the entries beyond the first of each [Group]. Every peer frame repeats all entries.
-  static final Limit ENTRIES_MAX = new Limit("causal.dependencies", 96, 1, 6);
+  /// Ignores the sequence, because a later dot replaces an earlier one.
+  private static final Comparator<Dependency> BY_SCOPE =
+      Comparator.comparing(Dependency::state)
+          .thenComparingInt(each -> each.scope().table())
+          .thenComparingLong(each -> each.scope().keyHash())
+          .thenComparingLong(each -> each.dot().origin())
+          .thenComparingLong(Dependency::attempt);
 
-  /// One key, all keys of a table, or everything.
-  record Scope(int table, int keyHash) {
-    static final int ANY = 0;
-    static final Scope EVERYTHING = new Scope(ANY, ANY);
+  private static final Comparator<Dependency> BY_DOT =
+      Comparator.comparing(Dependency::dot).thenComparing(BY_SCOPE);
 
-    boolean contains(Scope other) {
-      return table == ANY || (table == other.table && (keyHash == ANY || keyHash == other.keyHash));
+  private final NavigableMap<Long, Dependency> byPosition = new TreeMap<>();
+  private final NavigableMap<Dependency, Long> byScope = new TreeMap<>(BY_SCOPE);
+  private final NavigableSet<Dependency> byDot = new TreeSet<>(BY_DOT);
+  private final Map<Integer, NavigableSet<Dependency>> activeByTable = new TreeMap<>();
+  private final Map<WriteName, Set<Dependency>> pendingByWrite = new HashMap<>();
+  private Changes changes = new Changes();
+  private long end;
+
+  /// The net difference between two states of the set.
+  record Changes(Set<Dependency> added, Set<Dependency> removed) {
+    Changes() {
+      this(new LinkedHashSet<>(), new LinkedHashSet<>());
     }
 
-    Scope wholeTable() {
-      return new Scope(table, ANY);
-    }
-  }
-
-  /// Readers of the scope inherit the dot, and the earlier dots of its origin, once the entry is
-  /// *active*. It is *pending* until some replica applies its write.
-  ///
-  /// @param attempt a random number for the request that sent the write; 0 if the entry is active
-  /// @param isWithdrawn whether that request was rejected. The entry then only cancels its copies,
-  ///   so that they do not count toward the limit
-  record Entry(Scope scope, Dot dot, long attempt, WriteName write, boolean isWithdrawn) {
-    Entry(Scope scope, Dot dot) {
-      this(scope, dot, 0, WriteName.NONE, false);
-    }
-
-    boolean isPending() {
-      return attempt != 0 && !isWithdrawn;
-    }
-
-    boolean implies(Entry other) {
-      return dot.origin() == other.dot.origin()
-          && dot.sequence() >= other.dot.sequence()
-          && scope.contains(other.scope)
-          && (attempt == 0 || (attempt == other.attempt && (isWithdrawn || !other.isWithdrawn)));
+    boolean isEmpty() {
+      return added.isEmpty() && removed.isEmpty();
     }
   }
 
-  /// Identifies the entries that one entry can replace without a wildcard.
-  private record Group(int table, long origin) {
-    static Group of(Entry entry) {
-      return new Group(entry.scope().table(), entry.dot().origin());
+  /// Identifies the dependencies that a single one can replace without a wildcard.
+  private record Group(Scope table, long origin) {}
+
+  boolean isEmpty() {
+    return byPosition.isEmpty();
+  }
+
+  /// Returns the position of the latest addition.
+  long end() {
+    return end;
+  }
+
+  NavigableMap<Long, Dependency> byPosition() {
+    return Collections.unmodifiableNavigableMap(byPosition);
+  }
+
+  /// Returns the changes since the previous call.
+  Changes takeChanges() {
+    Changes taken = changes;
+    changes = new Changes();
+    return taken;
+  }
+
+  /// Adds a dependency unless another implies it, and removes those of its scope that it implies.
+  void add(Dependency next) {
+    Dot dot = next.dot();
+    if (has(next)
+        || has(next.withdrawn())
+        || enclosing(next.scope()).anyMatch(scope -> has(new Dependency(scope, dot)))) {
+      return;
+    }
+    removeUpTo(dot, byScope.subMap(next, true, next, true).keySet());
+    if (next.state() == State.ACTIVE) {
+      removeUpTo(dot, range(State.PENDING, next.scope(), dot.origin(), dot.origin()));
+      removeUpTo(dot, range(State.WITHDRAWN, next.scope(), dot.origin(), dot.origin()));
+      activeByTable.computeIfAbsent(next.scope().table(), _ -> new TreeSet<>(BY_DOT)).add(next);
+    } else if (next.state() == State.PENDING) {
+      pendingByWrite.computeIfAbsent(next.write(), _ -> new LinkedHashSet<>()).add(next);
+    }
+    byPosition.put(++end, next);
+    byScope.put(next, end);
+    byDot.add(next);
+    if (!changes.removed().remove(next)) {
+      changes.added().add(next);
     }
   }
 
-  /// Adds entries. While there are too many, it forgets the withdrawn ones, and then widens as few
-  /// others as possible, because readers then wait for writes that are not in their past.
-  ///
-  /// @param wildcard stands for all writes so far
-  Dependencies and(List<Entry> added, Dot wildcard) {
-    List<Entry> all = new ArrayList<>(entries);
-    all.addAll(added);
-    all = distinct(all, entry -> entry);
-    if (hasTooManyKeys(all) || hasTooManyGroups(all)) {
-      all.removeIf(Entry::isWithdrawn);
+  private boolean has(Dependency wanted) {
+    Dependency found = byScope.ceilingKey(wanted);
+    return found != null
+        && BY_SCOPE.compare(found, wanted) == 0
+        && found.dot().compareTo(wanted.dot()) >= 0;
+  }
+
+  private static Stream<Scope> enclosing(Scope scope) {
+    return Stream.of(scope, scope.wholeTable(), Scope.EVERYTHING);
+  }
+
+  private Set<Dependency> range(State state, Scope scope, long firstOrigin, long lastOrigin) {
+    Dependency from = new Dependency(scope, new Dot(firstOrigin, 0), state, 0, WriteName.NONE);
+    Dependency to =
+        new Dependency(scope, new Dot(lastOrigin, 0), state, Long.MAX_VALUE, WriteName.NONE);
+    return byScope.subMap(from, true, to, true).keySet();
+  }
+
+  /// Returns the lower bound of a dot's dependencies in the order [#BY_DOT].
+  private static Dependency bound(long origin, long sequence) {
+    return new Dependency(Scope.EVERYTHING, new Dot(origin, sequence));
+  }
+
+  private void removeUpTo(Dot last, Set<Dependency> candidates) {
+    removeIf(candidates, each -> each.dot().compareTo(last) <= 0);
+  }
+
+  private void removeIf(Set<Dependency> candidates, Predicate<Dependency> condition) {
+    candidates.stream().filter(condition).toList().forEach(this::remove);
+  }
+
+  private void remove(Dependency old) {
+    byPosition.remove(requireNonNull(byScope.remove(old)));
+    byDot.remove(old);
+    activeByTable.computeIfPresent(
+        old.scope().table(), (_, all) -> all.remove(old) && all.isEmpty() ? null : all);
+    pendingByWrite.computeIfPresent(
+        old.write(), (_, all) -> all.remove(old) && all.isEmpty() ? null : all);
+    if (!changes.added().remove(old)) {
+      changes.removed().add(old);
     }
-    if (hasTooManyGroups(all)) {
-      all = distinct(all, entry -> new Entry(entry.scope().wholeTable(), wildcard));
-    }
-    if (hasTooManyGroups(all)) {
-      all = List.of(new Entry(Scope.EVERYTHING, wildcard));
-    }
-    while (hasTooManyKeys(all)) {
-      Group largest = Collections.max(sizes(all).entrySet(), Map.Entry.comparingByValue()).getKey();
-      List<Entry> active = widen(all, largest, scope -> scope);
-      all = active.size() < all.size() ? active : widen(all, largest, Scope::wholeTable);
-    }
-    return new Dependencies(all);
   }
 
-  private static boolean hasTooManyKeys(List<Entry> entries) {
-    return ENTRIES_MAX.isExceededBy(entries.size() - sizes(entries).size());
+  List<Dependency> pendingFor(WriteName write) {
+    return List.copyOf(pendingByWrite.getOrDefault(write, Set.of()));
   }
 
-  private static boolean hasTooManyGroups(List<Entry> entries) {
-    return sizes(entries).size() > CausalPast.DOTS_MAX;
+  void activate(WriteName write) {
+    List<Dependency> pending = pendingFor(write);
+    pending.forEach(this::remove);
+    pending.forEach(each -> add(new Dependency(each.scope(), each.dot())));
   }
 
-  private static Map<Group, Integer> sizes(List<Entry> entries) {
-    Map<Group, Integer> sizes = new LinkedHashMap<>();
-    entries.forEach(each -> sizes.merge(Group.of(each), 1, Integer::sum));
-    return sizes;
-  }
-
-  /// Activates the entries of a group, and replaces their scopes.
-  private static List<Entry> widen(List<Entry> entries, Group group, UnaryOperator<Scope> scope) {
-    return distinct(
-        entries,
-        each ->
-            Group.of(each).equals(group) ? new Entry(scope.apply(each.scope()), each.dot()) : each);
-  }
-
-  private static List<Entry> distinct(List<Entry> entries, UnaryOperator<Entry> precision) {
-    Map<Long, List<Entry>> byOrigin = new LinkedHashMap<>();
-    for (Entry entry : entries) {
-      Entry next = precision.apply(entry);
-      List<Entry> kept = byOrigin.computeIfAbsent(next.dot().origin(), _ -> new ArrayList<>());
-      if (kept.stream().noneMatch(each -> each.implies(next))) {
-        kept.removeIf(next::implies);
-        kept.add(next);
+  void withdraw(WriteName write, long attempt) {
+    for (Dependency each : pendingFor(write)) {
+      if (each.attempt() == attempt) {
+        remove(each);
+        add(each.withdrawn());
       }
     }
-    List<Entry> all = new ArrayList<>();
-    byOrigin.values().forEach(all::addAll);
-    return all;
   }
 
-  Dependencies withdraw(LongPredicate attempts) {
-    return new Dependencies(
-        entries.stream()
-            .map(
-                each ->
-                    attempts.test(each.attempt())
-                        ? new Entry(each.scope(), each.dot(), each.attempt(), each.write(), true)
-                        : each)
-            .toList());
-  }
-
-  Dependencies activate(List<WriteName> applied) {
-    List<Entry> pending = pendingFor(applied);
-    return new Dependencies(
-        distinct(
-            entries, each -> pending.contains(each) ? new Entry(each.scope(), each.dot()) : each));
-  }
-
-  List<Entry> pendingFor(List<WriteName> writes) {
-    return entries.stream()
-        .filter(each -> each.isPending() && writes.contains(each.write()))
-        .toList();
-  }
-
-  boolean hasPending() {
-    return !entries.isEmpty() && entries.stream().anyMatch(Entry::isPending);
-  }
-
-  Dependencies without(Predicate<Dot> isConfirmed) {
-    return new Dependencies(
-        entries.stream().filter(each -> !isConfirmed.test(each.dot())).toList());
+  /// Halves a set that exceeds its capacity. It forgets the withdrawn dependencies, and then widens
+  /// as few groups as possible, because readers then wait for writes that are not in their past.
+  ///
+  /// @param wildcard stands for all writes so far
+  void limitTo(int capacity, Supplier<Dot> wildcard) {
+    if (byDot.size() <= capacity) {
+      return;
+    }
+    removeIf(byDot, each -> each.state() == State.WITHDRAWN);
+    Map<Group, List<Dependency>> groups = new LinkedHashMap<>();
+    for (Dependency each : byDot) {
+      Group group = new Group(each.scope().wholeTable(), each.dot().origin());
+      groups.computeIfAbsent(group, _ -> new ArrayList<>()).add(each);
+    }
+    if (groups.size() > capacity / 2) {
+      removeIf(byDot, _ -> true);
+      add(new Dependency(Scope.EVERYTHING, wildcard.get()));
+      return;
+    }
+    List<List<Dependency>> bySize = new ArrayList<>(groups.values());
+    bySize.sort(Comparator.comparingInt(List::size));
+    while (byDot.size() > capacity / 2) {
+      List<Dependency> largest = bySize.removeLast();
+      largest.forEach(this::remove);
+      add(new Dependency(largest.getLast().scope().wholeTable(), largest.getLast().dot()));
+    }
   }
 
   /// Returns the dots that a reader of a scope inherits.
   SessionMark of(Scope read) {
     Map<Long, Dot> inherited = new TreeMap<>();
-    for (Entry entry : entries) {
-      if (entry.attempt() == 0 && (entry.scope().contains(read) || read.contains(entry.scope()))) {
-        inherited.merge(entry.dot().origin(), entry.dot(), BinaryOperator.maxBy(Dot::compareTo));
-      }
+    Consumer<Dependency> inherit =
+        each ->
+            inherited.merge(each.dot().origin(), each.dot(), BinaryOperator.maxBy(Dot::compareTo));
+    enclosing(read)
+        .forEach(scope -> range(State.ACTIVE, scope, 0, Long.MAX_VALUE).forEach(inherit));
+    if (read.keyHash() == Scope.ANY) {
+      activeByTable.forEach(
+          (table, active) -> {
+            if (read.table() == Scope.ANY || read.table() == table) {
+              lastOfEachOrigin(active).forEach(inherit);
+            }
+          });
     }
     return new SessionMark(List.copyOf(inherited.values()));
   }
 
-  /// Returns the entries that apply to some key of a table.
-  Dependencies within(Scope table) {
-    return new Dependencies(
-        entries.stream()
-            .filter(
-                each ->
-                    !each.isWithdrawn()
-                        && (table.contains(each.scope()) || each.scope().contains(table)))
-            .toList());
+  private static List<Dependency> lastOfEachOrigin(NavigableSet<Dependency> all) {
+    List<Dependency> found = new ArrayList<>();
+    Dependency last = all.isEmpty() ? null : all.last();
+    for (; last != null; last = all.lower(bound(last.dot().origin(), 0))) {
+      found.add(last);
+    }
+    return found;
   }
 
-  /// Returns whether an entry is present, possibly widened.
-  boolean includes(Entry entry) {
-    return entries.stream()
-        .anyMatch(
-            each ->
-                each.implies(entry)
-                    || (each.dot().origin() == CausalPast.WILDCARD
-                        && each.scope().contains(entry.scope())));
+  /// Returns whether an active or pending dependency applies to some key of a table.
+  boolean affects(Scope table) {
+    return !of(table).isEmpty()
+        || pendingByWrite.values().stream()
+            .flatMap(Set::stream)
+            .mapToInt(each -> each.scope().table())
+            .anyMatch(id -> id == table.table() || id == Scope.ANY || table.table() == Scope.ANY);
   }
 
-  List<Dot> dots() {
-    return entries.stream().map(Entry::dot).distinct().toList();
+  boolean contains(Dot dot) {
+    Dependency found = byDot.ceiling(bound(dot.origin(), dot.sequence()));
+    return found != null && found.dot().equals(dot);
   }
 
-  void write(ByteWriter out) {
-    out.list(
-        entries,
-        each -> {
-          out.varint(each.scope().table())
-              .varint(each.scope().keyHash())
-              .varint(each.dot().origin())
-              .varint(each.dot().sequence())
-              .varint(each.attempt());
-          each.write().write(out);
-          out.bool(each.isWithdrawn());
-        });
+  /// Returns the first and last dot of each origin, and a bounded number of dots between them.
+  List<Dot> sampleDots() {
+    List<Dot> dots = new ArrayList<>();
+    for (Dependency each : lastOfEachOrigin(byDot)) {
+      Dot last = each.dot();
+      Dot dot = requireNonNull(byDot.ceiling(bound(last.origin(), 0))).dot();
+      long step = (last.sequence() - dot.sequence()) / SAMPLES_PER_ORIGIN + 1;
+      while (!dot.equals(last)) {
+        dots.add(dot);
+        long next = dot.sequence() + Math.min(step, last.sequence() - dot.sequence());
+        dot = requireNonNull(byDot.ceiling(bound(last.origin(), next))).dot();
+      }
+      dots.add(last);
+    }
+    return dots;
   }
 
-  static Dependencies read(ByteReader in) throws MalformedException {
-    return new Dependencies(
-        in.list(
-            4,
-            each ->
-                new Entry(
-                    new Scope(each.natural(), each.natural()),
-                    new Dot(each.varint(), each.varint()),
-                    each.varint(),
-                    WriteName.read(each),
-                    each.bool())));
+  /// Removes each run of confirmed dots that starts at one of [#sampleDots].
+  void removeConfirmed(Predicate<Dot> isConfirmed) {
+    for (Dot dot : sampleDots()) {
+      Dependency each = byDot.ceiling(bound(dot.origin(), dot.sequence()));
+      for (; each != null && isConfirmed.test(each.dot()); each = byDot.higher(each)) {
+        remove(each);
+      }
+    }
   }
 }

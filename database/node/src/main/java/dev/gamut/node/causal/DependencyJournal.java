@@ -1,115 +1,131 @@
 package dev.gamut.node.causal;
 
-import dev.gamut.base.ByteReader;
-import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
-import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.CausalPast;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.node.causal.Dependency.State;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.storage.journal.Appender;
 import dev.gamut.storage.journal.DiskSpace;
 import dev.gamut.storage.journal.RecoveredGroup;
 import dev.gamut.storage.journal.RecoveredJournal;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
-/// One loop's durable copy of the node's [Dependencies]. A loop's records become durable in order,
-/// so a write is never logged before its entries. Runs on that loop.
-///
-/// The copy is the state of a group without entries: `format u8 = 1 · dependencies`.
+/// One loop's durable copy of the node's [DependencyPages], each the state of a group without
+/// entries. A loop's records become durable in order, so a write is never logged before its
+/// dependencies. Runs on that loop.
 final class DependencyJournal {
-  /// The group of loop 0. Those of the other loops follow.
   private static final long FIRST_GROUP = 1L << 62;
-
-  private static final int GROUPS = 1 << 16;
-  private static final int FORMAT = 1;
+  private static final long LOOPS = 1 << 16;
+  private static final long PAGES = 1 << 30;
 
   /// Replaces all further changes while the disk is stalled or full, so that they do not pile up.
-  private static final Dependencies UNKNOWN =
-      new Dependencies(
-          List.of(
-              new Dependencies.Entry(
-                  Dependencies.Scope.EVERYTHING, CausalPast.UNKNOWN.dots().getFirst())));
+  private static final Bytes UNKNOWN =
+      DependencyPages.encode(
+          List.of(new Dependency(Scope.EVERYTHING, CausalPast.UNKNOWN.dots().getFirst())));
 
   private final Shard shard;
-  private final PartitionId group;
-  private Dependencies saved = Dependencies.NONE;
-  private Dependencies durable = Dependencies.NONE;
+  private final int unknownPage;
+  private final Map<Integer, Bytes> unwritten = new TreeMap<>();
 
-  DependencyJournal(Shard shard) {
+  /// Counts each write's dependencies that are pending, or that a crash could recover as pending.
+  private final Map<WriteName, Integer> pending = new HashMap<>();
+
+  private boolean isUnknown;
+
+  /// @param unknownPage the page that is reserved for [#UNKNOWN]
+  DependencyJournal(Shard shard, int unknownPage) {
     this.shard = shard;
-    this.group = new PartitionId(FIRST_GROUP + shard.index());
+    this.unknownPage = unknownPage;
   }
 
   /// Returns the groups that earlier processes have left, which may have had more loops.
   static List<RecoveredGroup> groupsIn(RecoveredJournal journal) {
     return journal.groups().values().stream()
-        .filter(
-            each -> each.id().value() >= FIRST_GROUP && each.id().value() < FIRST_GROUP + GROUPS)
+        .filter(each -> each.id().value() >= FIRST_GROUP)
+        .filter(each -> each.id().value() < FIRST_GROUP + PAGES * LOOPS)
         .toList();
   }
 
-  static Bytes encode(Dependencies dependencies) {
-    ByteWriter out = new ByteWriter().u8(FORMAT);
-    dependencies.write(out);
-    return out.take();
+  static int pageOf(RecoveredGroup group) {
+    return (int) ((group.id().value() - FIRST_GROUP) / LOOPS);
   }
 
-  static Dependencies decode(Bytes state) {
-    if (state.isEmpty()) {
-      return Dependencies.NONE;
-    }
-    try {
-      ByteReader in = new ByteReader(state);
-      int format = in.u8();
-      if (format != FORMAT) {
-        throw new MalformedException("unsupported format " + format);
-      }
-      return Dependencies.read(in);
-    } catch (MalformedException e) {
-      throw new IllegalStateException("the causal dependencies in the journal cannot be read", e);
-    }
-  }
-
-  /// Takes over this loop's group. The first loop also removes those that no loop owns.
-  void recover(List<RecoveredGroup> groups, int loops, Dependencies all) {
+  /// Replaces this loop's recovered groups by new pages. The first loop also removes the groups
+  /// that no loop owns.
+  void recover(List<RecoveredGroup> groups, int loops, Map<Integer, Bytes> pages) {
+    pages.forEach(this::write);
     for (RecoveredGroup each : groups) {
-      if (each.id().equals(group) && each.damaged()) {
-        shard.appender().remove(group);
-      }
-    }
-    append(all);
-    for (RecoveredGroup each : groups) {
-      if (shard.index() == 0 && each.id().value() >= FIRST_GROUP + loops) {
+      long owner = each.id().value() % LOOPS;
+      if (shard.index() == (owner < loops ? owner : 0)) {
         shard.appender().remove(each.id());
+        shard.journal().appended();
       }
     }
   }
 
-  Dependencies durable() {
-    return durable;
-  }
-
-  void save(Dependencies current) {
-    if (current.equals(saved)) {
-      return;
-    }
-    Appender appender = shard.appender();
-    if (appender.room() == DiskSpace.OPEN && appender.isKeepingUp()) {
-      append(current);
-    } else if (!saved.equals(UNKNOWN) && !saved.entries().containsAll(current.entries())) {
-      append(UNKNOWN);
+  /// Writes pages that have gained dependencies.
+  void save(Map<Integer, Bytes> pages) {
+    saveWhenPossible(pages);
+    if (!pages.isEmpty() && !unwritten.isEmpty() && !isUnknown) {
+      isUnknown = true;
+      write(unknownPage, UNKNOWN);
     }
   }
 
-  private void append(Dependencies next) {
-    saved = next;
-    if (next.entries().isEmpty()) {
+  /// Writes the given pages and all deferred ones, or defers them if the disk is stalled or full.
+  void saveWhenPossible(Map<Integer, Bytes> pages) {
+    unwritten.putAll(pages);
+    if (shard.appender().room() == DiskSpace.OPEN && shard.appender().isKeepingUp()) {
+      unwritten.forEach(this::write);
+      unwritten.clear();
+      if (isUnknown) {
+        isUnknown = false;
+        write(unknownPage, Bytes.EMPTY);
+      }
+    }
+  }
+
+  private void write(int page, Bytes content) {
+    PartitionId group = new PartitionId(FIRST_GROUP + page * LOOPS + shard.index());
+    if (content.isEmpty()) {
       shard.appender().remove(group);
     } else {
-      shard.appender().state(group, encode(next));
+      shard.appender().state(group, content);
     }
     shard.journal().appended();
-    shard.journal().onceDurable(() -> durable = next);
+  }
+
+  /// Updates the pending writes. Call it after saving the changes.
+  void trackPending(Dependencies.Changes changes) {
+    pendingIn(changes.added()).forEach(write -> pending.merge(write, 1, Integer::sum));
+    List<WriteName> settled = pendingIn(changes.removed());
+    if (!settled.isEmpty()) {
+      shard.journal().onceDurable(() -> settled.forEach(this::settle));
+    }
+  }
+
+  private void settle(WriteName write) {
+    pending.computeIfPresent(write, (_, count) -> count == 1 ? null : count - 1);
+  }
+
+  private static List<WriteName> pendingIn(Set<Dependency> all) {
+    return all.stream()
+        .filter(each -> each.state() == State.PENDING)
+        .map(Dependency::write)
+        .toList();
+  }
+
+  boolean hasPending() {
+    return !pending.isEmpty();
+  }
+
+  boolean isPending(WriteName write) {
+    return pending.containsKey(write);
   }
 }

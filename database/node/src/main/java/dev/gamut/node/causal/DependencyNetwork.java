@@ -6,16 +6,22 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.world.Network;
+import java.util.function.Consumer;
 
-/// Starts every peer frame with this node's [Dependencies], while it has any. No write can then
-/// reach another node before its dependencies, whichever protocol carries it. Thread-safe.
+/// Starts every peer frame with the tail of this node's [Dependencies], while it has any. No write
+/// then passes a [DependencyReceiver] before its dependencies, whichever protocol carries it.
+/// Thread-safe.
 public final class DependencyNetwork implements Network {
   /// The partition id of the messages of this package. Their first byte is their kind.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 17);
 
-  static final int DEPENDENCIES = 0;
+  static final int TAIL = 0;
   static final int DOTS_REQUEST = 1;
   static final int DOTS_RESPONSE = 2;
+  static final int FETCH = 3;
+  static final int RANGE = 4;
+  static final int POSITION_REQUEST = 5;
+  static final int POSITION_RESPONSE = 6;
 
   private final Network network;
   private volatile Bytes prefix = Bytes.EMPTY;
@@ -24,12 +30,19 @@ public final class DependencyNetwork implements Network {
     this.network = network;
   }
 
-  void publish(Dependencies dependencies) {
+  void publish(DependencyRange tail) {
+    prefix = tail.entries().isEmpty() ? Bytes.EMPTY : frameOf(TAIL, tail::write);
+  }
+
+  /// Sends a message without the tail, so that the peer does not hold it back.
+  void sendAlone(NodeId to, int kind, Consumer<ByteWriter> body) {
+    network.send(to, frameOf(kind, body));
+  }
+
+  private static Bytes frameOf(int kind, Consumer<ByteWriter> body) {
     MessageBatch batch = new MessageBatch();
-    if (!dependencies.entries().isEmpty()) {
-      batch.add(out -> dependencies.write(out.varint(CHANNEL.value()).varint(0).u8(DEPENDENCIES)));
-    }
-    prefix = batch.take();
+    batch.add(out -> body.accept(out.varint(CHANNEL.value()).varint(0).u8(kind)));
+    return batch.take();
   }
 
   @Override

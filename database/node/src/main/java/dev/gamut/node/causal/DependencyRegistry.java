@@ -1,86 +1,94 @@
 package dev.gamut.node.causal;
 
 import dev.gamut.base.Buggify.Limit;
-import dev.gamut.base.Buggify.RarePath;
-import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
-import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.model.CausalPast;
-import dev.gamut.model.Member;
 import dev.gamut.model.SessionMark;
-import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.WriteName;
+import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.node.causal.Dependency.State;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.PendingDependencies;
 import dev.gamut.storage.journal.RecoveredGroup;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /// A node's [Dependencies], which it stores and sends to its peers until they are confirmed. There
 /// usually are none. Runs on the first loop.
 final class DependencyRegistry {
-  private static final Limit ATTEMPTS_MAX = new Limit("causal.withdrawn-attempts", 4_096, 0, 2);
+  /// Bounds the memory. Not a buggify point, because exceeding it is overload.
+  private static final int CAPACITY = 200_000;
 
-  private static final RarePath CACHE_MISS = new RarePath("causal.frame-cache-miss");
+  private static final Limit ATTEMPTS_MAX = new Limit("causal.withdrawn-attempts", 4_096, 0, 2);
 
   private final NodeContext node;
   private final DependencyNetwork network;
   private final Confirmations confirmations;
+  private final Dependencies current = new Dependencies();
+  private final DependencyPages pages = new DependencyPages();
   private final List<DependencyJournal> journals;
-
-  /// Peers repeat their dependencies in every frame.
-  private final Map<NodeId, Bytes> lastReceived = new HashMap<>();
-
-  private final Map<NodeId, Dependencies> ofPeers = new HashMap<>();
+  private final DependencySender sender;
+  private final Map<NodeId, DependencyReceiver> receivers = new TreeMap<>();
 
   /// The latest withdrawn attempts of any node.
   private final SequencedSet<Long> withdrawn = new LinkedHashSet<>();
 
-  private volatile Dependencies current = Dependencies.NONE;
-  private boolean isRecovered;
-  private boolean wasUsed;
+  private volatile boolean isEmpty = true;
 
   DependencyRegistry(NodeContext node, DependencyNetwork network, Confirmations confirmations) {
     this.node = node;
     this.network = network;
     this.confirmations = confirmations;
-    this.journals = node.shards().all().stream().map(DependencyJournal::new).toList();
+    this.sender = new DependencySender(node, network, current);
+    // The loops may have recovered different versions of a page, so none is overwritten.
+    DependencyJournal.groupsIn(node.world().recovered())
+        .forEach(group -> pages.reserve(DependencyJournal.pageOf(group)));
+    int unknownPage = pages.firstOpen();
+    pages.reserve(unknownPage);
+    this.journals =
+        node.shards().all().stream().map(each -> new DependencyJournal(each, unknownPage)).toList();
   }
 
   void recover() {
-    isRecovered = true;
     List<RecoveredGroup> groups = DependencyJournal.groupsIn(node.world().recovered());
     if (groups.isEmpty()) {
       return;
     }
-    Dependencies all =
-        current.and(
-            groups.stream()
-                .flatMap(group -> DependencyJournal.decode(group.state()).entries().stream())
-                .map(
-                    each ->
-                        new Dependencies.Entry(
-                            each.scope(),
-                            confirmations.dated(each.dot()),
-                            each.attempt(),
-                            each.write(),
-                            each.isWithdrawn()))
-                .toList(),
-            confirmations.wildcard());
-    node.shards()
-        .forEach(shard -> journals.get(shard.index()).recover(groups, journals.size(), all));
-    update(all);
+    for (RecoveredGroup group : groups) {
+      for (Dependency each : DependencyPages.decode(group.state())) {
+        Dot dot = confirmations.dated(each.dot());
+        current.add(Dependency.of(each.scope(), dot, each.attempt(), each.write()));
+      }
+    }
+    publish(current.takeChanges(), (journal, all) -> journal.recover(groups, journals.size(), all));
   }
 
   /// Thread-safe.
+  boolean isEmpty() {
+    return isEmpty;
+  }
+
+  /// Returns the dependencies, which the caller must not change.
   Dependencies current() {
     return current;
+  }
+
+  DependencySender sender() {
+    return sender;
+  }
+
+  DependencyReceiver receiverOf(NodeId peer) {
+    return receivers.computeIfAbsent(
+        peer,
+        _ ->
+            new DependencyReceiver(
+                peer, network, node.shards().first()::monotonicNanos, this::merge));
   }
 
   long newAttempt() {
@@ -90,52 +98,52 @@ final class DependencyRegistry {
   /// Records the dependencies of a write. Call it before the write is passed to its loop.
   ///
   /// @param attempt 0 if the write has already been applied
-  void add(List<Dependencies.Scope> scopes, SessionMark remainder, long attempt, WriteName write) {
-    List<Dot> dots =
-        remainder.dots().size() > CausalPast.DOTS_MAX
-            ? List.of(confirmations.wildcard())
-            : remainder.dots();
-    boolean fits = !Dependencies.ENTRIES_MAX.isExceededBy((scopes.size() - 1L) * dots.size());
-    boolean isWithdrawn = withdrawn.contains(attempt);
-    List<Dependencies.Entry> added =
-        scopes.stream()
-            .map(scope -> fits ? scope : scope.wholeTable())
-            .distinct()
-            .flatMap(
-                scope ->
-                    dots.stream()
-                        .map(
-                            dot -> new Dependencies.Entry(scope, dot, attempt, write, isWithdrawn)))
-            .toList();
-    announce(current.and(added, confirmations.wildcard()));
+  void add(List<Scope> scopes, SessionMark remainder, long attempt, WriteName write) {
+    for (Scope scope : scopes) {
+      remainder.dots().forEach(dot -> add(Dependency.of(scope, dot, attempt, write)));
+    }
+    announce();
   }
 
-  /// Releases the entries of a request that has written nothing.
-  void withdraw(long attempt) {
-    announce(current.withdraw(each -> each == attempt));
+  private void add(Dependency next) {
+    current.add(withdrawn.contains(next.attempt()) ? next.withdrawn() : next);
+    current.limitTo(CAPACITY, confirmations::wildcard);
+  }
+
+  /// Releases the dependencies of a request that has written nothing.
+  void withdraw(WriteName write, long attempt) {
+    recordWithdrawal(write, attempt);
+    announce();
+  }
+
+  private void recordWithdrawal(WriteName write, long attempt) {
+    current.withdraw(write, attempt);
+    withdrawn.add(attempt);
+    while (ATTEMPTS_MAX.isExceededBy(withdrawn.size())) {
+      withdrawn.removeFirst();
+    }
   }
 
   /// Returns the view of one loop's replicas.
   PendingDependencies pendingOn(Shard shard) {
-    // A peer may have activated an entry that a crash would still recover as pending.
     DependencyJournal journal = journals.get(shard.index());
     return new PendingDependencies() {
       @Override
       public boolean exist() {
-        return current.hasPending() || journal.durable().hasPending();
+        return journal.hasPending();
       }
 
       @Override
       public boolean activate(List<WriteName> applied, Runnable done) {
-        if (current.pendingFor(applied).isEmpty()
-            && journal.durable().pendingFor(applied).isEmpty()) {
+        if (applied.stream().noneMatch(journal::isPending)) {
           return false;
         }
         node.shards()
             .first()
             .run(
                 () -> {
-                  announce(current.activate(applied));
+                  applied.forEach(current::activate);
+                  announce();
                   shard.loop().post(() -> shard.journal().onceDurable(done));
                 });
         return true;
@@ -143,76 +151,56 @@ final class DependencyRegistry {
     };
   }
 
-  private void remember(Dependencies seen) {
-    for (Dependencies.Entry each : seen.entries()) {
-      if (each.isWithdrawn()) {
-        withdrawn.add(each.attempt());
+  private void merge(List<Dependency> received) {
+    for (Dependency each : received) {
+      if (each.state() == State.WITHDRAWN) {
+        // It is passed on only if it cancels something here, so that it cannot circulate.
+        recordWithdrawal(each.write(), each.attempt());
+      } else if (!confirmations.isConfirmed(each.dot())) {
+        add(each);
       }
     }
-    while (ATTEMPTS_MAX.isExceededBy(withdrawn.size())) {
-      withdrawn.removeFirst();
-    }
-  }
-
-  private void announce(Dependencies next) {
-    if (update(next)) {
-      for (Member member : node.catalog().get().members()) {
-        if (!member.id().equals(node.settings().self())) {
-          network.send(member.id(), Bytes.EMPTY);
-        }
-      }
-    }
-  }
-
-  void receive(NodeId from, Bytes encoded) throws MalformedException {
-    if (isRecovered && (!encoded.equals(lastReceived.get(from)) || CACHE_MISS.isTaken())) {
-      Dependencies received = Dependencies.read(new ByteReader(encoded));
-      ofPeers.put(from, received);
-      lastReceived.put(from, Bytes.wrap(encoded.toByteArray()));
-      remember(received);
-      Dependencies added =
-          received.without(confirmations::isConfirmed).withdraw(withdrawn::contains);
-      update(current.withdraw(withdrawn::contains).and(added.entries(), confirmations.wildcard()));
-    }
-  }
-
-  /// Returns whether a majority of the catalog's voters has the unconfirmed ones of some entries.
-  boolean isSharedWithCatalog(Dependencies awaited) {
-    List<Dependencies.Entry> entries = awaited.without(confirmations::isConfirmed).entries();
-    List<NodeId> voters = SiteTolerance.catalogVoters(node.catalog().get());
-    long informed =
-        voters.stream()
-            .filter(
-                voter ->
-                    voter.equals(node.settings().self())
-                        || entries.stream()
-                            .allMatch(ofPeers.getOrDefault(voter, Dependencies.NONE)::includes))
-            .count();
-    return informed > voters.size() / 2;
+    commit();
   }
 
   void runMaintenance() {
-    if (wasUsed) {
-      update(current.without(confirmations::isConfirmed));
-      save();
-      confirmations.poll(current.dots());
+    receivers.values().forEach(DependencyReceiver::runMaintenance);
+    if (current.end() > 0) {
+      current.removeConfirmed(confirmations::isConfirmed);
+      commit();
+      Map<Integer, Bytes> pruned = pages.prune();
+      node.shards().forEach(shard -> journals.get(shard.index()).saveWhenPossible(pruned));
+      confirmations.poll(current.sampleDots());
     }
   }
 
-  private boolean update(Dependencies next) {
-    if (next.equals(current)) {
+  private void announce() {
+    if (commit()) {
+      sender.announce();
+    }
+  }
+
+  private boolean commit() {
+    Dependencies.Changes changes = current.takeChanges();
+    if (changes.isEmpty()) {
       return false;
     }
-    // A loop that sees an entry active must also send it.
-    network.publish(next);
-    current = next;
-    remember(next);
-    wasUsed = true;
-    save();
+    publish(changes, DependencyJournal::save);
     return true;
   }
 
-  private void save() {
-    node.shards().forEach(shard -> journals.get(shard.index()).save(current));
+  private void publish(
+      Dependencies.Changes changes, BiConsumer<DependencyJournal, Map<Integer, Bytes>> save) {
+    isEmpty = current.isEmpty();
+    Map<Integer, Bytes> changed = pages.apply(changes);
+    // A loop that no longer sees a dependency pending must send its replacement.
+    sender.publish();
+    node.shards()
+        .forEach(
+            shard -> {
+              DependencyJournal journal = journals.get(shard.index());
+              save.accept(journal, changed);
+              journal.trackPending(changes);
+            });
   }
 }

@@ -13,10 +13,10 @@ import dev.gamut.model.CausalPast;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.causal.Dependencies.Entry;
-import dev.gamut.node.causal.Dependencies.Scope;
+import dev.gamut.node.causal.Dependency.Scope;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,62 +24,81 @@ import org.junit.jupiter.api.Test;
 final class DependenciesTest {
   private static final Dot DOT = new Dot(5, 7);
   private static final WriteName WRITE = new WriteName(4, 2);
-  private static final List<WriteName> APPLIED = List.of(WRITE);
+  private static final Scope KEY = new Scope(3, 1);
   private static final Dot WILDCARD = new Dot(CausalPast.WILDCARD, 99);
 
-  private static List<Entry> overflow(IntFunction<Entry> entry) {
-    return Dependencies.NONE
-        .and(IntStream.rangeClosed(2, CausalPast.DOTS_MAX + 2).mapToObj(entry).toList(), WILDCARD)
-        .entries();
+  private final Dependencies all = new Dependencies();
+
+  private static List<Dependency> overflow(IntFunction<Dependency> entry) {
+    Dependencies full = new Dependencies();
+    IntStream.rangeClosed(2, 12).mapToObj(entry).forEach(full::add);
+    full.limitTo(10, () -> WILDCARD);
+    return List.copyOf(full.byPosition().values());
   }
 
   @Test
   void tooManyEntriesAreReplacedByOneThatImpliesThem() {
-    Scope table = new Scope(3, Scope.ANY);
-    assertEquals(List.of(new Entry(table, DOT)), overflow(i -> new Entry(new Scope(3, i), DOT)));
     assertEquals(
-        List.of(new Entry(table, WILDCARD)), overflow(i -> new Entry(table, new Dot(i, 1))));
+        List.of(new Dependency(KEY.wholeTable(), new Dot(5, 12))),
+        overflow(i -> Dependency.of(new Scope(3, i), new Dot(5, i), i % 2, WRITE)));
     assertEquals(
-        List.of(new Entry(Scope.EVERYTHING, WILDCARD)),
-        overflow(i -> new Entry(new Scope(i, 1), DOT)));
+        List.of(new Dependency(Scope.EVERYTHING, WILDCARD)),
+        overflow(i -> new Dependency(new Scope(i, 1), DOT)));
   }
 
   @Test
   void theOnlyEntryOfAnOriginStaysExact() {
-    List<Entry> entries =
-        IntStream.range(2, CausalPast.DOTS_MAX + 2)
-            .mapToObj(i -> new Entry(new Scope(3, i), new Dot(i, 1), i, WRITE, false))
-            .toList();
-    assertEquals(entries, Dependencies.NONE.and(entries, WILDCARD).entries());
+    Dependency only = new Dependency(KEY, new Dot(6, 1));
+    assertEquals(
+        List.of(only, new Dependency(KEY.wholeTable(), DOT)),
+        overflow(i -> i == 2 ? only : new Dependency(new Scope(3, i), DOT)));
   }
 
   @Test
   void aWithdrawalCancelsOnlyTheCopiesOfItsOwnAttempt() {
-    Scope key = new Scope(3, 1);
-    Dependencies first = new Dependencies(List.of(new Entry(key, DOT, 1, WRITE, false)));
-    Dependencies withdrawn = first.withdraw(attempt -> attempt == 1);
+    Dependency first = Dependency.of(KEY, new Dot(5, 8), 1, WRITE);
+    all.add(first);
+    all.add(Dependency.of(KEY, DOT, 2, WRITE));
+    all.withdraw(WRITE, 1);
+    all.add(first);
+    all.activate(WRITE);
+    assertEquals(SessionMark.NONE.and(DOT), all.of(KEY));
+  }
+
+  @Test
+  void confirmedDotsAreRemovedAlthoughFewAreSampled() {
+    for (int i = 1; i <= 2000; i++) {
+      all.add(new Dependency(new Scope(3, i), new Dot(5 + i % 2, i)));
+    }
+    assertEquals(2 * 92, all.sampleDots().size());
+    all.removeConfirmed(dot -> dot.sequence() <= 1500);
+    assertEquals(500, all.byPosition().size());
+    assertEquals(SessionMark.of(5, 2000).and(new Dot(6, 1999)), all.of(KEY.wholeTable()));
+  }
+
+  @Test
+  void aPageKeepsAReplacedEntryUntilItIsPruned() {
+    DependencyPages pages = new DependencyPages();
+    Dependency pending = Dependency.of(KEY, DOT, 9, WRITE);
+    Dependency active = new Dependency(KEY, DOT);
+    all.add(pending);
+    pages.apply(all.takeChanges());
+    all.activate(WRITE);
     assertEquals(
-        SessionMark.NONE, withdrawn.and(first.entries(), WILDCARD).activate(APPLIED).of(key));
-    assertEquals(withdrawn, first.and(withdrawn.entries(), WILDCARD));
-    Dependencies both = first.and(List.of(new Entry(key, DOT, 2, WRITE, false)), WILDCARD);
-    assertEquals(
-        SessionMark.NONE.and(DOT),
-        both.withdraw(attempt -> attempt == 1).activate(APPLIED).of(key));
-    assertEquals(
-        first.activate(APPLIED).of(key),
-        both.withdraw(attempt -> attempt == 2).activate(APPLIED).of(key));
+        Map.of(0, DependencyPages.encode(List.of(pending, active))),
+        pages.apply(all.takeChanges()));
+    assertEquals(Map.of(0, DependencyPages.encode(List.of(active))), pages.prune());
   }
 
   @Test
   void theJournalFormatIsStable() {
-    Dependencies sample =
-        new Dependencies(List.of(new Entry(new Scope(3, 300), DOT, 9, WRITE, true)));
+    List<Dependency> sample = List.of(Dependency.of(new Scope(3, 300), DOT, 9, WRITE).withdrawn());
     Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103ac02050709040201"));
-    assertEquals(golden, DependencyJournal.encode(sample));
-    assertEquals(sample, DependencyJournal.decode(golden));
+    assertEquals(golden, DependencyPages.encode(sample));
+    assertEquals(sample, DependencyPages.decode(golden));
     for (int length = 1; length < golden.length(); length++) {
       Bytes truncated = golden.slice(0, length);
-      assertThrows(IllegalStateException.class, () -> DependencyJournal.decode(truncated));
+      assertThrows(IllegalStateException.class, () -> DependencyPages.decode(truncated));
     }
   }
 
@@ -103,11 +122,12 @@ final class DependenciesTest {
 
   @Test
   void aDotIsInheritedOnlyOnceItsOwnWriteIsApplied() {
-    Scope key = new Scope(3, 1);
-    Dependencies pending = new Dependencies(List.of(new Entry(key, DOT, 9, WRITE, false)));
-    assertEquals(SessionMark.NONE, pending.activate(List.of(new WriteName(4, 3))).of(key));
-    assertEquals(
-        List.of(new Entry(key, DOT)),
-        pending.activate(APPLIED).and(pending.entries(), WILDCARD).entries());
+    Dependency pending = Dependency.of(KEY, DOT, 9, WRITE);
+    all.add(pending);
+    all.activate(new WriteName(4, 3));
+    assertEquals(SessionMark.NONE, all.of(KEY));
+    all.activate(WRITE);
+    all.add(pending);
+    assertEquals(List.of(new Dependency(KEY, DOT)), List.copyOf(all.byPosition().values()));
   }
 }

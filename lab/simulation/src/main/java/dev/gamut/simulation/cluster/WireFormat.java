@@ -27,6 +27,9 @@ record WireFormat(LongFunction<@Nullable Boolean> isLeaderless) implements Messa
       new Result.Refused(
           Result.Reason.OVERLOADED, "the node has too many requests in flight", 50, null);
 
+  /// Like a send time, this message is a header of its frame, so every part of the frame keeps it.
+  private static final String DEPENDENCIES = "Channel17.0";
+
   @Override
   public List<Message> split(Traffic traffic, Bytes frame) {
     ByteReader in = traffic == Traffic.PEER ? new ByteReader(frame) : SendTime.messages(frame);
@@ -54,6 +57,12 @@ record WireFormat(LongFunction<@Nullable Boolean> isLeaderless) implements Messa
       long sendTime = traffic == Traffic.PEER ? SendTime.UNKNOWN : SendTime.of(original);
       if (sendTime != SendTime.UNKNOWN) {
         SendTime.write(batch, sendTime);
+      }
+      if (traffic == Traffic.PEER && !original.isEmpty()) {
+        Message first = peerMessage(MessageBatch.next(new ByteReader(original)));
+        if (first.type().equals(DEPENDENCIES) && !messages.contains(first)) {
+          batch.add(out -> out.raw(first.encoded()));
+        }
       }
     } catch (MalformedException e) {
       throw new IllegalStateException("a malformed frame was sent", e);

@@ -182,15 +182,15 @@ final class CausalReadsTest extends CausalScenario {
   }
 
   @Test
-  void aPastThatExceedsTheTokenAndTheRegistryIsNotForgotten() {
-    isolate(20, leaderless("effects", 1));
+  void aPastThatExceedsTheTokenIsNotForgotten() {
+    isolate(192, leaderless("effects", 1));
     author.put(ISOLATED, "causes", KEY);
-    for (int i = 0; i < 60; i++) {
+    for (int i = 0; i < 500; i++) {
       author.put(ISOLATED, "causes", Key.of("k" + i));
     }
     author.put(MAJORITY, "effects", KEY);
     reader.observe(MAJORITY, KEY);
-    assertEquals(CausalPast.UNKNOWN, reader.session.causalPast().inherited());
+    assertTrue(reader.session.causalPast().inherited().sequenceOf(CausalPast.WILDCARD) > 0);
     assertEquals("UNAVAILABLE", reader.readCause());
     reader.put(MAJORITY, "effects", KEY);
     assertWaitsForCause();

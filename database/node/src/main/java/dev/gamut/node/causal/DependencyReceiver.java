@@ -1,0 +1,142 @@
+package dev.gamut.node.causal;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/// Receives the dependencies of one peer. It holds back a frame until this node has all that
+/// preceded it, and fetches the missing ones. Not thread-safe.
+final class DependencyReceiver {
+  private static final long HELD_BYTES_MAX = 16 << 20;
+  private static final long HELD_NANOS_MAX = 5_000_000_000L;
+  private static final long RETRY_NANOS_MIN = 100_000_000;
+  private static final long RETRY_NANOS_MAX = 1_000_000_000;
+
+  private final NodeId peer;
+  private final DependencyNetwork network;
+  private final LongSupplier nanos;
+  private final Consumer<List<Dependency>> onReceived;
+  private final Deque<Held> held = new ArrayDeque<>();
+  private long heldBytes;
+  private Progress progress = new Progress(0);
+
+  /// The last admitted tail, which most frames repeat.
+  private Bytes admitted = Bytes.EMPTY;
+
+  private record Held(Runnable redeliver, int bytes, long sinceNanos) {}
+
+  /// What has arrived from one process.
+  private static final class Progress {
+    final long process;
+
+    /// The end of the consecutive ranges.
+    long position;
+
+    /// The latest position that those ranges have reported.
+    long end;
+
+    /// The last `position` that has reached `end`. An earlier one does not suffice for any frame,
+    /// because a range omits the dependencies that later ones have replaced.
+    long complete;
+
+    long fetchedPosition = -1;
+    long fetchedNanos;
+    long retryNanos;
+
+    Progress(long process) {
+      this.process = process;
+    }
+  }
+
+  DependencyReceiver(
+      NodeId peer,
+      DependencyNetwork network,
+      LongSupplier nanos,
+      Consumer<List<Dependency>> onReceived) {
+    this.peer = peer;
+    this.network = network;
+    this.nanos = nanos;
+    this.onReceived = onReceived;
+  }
+
+  /// Returns whether the rest of the frame that starts with `tail` can be delivered now.
+  ///
+  /// @param redeliver otherwise receives the whole frame again later, unless it is dropped
+  boolean admit(Bytes tail, int frameBytes, Runnable redeliver) throws MalformedException {
+    if (tail.equals(admitted)) {
+      return true;
+    }
+    DependencyRange range = DependencyRange.read(new ByteReader(tail));
+    receive(range);
+    if (range.end() <= progress.complete) {
+      admitted = Bytes.wrap(tail.toByteArray());
+      return true;
+    }
+    if (heldBytes <= HELD_BYTES_MAX) {
+      held.add(new Held(redeliver, frameBytes, nanos.getAsLong()));
+      heldBytes += frameBytes;
+    }
+    fetchIfDue();
+    return false;
+  }
+
+  void receive(DependencyRange range) {
+    if (range.process() != progress.process) {
+      progress = new Progress(range.process());
+      admitted = Bytes.EMPTY;
+      var _ = takeHeld();
+    }
+    if (range.from() > progress.position || range.to() <= progress.position) {
+      return;
+    }
+    onReceived.accept(range.entries());
+    progress.position = range.to();
+    progress.end = Math.max(progress.end, range.end());
+    if (progress.position >= progress.end) {
+      progress.complete = progress.position;
+      takeHeld().forEach(each -> each.redeliver().run());
+    }
+    fetchIfDue();
+  }
+
+  private List<Held> takeHeld() {
+    List<Held> taken = List.copyOf(held);
+    held.clear();
+    heldBytes = 0;
+    return taken;
+  }
+
+  void acknowledge() {
+    send(DependencyNetwork.POSITION_RESPONSE, progress.complete);
+  }
+
+  void runMaintenance() {
+    while (!held.isEmpty() && nanos.getAsLong() - held.getFirst().sinceNanos() > HELD_NANOS_MAX) {
+      heldBytes -= held.removeFirst().bytes();
+    }
+    fetchIfDue();
+  }
+
+  private void fetchIfDue() {
+    boolean isRetry = progress.fetchedPosition == progress.position;
+    if (held.isEmpty()
+        || (isRetry && nanos.getAsLong() - progress.fetchedNanos < progress.retryNanos)) {
+      return;
+    }
+    progress.retryNanos =
+        isRetry ? Math.min(2 * progress.retryNanos, RETRY_NANOS_MAX) : RETRY_NANOS_MIN;
+    progress.fetchedPosition = progress.position;
+    progress.fetchedNanos = nanos.getAsLong();
+    send(DependencyNetwork.FETCH, progress.position);
+  }
+
+  private void send(int kind, long position) {
+    network.sendAlone(peer, kind, out -> out.varint(progress.process).varint(position));
+  }
+}

@@ -1,0 +1,84 @@
+package dev.gamut.node.causal;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Member;
+import dev.gamut.model.SiteTolerance;
+import dev.gamut.node.shard.NodeContext;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// Sends a node's [Dependencies] to the [DependencyReceiver] of each peer. Runs on the first loop.
+final class DependencySender {
+  private final NodeContext node;
+  private final DependencyNetwork network;
+  private final Dependencies all;
+  private final Map<NodeId, Long> acknowledged = new HashMap<>();
+  private long process;
+
+  /// The position up to which everything was sent to all peers.
+  private long sent;
+
+  DependencySender(NodeContext node, DependencyNetwork network, Dependencies all) {
+    this.node = node;
+    this.network = network;
+    this.all = all;
+  }
+
+  /// Updates the tail that precedes every frame. Dependencies that leave it are broadcast first, so
+  /// that a peer has to fetch them only if frames are lost or reordered.
+  void publish() {
+    if (process == 0) {
+      process = 1 + (node.world().entropy().nextLong() >>> 8);
+    }
+    DependencyRange tail = DependencyRange.tail(process, all);
+    while (sent < tail.from()) {
+      DependencyRange range = DependencyRange.after(process, all, sent);
+      peers().forEach(peer -> network.sendAlone(peer, DependencyNetwork.RANGE, range::write));
+      sent = range.to();
+    }
+    network.publish(tail);
+  }
+
+  /// Broadcasts the published tail.
+  void announce() {
+    peers().forEach(peer -> network.send(peer, Bytes.EMPTY));
+    sent = all.end();
+  }
+
+  private Stream<NodeId> peers() {
+    return node.catalog().get().members().stream()
+        .map(Member::id)
+        .filter(id -> !id.equals(node.settings().self()));
+  }
+
+  void fetched(NodeId peer, long ofProcess, long position) {
+    if (ofProcess == process && network.isWritable(peer)) {
+      network.sendAlone(
+          peer, DependencyNetwork.RANGE, DependencyRange.after(process, all, position)::write);
+    }
+  }
+
+  void acknowledged(NodeId peer, long ofProcess, long position) {
+    if (ofProcess == process) {
+      acknowledged.put(peer, position);
+    }
+  }
+
+  /// Returns whether most catalog voters have acknowledged a position, and asks the others to.
+  boolean shareWithCatalog(long position) {
+    List<NodeId> voters = SiteTolerance.catalogVoters(node.catalog().get());
+    int informed = 0;
+    for (NodeId voter : voters) {
+      if (voter.equals(node.settings().self())
+          || acknowledged.getOrDefault(voter, 0L) >= position) {
+        informed++;
+      } else {
+        network.sendAlone(voter, DependencyNetwork.POSITION_REQUEST, _ -> {});
+      }
+    }
+    return informed > voters.size() / 2;
+  }
+}
