@@ -11,6 +11,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
+import dev.gamut.simulation.buggify.ActivePoints;
 import dev.gamut.simulation.world.NetworkPartition;
 import java.time.Duration;
 import java.util.List;
@@ -105,6 +106,23 @@ final class FeedFailoverTest {
     Reply.Changes page = assertInstanceOf(Reply.Changes.class, mirror.poll(second, saved));
     mirror.apply(page.changes().getFirst());
     assertEquals(Map.of("k", List.of("new")), mirror.items);
+  }
+
+  @Test
+  void keysWhoseStatesExceedAPageAreRedeliveredOnce() {
+    create(LATEST);
+    var _ = sites.cutFromPeers(SECOND_NODE);
+    for (int i = 0; i < 5; i++) {
+      put(second, "large" + i, "v".repeat(500));
+    }
+    ChangePosition saved = readWinner();
+    mirror.changeCount = 0;
+
+    var _ =
+        new ActivePoints(1, List.of("leaderless.failover-page-bytes"), () -> false)
+            .during(() -> mirror.catchUp(second, mirror.catchUp(second, saved)));
+
+    assertEquals(2 * mirror.items.size(), mirror.changeCount);
   }
 
   @Test

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// Corrects a page of changes below the reader's [FeedFloor]. Such a change can be older than one
@@ -62,6 +63,12 @@ final class FailoverPage {
 
   /// The records of writes that this replica coordinated after the failover.
   private final BitSet ownLaterRecords = new BitSet();
+
+  /// The keys that are delivered again without a new marker.
+  private final SortedSet<Bytes> repeated = new TreeSet<>();
+
+  /// The same for the changes in [#ownLaterRecords].
+  private final SortedSet<Bytes> repeatedIfOwn = new TreeSet<>();
 
   private final SortedSet<Bytes> suspect = new TreeSet<>();
   private final Map<Bytes, Item> current = new HashMap<>();
@@ -132,17 +139,21 @@ final class FailoverPage {
   /// Responds with the corrected page, once its markers are durable.
   ///
   /// @param isFinal whether the table has been replaced, so that all replicas have the same items
-  void correct(boolean isFinal, Consumer<Result> answer) {
+  /// @param isClosed whether the replica has stopped, in which case the page must be discarded
+  void correct(boolean isFinal, BooleanSupplier isClosed, Consumer<Result> answer) {
     if (suspect.isEmpty()) {
       answer.accept(page);
       return;
     }
-    List<Bytes> keys = suspect.stream().map(key -> StoreKeys.item(table, key)).toList();
-    Consumer<Store.Page> found =
-        items -> {
-          remember(items);
+    readItems(
+        suspect,
+        isClosed,
+        () -> {
           Result result = corrected();
-          if (isFinal || redelivered.isEmpty() || !markers.areSupported()) {
+          if (isFinal
+              || isClosed.getAsBoolean()
+              || redelivered.isEmpty()
+              || !markers.areSupported()) {
             answer.accept(result);
           } else if (redelivered.stream().allMatch(this::mark)) {
             markers.replicate();
@@ -150,21 +161,50 @@ final class FailoverPage {
           } else {
             answer.accept(CANNOT_WRITE);
           }
-        };
-    new KeyListReader(markers.host().store(), keys, SIZE_MAX.getInt(), found).read();
+        });
   }
 
   private boolean mark(Bytes key) {
     return markers.write(key, new Marker.Redelivery());
   }
 
-  private void remember(Store.Page items) {
-    Bytes unread = items.next();
-    for (Bytes key : unread == null ? suspect : suspect.headSet(StoreKeys.encodedKeyOf(unread))) {
-      current.put(key, Item.NOTHING);
+  /// Reads every key, even if its state cannot fit into the page. Otherwise, the record of its
+  /// marker would cause another marker.
+  private void readItems(SortedSet<Bytes> keys, BooleanSupplier isClosed, Runnable done) {
+    if (isClosed.getAsBoolean()) {
+      done.run();
+      return;
     }
-    for (Store.Entry item : items.entries()) {
-      current.put(StoreKeys.encodedKeyOf(item.key()), ItemWriter.decode(item.value()));
+    Consumer<Store.Page> found =
+        items -> {
+          Bytes next = items.next();
+          if (next == null) {
+            remember(keys, items);
+            done.run();
+          } else {
+            Bytes unread = StoreKeys.encodedKeyOf(next);
+            remember(keys.headSet(unread), items);
+            markers.host().loop().post(() -> readItems(keys.tailSet(unread), isClosed, done));
+          }
+        };
+    List<Bytes> stored = keys.stream().map(key -> StoreKeys.item(table, key)).toList();
+    new KeyListReader(markers.host().store(), stored, SIZE_MAX.getInt(), found).read();
+  }
+
+  /// Retains only the first batch of items, to bound memory.
+  private void remember(SortedSet<Bytes> keys, Store.Page items) {
+    Map<Bytes, Item> states = current.isEmpty() ? current : new HashMap<>();
+    keys.forEach(key -> states.put(key, Item.NOTHING));
+    for (Store.Entry entry : items.entries()) {
+      Bytes key = StoreKeys.encodedKeyOf(entry.key());
+      Item item = ItemWriter.decode(entry.value());
+      states.put(key, item);
+      if (isDeliveredAgain(item, false)) {
+        repeated.add(key);
+      }
+      if (isDeliveredAgain(item, true)) {
+        repeatedIfOwn.add(key);
+      }
     }
   }
 
@@ -187,7 +227,8 @@ final class FailoverPage {
         boolean fits = current.containsKey(key) && growth <= Math.max(0, room);
         room -= fits ? growth : 0;
         changes.add(fits ? latest : change);
-        if (!(fits && hasFloor) && !isDeliveredAgain(item, ownLaterRecords.get(i))) {
+        boolean isRepeated = (ownLaterRecords.get(i) ? repeatedIfOwn : repeated).contains(key);
+        if (!(fits && hasFloor) && !isRepeated) {
           redelivered.add(key);
         }
       }

@@ -108,7 +108,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   private void correct(NodeCall call, Result result) {
     if (!isClosed && result instanceof Result.ChangesResult page && !page.records().isEmpty()) {
       new FailoverPage(markers, machine, descriptor, page)
-          .correct(isReplaced, corrected -> answer(call, corrected));
+          .correct(isReplaced, () -> isClosed, corrected -> answer(call, corrected));
     } else {
       answer(call, result);
     }
