@@ -43,6 +43,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// `ClusterRun` runs a whole cluster in this world. See `docs/internals/simulation.md`.
 public final class SimulatedWorld {
+  // A livelock can slow simulated time so much that a run never reaches a deadline.
+  private static final long EVENTS_MAX = 10_000_000;
+  private static final long STREAM_BYTES_MAX = 256 << 20;
+
   private final long seed;
   private final FaultMix mix;
   private final SeededRandom draws;
@@ -61,6 +65,7 @@ public final class SimulatedWorld {
   private boolean hasInternalChecks;
   private long now;
   private long eventCount;
+  private long streamBytes;
   private @Nullable SimulatedLoop currentLoop;
   private @Nullable SimulatedMachine acting;
 
@@ -281,6 +286,7 @@ public final class SimulatedWorld {
 
   void record(TraceEvent kind, SimulatedMachine machine, int other, long first, long second) {
     acting = machine;
+    streamBytes += kind == TraceEvent.STREAM_RECEIVED ? first : 0;
     trace.record(now, kind, machine.number(), other, first, second);
   }
 
@@ -329,6 +335,11 @@ public final class SimulatedWorld {
         return false;
       }
       eventCount++;
+      if (hasInternalChecks && (eventCount > EVENTS_MAX || streamBytes > STREAM_BYTES_MAX)) {
+        throw new IllegalStateException(
+            Text.format(
+                "probable livelock: %d events, %d bytes on connections", eventCount, streamBytes));
+      }
       return true;
     } catch (SimulationFailure e) {
       throw e;
