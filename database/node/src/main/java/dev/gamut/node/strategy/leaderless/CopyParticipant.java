@@ -116,7 +116,11 @@ final class CopyParticipant {
     if (!merge.isRead()) {
       replica
           .log()
-          .ask(CopyRecords.encode(merge), HybridTime.ZERO, result -> call.answer(result, null));
+          .ask(
+              call,
+              CopyRecords.encode(merge),
+              HybridTime.ZERO,
+              result -> call.answer(result, null));
     } else if (!partition.replicas().contains(host.self()) || partition.isRebuilding(host.self())) {
       call.refuseForNow(Result.Reason.RECOVERING, "this node has no complete replica");
     } else {
@@ -141,6 +145,7 @@ final class CopyParticipant {
     replica
         .log()
         .ask(
+            call,
             CopyRecords.encode(request),
             stamp,
             result -> {
@@ -174,7 +179,9 @@ final class CopyParticipant {
     gate.lock(lock.attempt());
     orphans.finish();
     if (lock.from().isNone()) {
-      replica.log().ask(CopyRecords.encode(lock), HybridTime.ZERO, _ -> onceAtRest(call, lock));
+      replica
+          .log()
+          .ask(call, CopyRecords.encode(lock), HybridTime.ZERO, _ -> onceAtRest(call, lock));
     } else if (pagedFor == lock.attempt() && lock.from().client() < pages.size()) {
       answer(call, (int) lock.from().client());
     } else {

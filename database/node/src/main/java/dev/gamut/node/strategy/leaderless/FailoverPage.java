@@ -157,7 +157,7 @@ final class FailoverPage {
             answer.accept(result);
           } else if (redelivered.stream().allMatch(this::mark)) {
             markers.replicate();
-            markers.log().onceApplied(() -> answer.accept(result));
+            markers.log().onceApplied(() -> answer.accept(result), answer);
           } else {
             answer.accept(CANNOT_WRITE);
           }

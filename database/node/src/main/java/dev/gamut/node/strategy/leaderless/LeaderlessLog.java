@@ -11,6 +11,7 @@ import dev.gamut.node.statemachine.CopyMarks;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Applier;
+import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
@@ -31,6 +32,9 @@ final class LeaderlessLog {
 
   private static final RarePath CACHE_MISS = new RarePath("leaderless.record-cache-miss");
 
+  private static final Result.Refused STOPPING =
+      Result.Refused.forNow(Result.Reason.DRAINING, "the replica is stopping");
+
   private final ReplicaHost host;
   private final LeaderlessStateMachine machine;
   private final PartitionId partition;
@@ -40,6 +44,9 @@ final class LeaderlessLog {
 
   /// What is to be done once each entry of this process is applied, in the order of the log.
   private final ArrayDeque<LongConsumer> waiting = new ArrayDeque<>();
+
+  /// Rejects each request that waits for an entry.
+  private final ArrayDeque<Consumer<Result>> rejections = new ArrayDeque<>();
 
   private final long recoveredIndex;
   private List<LogEntry> turn = new ArrayList<>();
@@ -121,7 +128,7 @@ final class LeaderlessLog {
     return waiting.isEmpty();
   }
 
-  /// Runs a task once all is applied that has been appended so far.
+  /// Runs a task once all is applied that has been appended so far, unless the log closes first.
   void onceApplied(Runnable task) {
     if (waiting.isEmpty()) {
       task.run();
@@ -132,6 +139,21 @@ final class LeaderlessLog {
         index -> {
           last.accept(index);
           task.run();
+        });
+  }
+
+  /// Continues a request once all current entries are applied, or rejects it if the log closes.
+  void onceApplied(Runnable task, Consumer<Result> reject) {
+    if (closed) {
+      reject.accept(STOPPING);
+      return;
+    }
+    rejections.add(reject);
+    onceApplied(
+        () -> {
+          if (rejections.remove(reject)) {
+            task.run();
+          }
         });
   }
 
@@ -165,9 +187,11 @@ final class LeaderlessLog {
     append(entry, entry::write, then);
   }
 
-  /// The same for who wants to know what came of it.
-  void ask(Bytes record, HybridTime stamp, Consumer<Result> then) {
-    append(record, stamp, _ -> then.accept(lastResult));
+  /// Appends the record of an idempotent request and passes on its result. If the log closes first,
+  /// the call is rejected, although a restarted replica may still apply the record.
+  void ask(NodeCall call, Bytes record, HybridTime stamp, Consumer<Result> then) {
+    append(record, stamp, _ -> {});
+    onceApplied(() -> then.accept(lastResult), rejection -> call.answer(rejection, null));
   }
 
   private LogEntry next(HybridTime stamp, Bytes payload) {
@@ -261,5 +285,8 @@ final class LeaderlessLog {
     addBacklog(-backlogBytes);
     closed = true;
     applier.close();
+    while (!rejections.isEmpty()) {
+      rejections.remove().accept(STOPPING);
+    }
   }
 }

@@ -145,7 +145,10 @@ record UnseenAttempts(
       if (isComplete) {
         unanswered.clear();
       }
-      shared.log().onceApplied(() -> items.stored(key, this::decide));
+      shared
+          .log()
+          .onceApplied(
+              () -> items.stored(key, this::decide), rejection -> call.answer(rejection, null));
     }
 
     private void decide(Item local) {

@@ -4,7 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.AppliedPosition;
+import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,5 +31,23 @@ final class LeaderlessLogTest {
     log.close();
     log.append(Bytes.utf8("late"), HybridTime.ZERO, _ -> {});
     assertEquals(before, home.host.recovered(LoneHome.ID).lastIndex());
+  }
+
+  @Test
+  void closingAReplicaRejectsOnlyTheRequestsThatAwaitItsLog() {
+    LoneHome home = new LoneHome(LoneHome.table(1, 1));
+    List<Result> results = new ArrayList<>();
+    Operation lock = new Operation.OfCopy(new CopyRequest.LockAll(1, 1_000, WriteName.NONE));
+    Replica replica = home.replica();
+    replica.handle(OwnCall.of(home.host, replica.descriptor(), lock, results::add));
+    home.pass();
+    replica.handle(OwnCall.of(home.host, replica.descriptor(), lock, results::add));
+    assertEquals(1, results.size());
+
+    replica.close();
+    home.pass();
+
+    assertEquals(2, results.size());
+    assertEquals(Result.Reason.DRAINING, ((Result.Refused) results.getLast()).reason());
   }
 }
