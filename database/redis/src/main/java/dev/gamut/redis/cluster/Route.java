@@ -191,7 +191,8 @@ final class Route {
   }
 
   private void close(boolean isInDoubt, long sinceNanos) {
-    if (isOpen && isInDoubt) {
+    // An executor also publishes to the nodes that have not finished attaching.
+    if (isInDoubt) {
       listener.missedMessages();
     }
     attachedNanos = isOpen ? host.nanos() : attachedNanos;
