@@ -381,7 +381,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   private void install(RaftEffect.InstallChunk chunk) {
     if (chunk.chunk() == 0) {
-      applier.close();
+      snapshots.stop(applier);
       trimmer.discardArchive();
       writes.leadershipLost();
       locks.endAll(Refusals.notLeader(null));

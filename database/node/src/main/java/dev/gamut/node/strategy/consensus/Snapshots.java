@@ -12,6 +12,7 @@ import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.node.strategy.replica.Applier;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.StrategySettings;
@@ -24,6 +25,7 @@ import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshot;
 import dev.gamut.storage.SnapshotInstaller;
 import dev.gamut.storage.SnapshotReader;
 import dev.gamut.storage.Store;
+import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -34,7 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// receiver installs them in these steps:
 ///
 ///     mark      durably write the *installing* marker
-///     wipe      durably discard the log, and then delete the old data
+///     wipe      durably discard the log, wait until the state machine is idle, and delete
+///               the old data
 ///     write     store the chunks, and derive the local indexes from them
 ///     finish    durably write the applied position and remove the marker, in one batch
 ///     restart   reload the state machine, and durably restart the log after the snapshot
@@ -54,6 +57,12 @@ final class Snapshots {
   private final Consumer<RaftEvent> step;
   private final SnapshotAdmission admission;
   private @Nullable Installing installing;
+
+  /// Counts the last entry of a closed applier and a reload while they are unfinished. Their reads
+  /// cannot be canceled, and would change the state machine after the next snapshot is loaded.
+  private int machineUsers;
+
+  private final ArrayDeque<Runnable> awaitingMachine = new ArrayDeque<>(0);
 
   /// The sender and the estimated size of the snapshot whose first chunk was passed to Raft last.
   private NodeId source;
@@ -200,6 +209,36 @@ final class Snapshots {
     }
   }
 
+  /// Closes the applier of the state that the next snapshot replaces.
+  void stop(Applier applier) {
+    machineUsers++;
+    applier.close(this::releaseMachine);
+  }
+
+  private void releaseMachine() {
+    machineUsers--;
+    while (machineUsers == 0 && !awaitingMachine.isEmpty()) {
+      awaitingMachine.remove().run();
+    }
+  }
+
+  private void onceMachineIsIdle(Runnable task) {
+    if (machineUsers == 0) {
+      task.run();
+    } else {
+      awaitingMachine.add(task);
+    }
+  }
+
+  private void reload(Runnable done) {
+    machineUsers++;
+    machine.load(
+        () -> {
+          done.run();
+          releaseMachine();
+        });
+  }
+
   /// Takes the next chunk; several may be under way.
   void install(RaftEffect.InstallChunk chunk, Steps steps) {
     if (chunk.chunk() == 0) {
@@ -227,7 +266,10 @@ final class Snapshots {
             StoreKeys.position(descriptor.id()),
             machine.snapshotRanges(),
             indexes == null ? SnapshotInstaller.Derived.NONE : indexes.installing());
-    installer.begin(SnapshotInstallMarker.encode(chunk.givenUp()), steps::wipeLog, () -> {});
+    installer.begin(
+        SnapshotInstallMarker.encode(chunk.givenUp()),
+        next -> steps.wipeLog(() -> onceMachineIsIdle(next)),
+        () -> {});
     return new Installing(chunk.snapshotId(), installer);
   }
 
@@ -273,7 +315,7 @@ final class Snapshots {
         .finish(
             last,
             () ->
-                machine.load(
+                reload(
                     () -> {
                       if (isUnderWay(under.installer())) {
                         installing = null;

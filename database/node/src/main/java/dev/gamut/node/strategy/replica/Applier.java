@@ -58,6 +58,10 @@ public final class Applier {
   /// so that a series of tasks cannot starve them.
   private int entriesBeforeTask;
 
+  /// The callbacks of [#close(Runnable)] that wait for the current entry.
+  private final ArrayDeque<Runnable> closing = new ArrayDeque<>(0);
+
+  private boolean applyingEntry;
   private boolean machineBusy;
   private boolean storeStalled;
   private boolean pumping;
@@ -145,6 +149,16 @@ public final class Applier {
     between.clear();
   }
 
+  /// Closes the applier, and calls `stopped` once the state machine has finished the current entry.
+  public void close(Runnable stopped) {
+    close();
+    if (applyingEntry) {
+      closing.add(stopped);
+    } else {
+      stopped.run();
+    }
+  }
+
   public boolean isClosed() {
     return closed;
   }
@@ -186,6 +200,7 @@ public final class Applier {
     LogEntry entry = queue.remove();
     entriesBeforeTask = Math.max(0, entriesBeforeTask - 1);
     machineBusy = true;
+    applyingEntry = true;
     machine.apply(entry, batch, result -> finished(entry, result));
   }
 
@@ -206,8 +221,12 @@ public final class Applier {
 
   private void finished(LogEntry entry, Result result) {
     machineBusy = false;
+    applyingEntry = false;
     queue.applied();
     unannounced.add(new Applied(entry, result));
+    while (!closing.isEmpty()) {
+      closing.remove().run();
+    }
     pump();
   }
 

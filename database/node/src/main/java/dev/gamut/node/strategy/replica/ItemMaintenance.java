@@ -123,6 +123,9 @@ public final class ItemMaintenance {
           .scan(
               indexes.expiryNotes(from, pageCount),
               page -> {
+                if (applier.isClosed()) {
+                  return;
+                }
                 List<Store.Entry> notes = indexes.notesUntil(millis, page);
                 isMore = notes.size() == pageCount;
                 notesFrom = isMore ? notes.getLast().key().successor() : null;
