@@ -77,6 +77,18 @@ class HttpDriver(WireDriver):
         return headers
 
     def send(self, operation, body=None, headers=None, **parameters):
+        is_dated = "gamut-attempt-age-millis" in self.headers
+        if is_dated and operation in ("put", "delete", "change") and coin():
+            # Ordered tables ignore another site's token, and the others must not apply the write.
+            confined = (headers or {}) | {"gamut-site-token": "foreign"}
+            try:
+                return self.exchange(operation, body, confined, **parameters)
+            except Rejected:
+                if self.response.status != 503 or not self.response.getheader("gamut-site-token"):
+                    raise
+        return self.exchange(operation, body, headers, **parameters)
+
+    def exchange(self, operation, body, headers, **parameters):
         method, template, locations = self.usage.route(operation)
         headers, query = self.request_headers() | given(**headers or {}), given(**parameters)
         self.usage.record(operation, [*headers, *query], body)
