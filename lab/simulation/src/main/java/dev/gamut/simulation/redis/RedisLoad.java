@@ -64,7 +64,7 @@ final class RedisLoad {
             case BATCHES -> List.of(it -> () -> counters.batch(it));
             case CHANNELS -> List.of(it -> () -> channels.publish(it), channels::subscriber);
             case CLAIMS -> List.of(it -> () -> claims.compete(it));
-            case NATIVE_WRITES -> List.of(it -> () -> NativeWrites.race(it));
+            case NATIVE_WRITES -> List.of(it -> () -> NativeWrites.race(it, shape));
             case EXPIRATIONS ->
                 List.of(it -> () -> Expirations.expire(it, () -> world.nowNanos() / 1_000_000));
           });
