@@ -70,10 +70,12 @@ final class ReplicaRemoval {
     return sweptOrdered;
   }
 
+  /// The journal retains a replica's marker while its partition exists. A crash can lose the
+  /// deletion from the store, and only the marker makes the next start repeat it.
   private void forget(PartitionId id, Catalog catalog) {
     PartitionDescriptor partition = catalog.partitionsWithReplicas().get(id);
     if (partition != null) {
-      end(partition, null, null);
+      end(partition, recovered.stateOf(id), null);
       return;
     }
     Shard shard = shards.of(id);
@@ -95,8 +97,7 @@ final class ReplicaRemoval {
     end(descriptor, mark(descriptor, epoch), next);
   }
 
-  private void end(
-      PartitionDescriptor descriptor, @Nullable Bytes mark, @Nullable PartitionDescriptor next) {
+  private void end(PartitionDescriptor descriptor, Bytes mark, @Nullable PartitionDescriptor next) {
     recovered.ended(descriptor.id());
     Shard shard = shards.of(descriptor.id());
     shard.run(() -> endOn(shard, descriptor, mark, next));
@@ -114,10 +115,7 @@ final class ReplicaRemoval {
   }
 
   private void endOn(
-      Shard shard,
-      PartitionDescriptor descriptor,
-      @Nullable Bytes mark,
-      @Nullable PartitionDescriptor next) {
+      Shard shard, PartitionDescriptor descriptor, Bytes mark, @Nullable PartitionDescriptor next) {
     Replica replica = shard.replicas().remove(descriptor.id());
     shard.hosts().remove(descriptor.id());
     if (replica != null) {
@@ -136,9 +134,7 @@ final class ReplicaRemoval {
     if (probe != null) {
       probe.removed(descriptor.id(), next != null);
     }
-    if (mark != null) {
-      shard.appender().state(descriptor.id(), mark);
-    }
+    shard.appender().state(descriptor.id(), mark);
     shard.pressure().logBegins(descriptor.id(), Long.MAX_VALUE);
     shard.journal().appended();
   }

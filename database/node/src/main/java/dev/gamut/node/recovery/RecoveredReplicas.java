@@ -1,5 +1,7 @@
 package dev.gamut.node.recovery;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -199,6 +201,11 @@ public final class RecoveredReplicas {
           }
         });
     return left;
+  }
+
+  /// Returns the journal's state record of a replica that [#left] returned.
+  public Bytes stateOf(PartitionId id) {
+    return requireNonNull(groups.get(id)).state();
   }
 
   private static boolean hasLeft(RecoveredGroup group, Catalog catalog, boolean ordered) {

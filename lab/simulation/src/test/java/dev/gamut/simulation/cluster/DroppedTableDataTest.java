@@ -23,6 +23,8 @@ import dev.gamut.simulation.world.SimulatedStore;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DroppedTableDataTest {
   private static final long SECOND = 1_000_000_000L;
@@ -63,6 +65,42 @@ final class DroppedTableDataTest {
       assertNull(equality.lag(partition));
       assertNull(equality.difference(partition));
     }
+    world.end();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void everyRestartRepeatsTheDeletionOfAMovedReplica(boolean isLeaderless) {
+    world.enableInternalChecks();
+    cluster.start();
+    world.runFor(3 * SECOND);
+    ProgramClient client =
+        new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
+    TableSpec spec = isLeaderless ? TableSpec.leaderless("moved") : TableSpec.consensus("moved");
+    client.await(new Call.CreateTable(spec.withReplicas(2).withPartitions(1), 10 * SECOND));
+    assertInstanceOf(Reply.Written.class, client.await(put("moved")));
+    world.runFor(3 * SECOND);
+    var catalog = requireNonNull(cluster.node(new NodeId(1))).catalog();
+    var partition = requireNonNull(catalog.table("moved")).partitions().getFirst();
+    NodeId from = partition.replicas().getFirst();
+    NodeId to = new NodeId(1 + 2 + 3 - from.value() - partition.replicas().getLast().value());
+    SimulatedMachine node = cluster.machines().get(from.value() - 1);
+    SimulatedProcess process = requireNonNull(node.process());
+    Call move = new Call.MoveReplica(partition.id(), from, to, false, 10 * SECOND);
+    process.loop(0).post(process.stores().getFirst()::flush);
+    assertInstanceOf(Reply.Changed.class, client.await(move));
+    world.runFor(10 * SECOND);
+
+    for (int i = 0; i < 3; i++) {
+      requireNonNull(node.process()).stores().getFirst().loseUnflushed();
+      node.crash();
+      node.restart();
+      world.runFor(5 * SECOND);
+    }
+
+    assertInstanceOf(Reply.Changed.class, client.await(new Call.DropTable("moved", 10 * SECOND)));
+    world.runFor(10 * SECOND);
+    assertNull(requireNonNull(cluster.checks()).leftover());
     world.end();
   }
 
