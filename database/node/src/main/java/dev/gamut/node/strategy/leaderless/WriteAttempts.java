@@ -62,7 +62,9 @@ final class WriteAttempts {
   static boolean isLate(NodeCall call, LeaderlessStateMachine machine, Leaderless core) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (isUndated(call)) {
-      return machine.sequences().mayHaveForgotten(name);
+      // The age of a gateway's own retry does not include the application's earlier attempts.
+      return machine.sequences().mayHaveForgotten(name)
+          || (call.request().envelope().attempts().ageNanos() > 0 && core.mayHaveForgotten(name));
     }
     return name.isOfCaller()
         && call.request().envelope().attempts().ageNanos() == 0
