@@ -67,7 +67,7 @@ final class FailoverPage {
   /// The keys that are delivered again without a new marker.
   private final SortedSet<Bytes> repeated = new TreeSet<>();
 
-  /// The same for the changes in [#ownLaterRecords].
+  /// The keys that need no new marker for a change in [#ownLaterRecords].
   private final SortedSet<Bytes> repeatedIfOwn = new TreeSet<>();
 
   private final SortedSet<Bytes> suspect = new TreeSet<>();
