@@ -5,8 +5,9 @@ import static dev.gamut.base.Invariant.requireGiven;
 /// A write that only the replicas of one site may execute. Intended for gateways. The caller
 /// declares that every earlier attempt had the same scope, so a retry needs no other site.
 ///
-/// The scope applies to a single unconditional write to a convergent table. It does not apply to a
-/// batch, whose rejected items the caller could not resend as first attempts.
+/// The scope applies to unconditional writes to convergent tables. A caller cannot resend part of a
+/// batch as a first attempt, so a batch is rejected before any item is sent. That is predictable
+/// only for multi-leader tables, so other batches are not confined.
 public record ConfinedCall(Call.Named call, SiteScope scope) implements Call.OfNodes {
   /// The reply if the write needs another replica. The caller resends it without a scope.
   public static final Reply REJECTED =

@@ -1,6 +1,7 @@
 package dev.gamut.client.core;
 
 import static dev.gamut.base.Invariant.requireGiven;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.ClusterVersion;
@@ -16,22 +17,31 @@ import dev.gamut.model.TableSpec;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /// The replicas that may execute a [ConfinedCall], for each partition that a site can write alone.
 /// Intended for gateways. Immutable.
 ///
-/// The token is a hash of the scope. Gateways that accept the same token therefore use the same
-/// replicas, even if their catalogs differ.
+/// The token consists of a hash of the site, and one of the replicas for each group of tables.
+/// Gateways that accept a token for a table therefore use the same replicas, even if their catalogs
+/// differ. A change to one table does not affect the other groups.
 public final class SiteScope {
-  /// The scope of a token that a gateway does not recognize. It permits no replica.
-  private static final SiteScope FOREIGN = new SiteScope("", Map.of());
+  /// Limits the size of a token, however many tables exist.
+  private static final int GROUPS = Integer.SIZE;
 
   private static final Replicas NO_REPLICAS = new Replicas(0, List.of());
 
   private final String token;
   private final Map<PartitionId, Replicas> partitions;
+
+  /// A bit for each group in which the caller's token differs. These permit no replica.
+  private final int rejectedGroups;
+
+  private final boolean isOfBatch;
 
   /// The permitted coordinators of a partition, and the epoch from which they were chosen.
   public record Replicas(long epoch, List<NodeId> nodes) {
@@ -40,9 +50,12 @@ public final class SiteScope {
     }
   }
 
-  private SiteScope(String token, Map<PartitionId, Replicas> partitions) {
+  private SiteScope(
+      String token, Map<PartitionId, Replicas> partitions, int rejectedGroups, boolean isOfBatch) {
     this.token = token;
     this.partitions = partitions;
+    this.rejectedGroups = rejectedGroups;
+    this.isOfBatch = isOfBatch;
   }
 
   /// Returns the scope of a node's site. It is empty while a gateway may ignore tokens.
@@ -55,7 +68,7 @@ public final class SiteScope {
             ? List.of()
             : Member.sites(catalog.members()).getOrDefault(self.site(), List.of());
     Map<PartitionId, Replicas> partitions = new HashMap<>();
-    ByteWriter hashed = new ByteWriter();
+    SortedMap<Integer, ByteWriter> groups = new TreeMap<>();
     for (Table table : catalog.tables().values()) {
       if (!isWritableInOneSite(table.spec())) {
         continue;
@@ -65,12 +78,30 @@ public final class SiteScope {
         if (!nodes.isEmpty()) {
           long epoch = NameGeneration.partitionEpoch(partition.epoch());
           partitions.put(partition.id(), new Replicas(epoch, nodes));
+          ByteWriter hashed = groups.computeIfAbsent(groupOf(partition), _ -> new ByteWriter());
           hashed.varint(partition.id().value()).varint(epoch).varint(nodes.getFirst().value());
         }
       }
     }
-    UUID hash = UUID.nameUUIDFromBytes(hashed.take().toByteArray());
-    return new SiteScope(Long.toHexString(hash.getLeastSignificantBits()), partitions);
+    return new SiteScope(encode(self == null ? "" : self.site(), groups), partitions, 0, false);
+  }
+
+  private static int groupOf(PartitionDescriptor partition) {
+    return partition.table().value() % GROUPS;
+  }
+
+  private static String encode(String site, SortedMap<Integer, ByteWriter> groups) {
+    StringJoiner fields = new StringJoiner("-").add(hash(site.getBytes(UTF_8)));
+    for (int i = 0; !groups.tailMap(i).isEmpty(); i++) {
+      ByteWriter group = groups.get(i);
+      fields.add(group == null ? "" : hash(group.take().toByteArray()));
+    }
+    return fields.toString();
+  }
+
+  private static String hash(byte[] bytes) {
+    long bits = UUID.nameUUIDFromBytes(bytes).getLeastSignificantBits();
+    return Long.toUnsignedString(bits, Character.MAX_RADIX);
   }
 
   /// Other tables are not confined, because their writes must fail over without delay.
@@ -99,17 +130,50 @@ public final class SiteScope {
 
   /// Returns whether the scope confines no partition.
   public boolean isEmpty() {
-    return partitions.isEmpty() && this != FOREIGN;
+    return partitions.isEmpty() && rejectedGroups == 0;
   }
 
   /// Returns the scope that applies to a caller's token.
   public SiteScope forToken(String stated) {
-    return requireGiven(stated, "stated").equals(token) ? this : FOREIGN;
+    if (requireGiven(stated, "stated").equals(token)) {
+      return this;
+    }
+    String[] own = token.split("-", GROUPS + 1);
+    String[] other = stated.split("-", GROUPS + 1);
+    int rejected = 0;
+    for (int i = 0; i < GROUPS; i++) {
+      if (!own[0].equals(other[0]) || !field(own, i + 1).equals(field(other, i + 1))) {
+        rejected |= 1 << i;
+      }
+    }
+    return new SiteScope(token, partitions, rejected, isOfBatch);
+  }
+
+  private static String field(String[] fields, int index) {
+    return index < fields.length ? fields[index] : "";
+  }
+
+  /// Returns the scope of the items of a batch.
+  public SiteScope forBatch() {
+    return new SiteScope(token, partitions, rejectedGroups, true);
+  }
+
+  /// Returns whether the scope applies only to multi-leader tables; see [ConfinedCall].
+  public boolean isOfBatch() {
+    return isOfBatch;
+  }
+
+  /// Returns whether the token shows that a table was already in use when it was issued.
+  public boolean includes(Table table) {
+    return requireGiven(table, "table").partitions().stream()
+        .map(this::replicasOf)
+        .anyMatch(site -> site != null && !site.nodes().isEmpty());
   }
 
   /// Returns the permitted replicas of a convergent partition, or null if it is not confined.
-  public @Nullable Replicas replicasOf(PartitionId partition) {
+  public @Nullable Replicas replicasOf(PartitionDescriptor partition) {
     requireGiven(partition, "partition");
-    return this == FOREIGN ? NO_REPLICAS : partitions.get(partition);
+    boolean isRejected = (rejectedGroups & (1 << groupOf(partition))) != 0;
+    return isRejected ? NO_REPLICAS : partitions.get(partition.id());
   }
 }

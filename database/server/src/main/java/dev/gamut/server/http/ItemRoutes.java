@@ -40,6 +40,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.JsonNode;
@@ -116,7 +117,7 @@ final class ItemRoutes {
             .withBody(BATCH_BODY_MAX)
             .withAnswer(BATCH_ANSWER_BYTES),
         Endpoint.of(HttpMethod.POST, "/v1/tables/{table}/batch/put", this::batchPut)
-            .withHeaders(WRITE_HEADERS)
+            .withHeaders(writeHeaders(CallerSite.HEADER))
             .withBody(BATCH_BODY_MAX)
             .withAnswer(BATCH_ANSWER_BYTES),
         Endpoint.of(HttpMethod.POST, "/v1/transactions", this::transact)
@@ -137,18 +138,13 @@ final class ItemRoutes {
     return Endpoint.of(method, ITEM, handler)
         .withQuery("sort", "encoding", "fenced-by")
         .withHeaders(
-            Exchange.TIMEOUT,
-            Exchange.PRIORITY,
-            Exchange.SESSION,
-            Exchange.OPERATION,
-            IdempotencyKey.HEADER,
-            CallerAttempt.HEADER,
-            CallerSite.HEADER,
-            Exchange.LOWEST,
-            Exchange.CONTEXT,
-            Precondition.MATCH,
-            Precondition.NONE_MATCH)
+            writeHeaders(
+                CallerSite.HEADER, Exchange.CONTEXT, Precondition.MATCH, Precondition.NONE_MATCH))
         .withAnswer(WRITTEN_BYTES);
+  }
+
+  private static String[] writeHeaders(String... additional) {
+    return Stream.concat(Stream.of(WRITE_HEADERS), Stream.of(additional)).toArray(String[]::new);
   }
 
   static ReadTerms terms(Exchange exchange) {

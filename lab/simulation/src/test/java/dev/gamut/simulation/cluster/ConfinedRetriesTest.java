@@ -22,6 +22,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.TableOptions;
+import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
@@ -29,6 +30,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -216,7 +219,95 @@ final class ConfinedRetriesTest {
     assertEquals("4", run.values());
   }
 
+  @ParameterizedTest
+  @CsvSource({"multi-leader", "leaderless"})
+  void aTokenRemainsValidForUnchangedTables(String strategy) {
+    Run run = new Run(new Kind(strategy, "counter", 1));
+    run.sites.create(TableSpec.multiLeader("u").withReplicas(1).withPartitions(1));
+    run.scope = run.scopeOf(run.site.getFirst()).forToken(run.scope.token());
+    NetworkPartition cut = run.isolate();
+    write(run.gateway, run.confined(run.write(1), 1, run.age()));
+    assertEquals(ConfinedCall.REJECTED, run.gateway.await(run.confined(batch("u"), 2, run.age())));
+    run.sites.heal(cut);
+    assertEquals("1", run.values());
+  }
+
+  @Test
+  void aGatewayRejectsATokenForATableThatItDoesNotKnowYet() {
+    Run run = new Run(new Kind("multi-leader", "siblings", 1));
+    run.sites.create(TableSpec.multiLeader("u").withReplicas(1).withPartitions(1));
+    run.scope = run.scope.forToken(run.scopeOf(run.site.getFirst()).token());
+    Call put = ConvertingCluster.put("u", "k", "v", ALWAYS);
+    assertEquals(ConfinedCall.REJECTED, run.gateway.await(run.confined(put, 1, FIRST)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"multi-leader, counter", "leaderless, siblings"})
+  void aTokenFromAfterAMigrationNeedsNoReplacedTable(String strategy, String policy) {
+    Run run = new Run(new Kind(strategy, policy, 1));
+    Call early = run.write(1);
+    write(run.gateway, run.confined(early, 1, FIRST));
+    run.sites.convert(run.sites.table("t").spec().withPartitions(2));
+    run.scope = run.scopeOf(run.site.getFirst()).forToken(run.scope.token());
+    write(run.gateway, run.confined(early, 1, run.age()));
+    assertEquals("1", run.values());
+    write(run.gateway, DELETE);
+    run.fetchToken();
+    NetworkPartition cut = run.isolate();
+    write(run.gateway, run.confined(run.write(4), 2, run.age()));
+    write(run.gateway, run.confined(run.write(4), 2, run.age()));
+    run.sites.heal(cut);
+    assertEquals("4", run.values());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"siblings, 1", "add-wins, 3"})
+  void aBatchIsRetriedInAnIsolatedSite(String policy, int nodes) {
+    Run run = new Run(new Kind("multi-leader", policy, nodes));
+    NetworkPartition cut = run.isolate();
+    write(run.gateway, run.confined(batch("t"), 1, run.age()));
+    write(run.gateway, run.confined(batch("t"), 21, FIRST));
+    write(run.gateway, DELETE);
+    write(run.gateway, run.write(4));
+    write(run.gateway, run.confined(batch("t"), 1, run.age()));
+    write(run.gateway, run.confined(batch("t"), 21, run.age()));
+    run.sites.heal(cut);
+    assertEquals("4", run.values());
+  }
+
+  @Test
+  void aBatchIsRejectedWholeIfSomeItemsNeedAnotherSite() {
+    Run run = new Run(new Kind("multi-leader", "siblings", 2));
+    run.sites.create(TableSpec.multiLeader("u").withReplicas(1).withPartitions(8));
+    run.fetchToken();
+    write(run.gateway, batch("u"));
+    run.sites.stop(run.site.getLast());
+    run.sites.world.runFor(10 * SECOND);
+    assertEquals(ConfinedCall.REJECTED, run.gateway.await(run.confined(batch("u"), 1, FIRST)));
+    write(run.gateway, numbered(batch("u"), 1, FIRST));
+    assertEquals(ConfinedCall.REJECTED, run.gateway.await(run.confined(batch("u"), 21, run.age())));
+  }
+
+  @Test
+  void aBatchOfALeaderlessTableFailsOverDespiteItsToken() {
+    Run run = new Run(new Kind("leaderless", "siblings", 1));
+    run.sites.stop(run.site.getFirst());
+    run.contactNodes();
+    write(run.gateway, run.confined(batch("t"), 1, FIRST));
+  }
+
+  private static Call batch(String table) {
+    List<Call.Entry> entries =
+        IntStream.rangeClosed(1, 20)
+            .mapToObj(i -> new Call.Entry(Key.of("k".repeat(i)), Value.text("1"), ALWAYS))
+            .toList();
+    return new Call.PutMany(table, entries, TIMEOUT_NANOS);
+  }
+
   private static boolean isApplied(Reply reply) {
+    if (reply instanceof Reply.Many(List<Reply> each)) {
+      return each.stream().allMatch(ConfinedRetriesTest::isApplied);
+    }
     return reply instanceof Reply.Written written && written.outcome().written() != null;
   }
 
@@ -235,9 +326,9 @@ final class ConfinedRetriesTest {
     final Kind kind;
     final List<NodeId> site;
     final NodeId remote;
-    final SiteScope scope;
     final ProgramClient gateway;
-    final long startNanos;
+    SiteScope scope;
+    long startNanos;
 
     Run(Kind kind) {
       this.kind = kind;
@@ -255,6 +346,10 @@ final class ConfinedRetriesTest {
       gateway = sites.clientNear(site.getFirst());
       ThreeSites.write(gateway, DELETE);
       sites.world.runFor(12 * SECOND);
+      fetchToken();
+    }
+
+    void fetchToken() {
       scope = scopeOf(site.getFirst());
       startNanos = sites.world.nowNanos();
     }

@@ -297,7 +297,8 @@ public final class ClientCore {
 
     /// One of the calls that it consists of.
     Asked part(Call one, Consumer<Reply> other) {
-      return new Asked(one, only, null, deadlineNanos, cancellation, other);
+      SiteScope ofItem = scope == null ? null : scope.forBatch();
+      return new Asked(one, only, ofItem, deadlineNanos, cancellation, other);
     }
 
     Asked with(Consumer<Reply> other) {

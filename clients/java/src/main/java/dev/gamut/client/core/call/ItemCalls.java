@@ -9,14 +9,17 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.client.core.call.ClientCore.Asked;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
+import dev.gamut.client.core.operation.ConfinedBatches;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.client.core.operation.PendingOperation;
@@ -210,6 +213,14 @@ final class ItemCalls {
     switch (write) {
       case Call.Transact transact ->
           transactions.begin(asked, transact, name == null ? null : name.operation());
+      case Call.PutMany many when name != null && asked.scope() instanceof SiteScope scope -> {
+        if (ConfinedBatches.admits(dispatcher, scope, table, many, name.age())) {
+          Asked whole = asked.with(reply -> asked.answer(ConfinedBatches.summarize(reply)));
+          each(whole, table, puts(many, name));
+        } else {
+          asked.answer(ConfinedCall.REJECTED);
+        }
+      }
       case Call.PutMany many -> each(asked, table, puts(many, name));
       case Call.ItemWrite one -> {
         Reply.Failed refused = refusal(one, table);

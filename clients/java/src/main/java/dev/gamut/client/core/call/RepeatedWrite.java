@@ -4,6 +4,7 @@ import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 ///
 /// The copy of a leaderless table was told what the replicas remembered, but only they know whether
 /// that was all. They are asked first, and report that the write was applied, that it was not, or
-/// that they cannot tell.
+/// that they cannot tell. A write whose site token is later than the cutover needs no such lookup.
 final class RepeatedWrite {
   /// As long as such a table stays at least, and more than clocks differ.
   private static final long ASKED_MILLIS = 60_000;
@@ -155,7 +156,8 @@ final class RepeatedWrite {
     TableSpec spec = table.table().spec();
     if (!isRetry(age)
         || !(named.write() instanceof Call.ItemWrite write)
-        || !TableCopy.wasLeaderless(spec)) {
+        || !TableCopy.wasLeaderless(spec)
+        || (asked.scope() instanceof SiteScope scope && scope.includes(table.table()))) {
       otherwise.run();
       return;
     }

@@ -148,6 +148,10 @@ public final class Route {
     return descriptor != null && descriptor.isLeaderless();
   }
 
+  boolean isOfSites() {
+    return isOfSites;
+  }
+
   boolean isSameAs(@Nullable Route other) {
     return other != null && partition().equals(other.partition()) && epoch() == other.epoch();
   }

@@ -24,10 +24,10 @@ final class SiteConfinement {
 
   private static SiteScope.@Nullable Replicas replicas(PendingOperation pending, Route route) {
     return pending.scope != null
-            && route.isLeaderless()
+            && (pending.scope.isOfBatch() ? route.isOfSites() : route.isLeaderless())
             && pending.operation instanceof Operation.Write write
             && RequestShape.of(write, Level.OF_TABLE, 0).guard().isPlain()
-        ? pending.scope.replicasOf(route.partition())
+        ? pending.scope.replicasOf(requireNonNull(route.descriptor()))
         : null;
   }
 
