@@ -78,7 +78,8 @@ class HttpDriver(WireDriver):
 
     def send(self, operation, body=None, headers=None, **parameters):
         is_dated = "gamut-attempt-age-millis" in self.headers
-        if is_dated and operation in ("put", "delete", "change", "batchPut") and coin():
+        is_single = operation in ("put", "delete", "change")
+        if is_dated and (operation == "batchPut" or (is_single and coin())):
             # Ordered tables ignore another site's token, and the others must not apply the write.
             confined = (headers or {}) | {"gamut-site-token": "foreign"}
             try:

@@ -13,7 +13,6 @@ import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.client.core.call.ClientCore.Asked;
@@ -213,8 +212,9 @@ final class ItemCalls {
     switch (write) {
       case Call.Transact transact ->
           transactions.begin(asked, transact, name == null ? null : name.operation());
-      case Call.PutMany many when name != null && asked.scope() instanceof SiteScope scope -> {
-        if (ConfinedBatches.admits(dispatcher, scope, table, many, name.age())) {
+      case Call.PutMany many when name != null && asked.scope() != null -> {
+        if (ConfinedBatches.admits(
+            dispatcher, requireNonNull(asked.scope()), table, many, name.age())) {
           Asked whole = asked.with(reply -> asked.answer(ConfinedBatches.summarize(reply)));
           each(whole, table, puts(many, name));
         } else {

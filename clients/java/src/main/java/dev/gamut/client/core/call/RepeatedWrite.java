@@ -4,7 +4,6 @@ import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.SiteScope;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
@@ -157,7 +156,7 @@ final class RepeatedWrite {
     if (!isRetry(age)
         || !(named.write() instanceof Call.ItemWrite write)
         || !TableCopy.wasLeaderless(spec)
-        || (asked.scope() instanceof SiteScope scope && scope.includes(table.table()))) {
+        || (asked.scope() != null && asked.scope().includes(table.table()))) {
       otherwise.run();
       return;
     }
