@@ -37,7 +37,7 @@ import dev.gamut.protocol.leaderless.state.WritePermits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A replica or handoff node of a leaderless or multi-leader partition, as a deterministic state
@@ -83,8 +83,8 @@ public final class Leaderless {
   }
 
   /// Sets which operation IDs may have been used, if the replica has forgotten later ones.
-  public void setUsedNumbers(Predicate<WriteName> mayBeUsed) {
-    deduplication.mayBeUsed = mayBeUsed;
+  public void setUsedNumbers(Supplier<WriteNumbers> numbers) {
+    deduplication.numbers = numbers;
   }
 
   /// Sets the source of the round trip to the most distant node. By default, it is negligible.

@@ -104,12 +104,12 @@ record LookupMisses(
     return others;
   }
 
-  /// Returns whether a confined put waits for reachable nodes. During a network partition that has
-  /// just ended, they may have executed a later attempt without this site; see [#mayBypass].
-  boolean awaitsOtherSites(
+  /// Returns whether a last-writer-wins retry waits for reachable nodes. They may have executed a
+  /// later attempt of a confined put without this site (see [#mayBypass]), and would execute the
+  /// delayed first attempt of a delete until they receive its lookup.
+  boolean awaitsReachableNodes(
       LeaderlessEvent.LookUpRetry retry, Set<NodeId> answered, long begunNanos) {
     return !state.start().rules().keepsSiblings()
-        && !retry.value().isTombstone()
         && !answered.containsAll(retry.confinement().awaited())
         && state.nowNanos() - begunNanos
             < Math.min(REPLICA_WAIT_NANOS, (retry.deadlineNanos() - begunNanos) / 2);

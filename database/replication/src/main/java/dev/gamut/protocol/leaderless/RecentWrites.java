@@ -60,6 +60,9 @@ final class RecentWrites {
   private final long keptNanos;
   private final Predicate<WriteName> mayBeRetried;
 
+  /// Selects the used IDs that may be missing here, however recent their attempts appear.
+  Predicate<WriteName> isForgotten = _ -> false;
+
   /// Client and sequence; of its version time, origin and sequence; when it came.
   private long[] entries = new long[0];
 
@@ -158,9 +161,10 @@ final class RecentWrites {
     }
   }
 
-  /// Returns whether a recent marker, or a write of another key, has an operation ID.
+  /// Returns whether a recent marker, a forgotten write or one of another key has an operation ID.
   boolean isUsed(WriteName name, Bytes encodedKey) {
     return isOfAnotherKey(name, encodedKey)
+        || isForgotten.test(name)
         || NameDots.covers(replaced, name)
         || NameDots.covers(previouslyReplaced, name);
   }

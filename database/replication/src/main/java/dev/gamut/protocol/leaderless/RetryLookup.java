@@ -315,7 +315,7 @@ final class RetryLookup {
   private boolean waits(Pending one) {
     RivalLookups others = rivals.get(one.of.name());
     return (others != null && others.mustWait(one.answers.keySet(), state.nowNanos()))
-        || misses.awaitsOtherSites(one.of, one.answers.keySet(), one.begunNanos)
+        || misses.awaitsReachableNodes(one.of, one.answers.keySet(), one.begunNanos)
         || leases.isContested(one.of.name(), one.answers.keySet())
         || (!haveAllAnswered(one)
             && misses.waits(one.of, one.begunNanos, roundTripNanos.getAsLong()));

@@ -24,7 +24,7 @@ import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import dev.gamut.protocol.leaderless.state.ReplicaSet;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Remembers writes so that one that is sent again takes effect once: their [RecentWrites], the
@@ -45,7 +45,7 @@ final class WriteDeduplication {
 
   private final DuplicateWrites duplicates;
 
-  Predicate<WriteName> mayBeUsed = _ -> true;
+  Supplier<WriteNumbers> numbers = () -> WriteNumbers.UNKNOWN;
 
   WriteDeduplication(LeaderlessState state, AntiEntropy antiEntropy) {
     this.state = state;
@@ -55,7 +55,8 @@ final class WriteDeduplication {
         new RecentWrites(
             RecentWrites.CAPACITY_MAX.getInt(),
             state.start().config().namesKeptNanos(),
-            name -> state.isUpgraded() && mayBeUsed.test(name));
+            name -> state.isUpgraded() && numbers.get().mayBeUsed(name));
+    recentWrites.isForgotten = this::isForgotten;
     this.duplicates = new DuplicateWrites(state, recentWrites);
     this.retryLookup =
         new RetryLookup(
@@ -117,7 +118,15 @@ final class WriteDeduplication {
 
   /// Whether a caller may have sent a write before, so long ago that its name is no longer known.
   boolean mayHaveForgotten(WriteName name) {
-    return promises == null && recentWrites.mayHaveForgotten(name) && mayBeUsed.test(name);
+    return promises == null && recentWrites.mayHaveForgotten(name) && numbers.get().mayBeUsed(name);
+  }
+
+  /// Returns whether a write's number is used, and its ID may have left the memory. The age of an
+  /// attempt cannot rule that out, because it omits any delay before the gateway.
+  private boolean isForgotten(WriteName name) {
+    return name.isOfCaller()
+        && numbers.get().isUsed(name)
+        && (recentWrites.mayHaveForgotten(name) || numbers.get().mayHaveForgotten(name));
   }
 
   /// Whether an attempt that is said to be the first may be one that this replica has promised not
@@ -145,7 +154,9 @@ final class WriteDeduplication {
     Long sentNanos =
         isKnown || promises == null ? null : promises.take(put.name(), put.encodedKey());
     boolean isForgotten =
-        !isKnown && !recentWrites.takeNew(put.name()) && mayHaveForgotten(put.name());
+        !isKnown
+            && !recentWrites.takeNew(put.name())
+            && (mayHaveForgotten(put.name()) || (promises != null && isForgotten(put.name())));
     if (!isKnown && !isForgotten && sentNanos == null) {
       return false;
     }

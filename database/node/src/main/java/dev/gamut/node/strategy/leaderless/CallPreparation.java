@@ -7,11 +7,13 @@ import dev.gamut.model.Move;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionNeed;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.Leaderless;
+import dev.gamut.protocol.leaderless.WriteNumbers;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -71,9 +73,10 @@ final class CallPreparation {
     shared.log().limitTime(core.clock()::last);
     core.setRoundTrip(() -> host.withRoundTrips(0, 1));
     core.setUsedNumbers(
-        name ->
-            !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-                || machine.sequences().mayBeUsed(name));
+        () ->
+            host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+                ? machine.sequences()
+                : WriteNumbers.UNKNOWN);
   }
 
   private boolean mustBePrompt(NodeCall call) {
@@ -113,6 +116,9 @@ final class CallPreparation {
   /// Returns whether a call must wait, and if so, starts its preparation.
   boolean defers(NodeCall call) {
     machine.sequences().recordExpiry(call.request().envelope().operation());
+    if (call.request().envelope().attempts().ageNanos() > 0) {
+      lookups.recordRetry(WriteName.of(call.request().envelope().operation()));
+    }
     if (WriteAttempts.isUndated(call)
         && machine.sequences().hasExpired(call.request().envelope().operation())) {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED)), null);

@@ -200,7 +200,7 @@ final class LeaderlessCalls {
         ConditionEvaluator.written(write),
         name,
         isLate ? Attempts.AGE_UNKNOWN : Math.max(1, attempt.ageNanos(now)),
-        quorums.confinement(envelope, machine.sequences()),
+        quorums.confinement(attempt, machine.sequences()),
         quorum,
         copies,
         WriteAttempts.isRepeatable(attempt, machine.rules(), host),
@@ -276,6 +276,7 @@ final class LeaderlessCalls {
   private @Nullable LeaderlessEvent admitWithView(NodeCall call, Draft draft) {
     if (call instanceof DeleteViews.ViewedDelete viewed) {
       return viewed.doubt() != DeleteViews.Doubt.NONE
+              || (!WriteAttempts.mayBeRetry(call) && WriteAttempts.isLate(call, machine, core))
           ? recall(viewed, viewed.doubt() == DeleteViews.Doubt.RETRIED, false)
           : put(call, draft, viewed.context(host.wallMillis()));
     }

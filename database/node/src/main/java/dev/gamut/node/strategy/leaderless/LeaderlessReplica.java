@@ -370,8 +370,10 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private void execute(LeaderlessEffect effect) {
     switch (effect) {
       case LeaderlessEffect.Log(LogRecord record, Continuation purpose) -> log(record, purpose);
-      case LeaderlessEffect.Send(NodeId to, LeaderlessMessage message) ->
-          host.send(to, out -> LeaderlessCodec.write(out.u8(PLAIN), message));
+      case LeaderlessEffect.Send(NodeId to, LeaderlessMessage message) -> {
+        moveTask.sequences.sendRetriesBefore(to, message);
+        host.send(to, out -> LeaderlessCodec.write(out.u8(PLAIN), message));
+      }
       case LeaderlessEffect.ReadItem(Bytes encodedKey, Continuation purpose) ->
           transferReader.item(
               encodedKey, item -> step(new LeaderlessEvent.ItemRead(purpose, item)));
@@ -423,8 +425,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   @Override
   public void runMaintenance() {
     if (!calls.isOpen()) {
-      // What its log must be kept for is not known before it has recovered.
-      return;
+      return; // Log retention is unknown until recovery ends.
     }
     // What expires in a copy, or in what is left of its table, nobody would hear of.
     collector.runMaintenance(!gate.isBeingFilled() && !gate.isReplaced());

@@ -34,10 +34,13 @@ record LookupQuorums(
   }
 
   /// Returns where the earlier attempts of a write may have been executed.
-  Confinement confinement(Envelope envelope, ClientSequences sequences) {
+  Confinement confinement(NodeCall call, ClientSequences sequences) {
+    Envelope envelope = call.request().envelope();
     WriteName name = WriteName.of(envelope.operation());
     if (!envelope.attempts().isOfSite() || sequences.wasLookedUp(name)) {
-      return Confinement.NONE;
+      return name.isOfCaller() && WriteAttempts.deletesLatest(call, rules) && !terms.isDecided(call)
+          ? new Confinement(false, List.of(), false, reachable())
+          : Confinement.NONE;
     }
     boolean isPartitioned = Contexts.hasUnreachableNode(terms.descriptor(), host);
     return new Confinement(
@@ -46,11 +49,13 @@ record LookupQuorums(
         name.isOfCaller()
             && !sequences.mayBeUsed(name)
             && !sequences.hasExpired(envelope.operation()),
-        name.isOfCaller()
-            ? terms.descriptor().replicas().stream()
-                .filter(it -> !it.equals(host.self()) && !host.isUnreachable(it))
-                .toList()
-            : List.of());
+        name.isOfCaller() ? reachable() : List.of());
+  }
+
+  private List<NodeId> reachable() {
+    return terms.descriptor().replicas().stream()
+        .filter(it -> !it.equals(host.self()) && !host.isUnreachable(it))
+        .toList();
   }
 
   private List<NodeId> coordinators(Envelope envelope) {

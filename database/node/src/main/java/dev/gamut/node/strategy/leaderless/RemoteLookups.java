@@ -18,13 +18,12 @@ import java.util.List;
 /// Counters have [CounterPromises] instead.
 record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
   /// Returns whether a lookup must be logged first, and if so, runs `redeliver` afterwards. Once a
-  /// full disk has exhausted the journal's reserve, such a lookup receives no response.
+  /// full disk has exhausted the journal's reserve, a lookup from another site receives no
+  /// response.
   boolean defers(NodeId from, RetryLookupRequest request, Runnable redeliver) {
     WriteName name = request.name();
-    if (!name.isOfCaller()
-        || replica.machine().rules().counts()
-        || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        || replica.core().known(request.encodedKey(), name) != null) {
+    recordRetry(name);
+    if (!isRecorded(name) || replica.core().known(request.encodedKey(), name) != null) {
       return false;
     }
     ClientSequences sequences = replica.machine().sequences();
@@ -33,8 +32,8 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
         sequences.recordOf(
             ClientSequences.lookup(name, List.of(from), isOfOtherSite, host.wallMillis()));
     if (record != null && host.mayAppend(record.length()) && !host.backpressure().isBacklogFull()) {
-      Runnable logged = isOfOtherSite ? redeliver : () -> {};
-      replica.log().append(record, HybridTime.ZERO, _ -> logged.run());
+      replica.log().append(record, HybridTime.ZERO, _ -> redeliver.run());
+      return true;
     }
     if (record != null && isOfOtherSite) {
       return true;
@@ -43,6 +42,19 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
       share(name, isOfOtherSite ? site() : List.of(from));
     }
     return false;
+  }
+
+  /// Makes a write's number precede later messages; see [SequenceExchange#sendRetriesBefore].
+  void recordRetry(WriteName name) {
+    if (isRecorded(name)) {
+      replica.machine().sequences().recordRetry(name);
+    }
+  }
+
+  private boolean isRecorded(WriteName name) {
+    return name.isOfCaller()
+        && !replica.machine().rules().counts()
+        && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
   /// Returns the other nodes that have looked up a write, or all if those have left the partition.

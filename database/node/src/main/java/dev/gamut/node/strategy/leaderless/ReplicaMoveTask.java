@@ -62,7 +62,7 @@ final class ReplicaMoveTask {
   private final AcceptorStateReader stateReader;
   private final PeerScan scan;
   private final DotGapRepair gapRepair;
-  private final SequenceExchange sequences;
+  final SequenceExchange sequences;
   private final ConflictHandover conflicts;
   private final RemovalTransfer removals;
   private final FeedTransfer changes;

@@ -12,6 +12,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import java.time.Duration;
 import java.util.Map;
 import java.util.SortedMap;
@@ -36,6 +37,8 @@ final class SequenceExchange {
           Duration.ofMillis(1),
           Duration.ofMillis(200));
 
+  private static final long NOTICE_INTERVAL_NANOS = 10_000_000;
+
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
   private final ClientSequences sequences;
@@ -44,7 +47,27 @@ final class SequenceExchange {
   /// The changes that this node must deliver before it leaves; -1 while it still applies writes.
   private long lastOwnChange = -1;
 
+  /// Limits the rate at which the same retries are sent to a node.
+  private static final class Notices {
+    private long change;
+    private long dueNanos;
+
+    boolean tryAcquire(long lastRetry, long nowNanos) {
+      if (change == lastRetry && nowNanos < dueNanos) {
+        return false;
+      }
+      change = lastRetry;
+      dueNanos = nowNanos + NOTICE_INTERVAL_NANOS;
+      return true;
+    }
+  }
+
   private static final class Peer {
+    final Notices beforeRequests = new Notices();
+
+    /// Separate, because requests are also sent, and lost, until the moment a node reconnects.
+    final Notices beforeResponses = new Notices();
+
     long acknowledged;
     long sent;
     long id;
@@ -103,6 +126,10 @@ final class SequenceExchange {
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
+  private boolean maySend() {
+    return isSupported() && !TableCopy.isCopy(replica.paxos().terms().table());
+  }
+
   private void sendIfDue(NodeId node) {
     Peer peer = peers.get(node);
     if (peer != null && host.monotonicNanos() >= peer.dueNanos && !host.isUnreachable(node)) {
@@ -112,10 +139,7 @@ final class SequenceExchange {
 
   void send(NodeId node) {
     Peer peer = peers.get(node);
-    if (peer == null
-        || peer.acknowledged == sequences.lastChange()
-        || !isSupported()
-        || TableCopy.isCopy(replica.paxos().terms().table())) {
+    if (peer == null || peer.acknowledged == sequences.lastChange() || !maySend()) {
       return;
     }
     SortedMap<Long, UsedNumbers> page = new TreeMap<>();
@@ -135,8 +159,28 @@ final class SequenceExchange {
       peer.hasMore = last < sequences.lastChange();
     }
     peer.dueNanos = host.monotonicNanos() + host.withRoundTrips(INTERVAL_NANOS.get(), 1);
-    long id = peer.id;
+    sendPage(node, peer.id, page);
+  }
+
+  private void sendPage(NodeId node, long id, Map<Long, UsedNumbers> page) {
     host.send(node, out -> UsedNumbers.write(page, out.u8(replica.channel()).u8(PAGE).varint(id)));
+  }
+
+  /// Sends the unacknowledged numbers of retries ahead of a message. A node that missed a retry
+  /// would otherwise learn of a later write first, and let a delayed attempt replace it.
+  void sendRetriesBefore(NodeId node, LeaderlessMessage message) {
+    long lastRetry = sequences.lastRetry();
+    Peer peer = lastRetry > 0 ? peers.get(node) : null;
+    if (peer == null || peer.acknowledged >= lastRetry || !maySend()) {
+      return;
+    }
+    boolean isResponse =
+        message instanceof LeaderlessMessage.WriteResponse
+            || message instanceof LeaderlessMessage.ItemResponse;
+    Notices notices = isResponse ? peer.beforeResponses : peer.beforeRequests;
+    if (notices.tryAcquire(lastRetry, host.monotonicNanos())) {
+      sendPage(node, URGENT, sequences.retriedAfter(peer.acknowledged));
+    }
   }
 
   void receivePage(NodeId from, ByteReader in) throws MalformedException {

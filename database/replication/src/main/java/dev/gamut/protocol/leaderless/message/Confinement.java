@@ -9,7 +9,7 @@ import java.util.List;
 /// @param coordinators the only nodes that may have executed one, or empty if they are not known
 /// @param isUnused whether this replica's durable state shows that it has neither executed the
 ///   write nor promised not to
-/// @param awaited the reachable nodes that may have executed a later attempt of an application
+/// @param awaited the reachable nodes that may execute another attempt of an application
 public record Confinement(
     boolean isOfSite, List<NodeId> coordinators, boolean isUnused, List<NodeId> awaited) {
   public static final Confinement NONE = new Confinement(false, List.of(), false, List.of());

@@ -15,6 +15,7 @@ import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.protocol.leaderless.WriteNumbers;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.storage.Store;
@@ -38,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// As in ordered tables, a client is retained until its ID has expired. Only coordinators see the
 /// expiry, so each node stores the lowest upper bound that it has learned.
-public final class ClientSequences {
+public final class ClientSequences implements WriteNumbers {
   private static final String PREFIX = "client/";
   private static final int RECORD_FORMAT = 4;
 
@@ -69,6 +70,7 @@ public final class ClientSequences {
   private final LinkedHashMap<Long, Numbers> clients = new LinkedHashMap<>();
 
   private final Set<Long> changed = new TreeSet<>();
+  private final RetriedClients retried = new RetriedClients();
   private LongSupplier rememberedSinceMillis = () -> Long.MAX_VALUE;
   private long lastChange;
   private long evictedMillis;
@@ -106,22 +108,26 @@ public final class ClientSequences {
   public void rememberSince(LongSupplier millis) {
     rememberedSinceMillis = millis;
     forgetRemote();
+    // Any write of the previous process may have been a retry.
+    clients.entrySet().stream()
+        .filter(each -> isShared(each.getKey()))
+        .forEach(each -> retried.add(each.getKey(), each.getValue().change));
   }
 
-  /// Returns whether the replica may have applied a write without remembering it.
+  @Override
   public boolean mayHaveForgotten(WriteName name) {
     Numbers numbers = clients.get(name.client());
     return name.equals(reported)
         || (numbers != null && numbers.forgotten.contains(name.sequence()));
   }
 
-  /// Returns whether a write may have been applied, or promised to another node.
+  @Override
   public boolean mayBeUsed(WriteName name) {
     Numbers numbers = clients.get(name.client());
     return numbers != null && numbers.all.contains(name.sequence());
   }
 
-  /// Like [#mayBeUsed], but returns false for a number that is too low to be tracked exactly.
+  @Override
   public boolean isUsed(WriteName name) {
     Numbers numbers = clients.get(name.client());
     return numbers != null
@@ -255,6 +261,7 @@ public final class ClientSequences {
             UsedNumbers.grantedBy(used, millis).millis(),
             expiries.getOrDefault(name.client(), Long.MAX_VALUE));
     Numbers numbers = add(name.client(), used, expiry);
+    retried.applied(name, lastChange);
     if (millis <= rememberedSinceMillis.getAsLong()) {
       numbers.forgotten = numbers.forgotten.union(used);
     }
@@ -327,6 +334,32 @@ public final class ClientSequences {
       }
     }
     return lastChange;
+  }
+
+  /// Records that an application's write may have several attempts; see [#retriedAfter].
+  public void recordRetry(WriteName name) {
+    retried.expect(name);
+    Numbers numbers = clients.get(name.client());
+    if (numbers != null && isUsed(name)) {
+      retried.applied(name, numbers.change);
+    }
+  }
+
+  /// Returns the last change that applied a retry, or [Long#MIN_VALUE].
+  public long lastRetry() {
+    return retried.lastChange();
+  }
+
+  /// Returns the numbers of the latest clients that had a retry applied after `change`.
+  public Map<Long, UsedNumbers> retriedAfter(long change) {
+    Map<Long, UsedNumbers> page = new TreeMap<>();
+    for (long client : retried.after(change)) {
+      Numbers numbers = clients.get(client);
+      if (numbers != null) {
+        page.put(client, new UsedNumbers(numbers.all, numbers.millis));
+      }
+    }
+    return page;
   }
 
   /// Returns the log record that adds another node's numbers, or null if none of them is new.
