@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A Redis client learns of missed messages only by losing its connection. So a node disconnects
 /// its subscribers when it loses or cannot reach an executor, and when it regains a node that has
-/// published meanwhile.
+/// published meanwhile. See also [ExecutorMonitor].
 public final class Broker {
   /// A node that is this far behind is cut off, so that messages do not pile up for it.
   private static final long BACKLOG_BYTES_MAX = 32 << 20;
@@ -28,9 +28,11 @@ public final class Broker {
 
   private final RedisHost host;
   private final Peers peers;
-  private final TopicMap<Map<Subscriber, String>> local = new TopicMap<>();
+  private final TopicMap<Map<Subscriber, Subscription>> local = new TopicMap<>();
   private final Map<String, Event> events = new LinkedHashMap<>();
   private @Nullable Long publishedNanos;
+
+  private record Subscription(String principal, long sinceNanos) {}
 
   private record Event(Publication message, long nanos) {}
 
@@ -56,7 +58,7 @@ public final class Broker {
       if (local
               .of(topic.kind())
               .computeIfAbsent(topic, _ -> new LinkedHashMap<>(2))
-              .putIfAbsent(subscriber, principal)
+              .putIfAbsent(subscriber, new Subscription(principal, host.nanos()))
           == null) {
         announce(new Message.Subscribed(topic, principal, true));
       }
@@ -98,9 +100,9 @@ public final class Broker {
           .computeIfPresent(
               topic,
               (_, subscribers) -> {
-                String principal = subscribers.remove(subscriber);
-                if (principal != null) {
-                  announce(new Message.Subscribed(topic, principal, false));
+                Subscription removed = subscribers.remove(subscriber);
+                if (removed != null) {
+                  announce(new Message.Subscribed(topic, removed.principal(), false));
                 }
                 return subscribers.isEmpty() ? null : subscribers;
               });
@@ -128,9 +130,9 @@ public final class Broker {
         message,
         (topic, subscribers) ->
             subscribers.forEach(
-                (subscriber, principal) -> {
+                (subscriber, subscription) -> {
                   if (message.table().isEmpty()
-                      || host.may(principal, Right.READ, message.table())) {
+                      || host.may(subscription.principal(), Right.READ, message.table())) {
                     deliveries.add(() -> subscriber.deliver(topic, message));
                   }
                 }));
@@ -147,8 +149,8 @@ public final class Broker {
     local.forEach(
         (topic, subscribers) ->
             subscribers.forEach(
-                (subscriber, principal) -> {
-                  peers.send(peer, new Message.Subscribed(topic, principal, true));
+                (subscriber, subscription) -> {
+                  peers.send(peer, new Message.Subscribed(topic, subscription.principal(), true));
                   exposed.add(subscriber);
                 }));
     long sinceNanos = host.nanos() - downNanos;
@@ -167,8 +169,20 @@ public final class Broker {
 
   /// Tells this node's subscribers that they may have missed messages.
   void interrupt() {
+    interruptSubscribedBy(host.nanos());
+  }
+
+  /// Interrupts only the subscribers that already had a subscription at a time.
+  void interruptSubscribedBy(long nanos) {
     Set<Subscriber> all = new LinkedHashSet<>();
-    local.forEach((_, subscribers) -> all.addAll(subscribers.keySet()));
+    local.forEach(
+        (_, subscribers) ->
+            subscribers.forEach(
+                (subscriber, subscription) -> {
+                  if (subscription.sinceNanos() - nanos <= 0) {
+                    all.add(subscriber);
+                  }
+                }));
     all.forEach(Subscriber::interrupted);
   }
 }

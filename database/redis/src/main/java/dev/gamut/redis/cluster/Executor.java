@@ -1,6 +1,7 @@
 package dev.gamut.redis.cluster;
 
 import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Table;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The ordered executor of one database, as it runs on the event loop of its partition's leader. It
@@ -80,6 +82,8 @@ final class Executor {
               claim.release();
               isStarted = result.resignation() == null;
               if (isStarted) {
+                announce(peers::broadcast);
+                announce(message -> owner.monitor.started(host.self(), message));
                 attachments.values().forEach(each -> send(each, new Message.Opened(each.number)));
               }
               if (isRecovery && attachments.isEmpty()) {
@@ -87,6 +91,13 @@ final class Executor {
               }
               finish(result, List.of(), Map.of());
             });
+  }
+
+  /// Sends the announcement for an [ExecutorMonitor], once all nodes make them.
+  void announce(Consumer<Message.Started> to) {
+    if (isStarted && host.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      to.accept(new Message.Started(table.name(), engine.takeover()));
+    }
   }
 
   void attach(NodeId node, Message.Open open) {
@@ -311,8 +322,8 @@ final class Executor {
   private void end(String reason, boolean isInDoubt, List<Queued> unstarted) {
     isRunning = true;
     if (isStarted) {
-      Message.Handover handover = new Message.Handover(table.name(), engine.handover());
-      owner.handedOver(handover);
+      Message.Handover handover = new Message.Handover(table.name(), isInDoubt, engine.handover());
+      owner.handedOver(host.self(), handover);
       peers.broadcast(handover);
     }
     for (Attachment to : attachments.values()) {

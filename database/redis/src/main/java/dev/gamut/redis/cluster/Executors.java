@@ -31,6 +31,7 @@ final class Executors implements Shared {
 
   final Broker broker;
   final MemoryReserve reserve;
+  final ExecutorMonitor monitor;
 
   private final RedisHost host;
   private final Peers peers;
@@ -56,6 +57,7 @@ final class Executors implements Shared {
     this.commands = commands;
     this.broker = broker;
     this.tuning = tuning;
+    this.monitor = new ExecutorMonitor(host, peers, broker);
     this.searchedNanos = host.nanos();
     this.reserve = new MemoryReserve(host.steps());
   }
@@ -110,7 +112,12 @@ final class Executors implements Shared {
         });
   }
 
+  void established(NodeId node) {
+    running.values().forEach(each -> each.announce(message -> peers.send(node, message)));
+  }
+
   void broken(NodeId node) {
+    monitor.broken(node);
     Set<Long> pending = opening.get(node);
     if (pending != null) {
       pending.clear();
@@ -145,6 +152,7 @@ final class Executors implements Shared {
   }
 
   void tick() {
+    monitor.tick();
     if (host.nanos() - searchedNanos >= RECOVERY_INTERVAL_NANOS && !host.isRecovering()) {
       searchedNanos = host.nanos();
       recoverCommits();
@@ -170,7 +178,8 @@ final class Executors implements Shared {
     return tuning.cacheBytes() / Math.max(1, running.size());
   }
 
-  void handedOver(Message.Handover message) {
+  void handedOver(NodeId node, Message.Handover message) {
+    monitor.stopped(node, message);
     synchronized (handovers) {
       handovers.put(message.table(), message.watches());
     }

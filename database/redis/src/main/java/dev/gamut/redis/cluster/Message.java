@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.executor.Takeover;
 import dev.gamut.redis.executor.WatchHandover;
 import dev.gamut.redis.protocol.Resp;
 import java.util.List;
@@ -106,8 +107,13 @@ sealed interface Message {
   /// Follows the last [CachedScript].
   record LastScriptFlush(long micros) implements Message {}
 
+  /// The sender executes a database. Precedes the executor's messages on every link.
+  record Started(String table, Takeover takeover) implements Message {}
+
   /// The sender has stopped executing a database.
-  record Handover(String table, WatchHandover watches) implements Message {}
+  ///
+  /// @param isInDoubt whether it may have committed a group without publishing its messages
+  record Handover(String table, boolean isInDoubt, WatchHandover watches) implements Message {}
 
   /// A script that the sender's next jobs can call, until [ReleaseScripts] or the end of the link.
   record PinScript(Bytes text) implements Message {}

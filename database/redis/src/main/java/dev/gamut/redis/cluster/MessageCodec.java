@@ -8,6 +8,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.Publication;
+import dev.gamut.redis.executor.Takeover;
 import dev.gamut.redis.executor.WatchHandover;
 import dev.gamut.redis.protocol.RespCodec;
 import java.util.List;
@@ -75,7 +76,10 @@ final class MessageCodec {
       case Message.ReleaseScripts() -> out.u8(19);
       case Message.CachedScript it -> out.u8(20).bytes(it.text()).i64(it.loadedMicros());
       case Message.LastScriptFlush(long micros) -> out.u8(21).i64(micros);
-      case Message.Handover it -> it.watches().write(out.u8(22).text(it.table()));
+      case Message.Handover it ->
+          it.watches().write(out.u8(22).text(it.table()).bool(it.isInDoubt()));
+      case Message.Started(String table, Takeover it) ->
+          out.u8(23).text(table).i64(it.origin()).varint(it.firstIndex()).varint(it.fenceIndex());
     }
   }
 
@@ -124,7 +128,8 @@ final class MessageCodec {
       case 19 -> new Message.ReleaseScripts();
       case 20 -> new Message.CachedScript(in.bytes().copy(), in.i64());
       case 21 -> new Message.LastScriptFlush(in.i64());
-      case 22 -> new Message.Handover(in.text(), WatchHandover.read(in));
+      case 22 -> new Message.Handover(in.text(), in.bool(), WatchHandover.read(in));
+      case 23 -> new Message.Started(in.text(), new Takeover(in.i64(), in.varint(), in.varint()));
       default -> null;
     };
   }

@@ -55,6 +55,10 @@ final class Peers implements Link.Listener {
     return peer.equals(host.self()) || (link != null && link.isUp());
   }
 
+  boolean isDownFor(NodeId peer, long nanos) {
+    return !isUp(peer) && host.nanos() - link(peer).heardNanos > nanos;
+  }
+
   /// Sends a message, which is dropped if the link is down.
   void send(NodeId to, Message message) {
     if (to.equals(host.self())) {

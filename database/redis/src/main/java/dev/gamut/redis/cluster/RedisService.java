@@ -223,6 +223,7 @@ public final class RedisService {
     @Override
     public void established(NodeId peer, long downNanos) {
       peers.send(peer, new Message.Hello(port));
+      executors.established(peer);
       broker.established(peer, downNanos);
       ScriptCache.Snapshot cached = commands.scripts().cache().snapshot();
       for (ScriptCache.Entry each : cached.entries()) {
@@ -261,7 +262,8 @@ public final class RedisService {
             ifCompiles(
                 () -> commands.scripts().cache().merge(commands.scripts().compile(text), micros));
         case Message.LastScriptFlush(long micros) -> commands.scripts().cache().mergeFlush(micros);
-        case Message.Handover handover -> executors.handedOver(handover);
+        case Message.Handover handover -> executors.handedOver(peer, handover);
+        case Message.Started started -> executors.monitor.started(peer, started);
         case Message.FlushScripts() -> {
           commands.scripts().flush();
           scripts.releaseAll();

@@ -22,7 +22,7 @@ final class Route {
   private static final long OPEN_NANOS_MAX = 7_000_000_000L;
 
   /// A node that is unreachable for longer may have become the executor meanwhile.
-  private static final long CUT_OFF_NANOS = 1_000_000_000L;
+  static final long CUT_OFF_NANOS = 1_000_000_000L;
 
   private final RedisHost host;
   private final Peers peers;

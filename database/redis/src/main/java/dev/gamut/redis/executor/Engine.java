@@ -153,6 +153,11 @@ public final class Engine {
     }
   }
 
+  /// Returns the log entries of a successful [#start]. They do not change afterwards.
+  public Takeover takeover() {
+    return state.access.fenceEntries();
+  }
+
   /// Returns what the next executor needs for open transactions. No group may run during or after
   /// the call.
   public WatchHandover handover() {

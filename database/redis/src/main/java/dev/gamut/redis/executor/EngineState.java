@@ -50,6 +50,6 @@ final class EngineState implements Execution.Environment {
   public WatchState stateSince(Bytes key, long mark) {
     WatchHandover last = shared.lastHandover(table);
     return watched.stateSince(
-        key, mark, last != null && access.directlyFollows(last) ? last : null);
+        key, mark, last != null && access.fenceEntries().directlyFollows(last) ? last : null);
   }
 }

@@ -196,12 +196,8 @@ final class TableAccess {
     return lastCommit;
   }
 
-  /// Returns whether no executor can have written between another one and this one. That takes two
-  /// log entries, a fence and a commit, whereas a leader change takes one.
-  boolean directlyFollows(WatchHandover other) {
-    long ownEntries = firstIndex > other.lastCommit() ? 2 : 1;
-    long otherEntries = fenceIndex - other.lastCommit() - ownEntries;
-    return other.origin() == origin() && otherEntries >= 0 && otherEntries < 2;
+  Takeover fenceEntries() {
+    return new Takeover(origin(), firstIndex, fenceIndex);
   }
 
   /// Resigns if a newer executor has started. Its writes can make the items look inconsistent.

@@ -3,20 +3,28 @@ package dev.gamut.simulation.redis;
 import static dev.gamut.simulation.redis.RedisScenario.SECOND;
 import static dev.gamut.simulation.redis.RedisScenario.TABLE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Buggify;
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
+import dev.gamut.model.Key;
+import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.cluster.Broker;
 import dev.gamut.redis.cluster.Topic;
+import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.Publication;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A subscriber that misses a message is disconnected.
 final class MissedMessagesTest {
@@ -34,20 +42,32 @@ final class MissedMessagesTest {
     }
   }
 
+  /// Subscribes on a node, which never receives the message `lost`.
+  private static Listener subscribe(RedisScenario it, Gateway node) {
+    Listener listener = new Listener();
+    List<Topic> topics = List.of(new Topic(Topic.Kind.PATTERN, Bytes.utf8("n*")));
+    Broker broker = node.service.broker();
+    node.host.loop().post(() -> broker.subscribe(listener, RedisHost.NODE, topics, () -> {}));
+    it.world.runFor(SECOND);
+    it.world
+        .network()
+        .dropFrames(frame -> new String(frame.toByteArray(), ISO_8859_1).contains("lost"));
+    return listener;
+  }
+
+  private static void transfer(RedisScenario it, Gateway to) {
+    it.admin.submit(new Call.ChooseLeader(TABLE, to.host.self(), SECOND), _ -> {});
+    it.world.runFor(SECOND);
+    assertEquals(to.host.self(), requireNonNull(to.service.master(TABLE)).node());
+  }
+
   @Test
   void anExecutorFailsBeforeTheSubscribersNodeHasAttached() {
     RedisScenario.run(
         it -> {
           Gateway node = it.leader();
           Gateway next = it.after(node);
-          Listener listener = new Listener();
-          List<Topic> topics = List.of(new Topic(Topic.Kind.PATTERN, Bytes.utf8("n*")));
-          Broker broker = node.service.broker();
-          node.host.loop().post(() -> broker.subscribe(listener, RedisHost.NODE, topics, () -> {}));
-          it.world.runFor(SECOND);
-          it.world
-              .network()
-              .dropFrames(frame -> new String(frame.toByteArray(), ISO_8859_1).contains("lost"));
+          Listener listener = subscribe(it, node);
           // Links are ordered, so the script holds back the confirmation of the attachment.
           next.host.loop().post(() -> next.service.shareScript(Bytes.utf8("--lost"), () -> {}));
           var _ = it.admin.await(new Call.ChooseLeader(TABLE, next.host.self(), SECOND));
@@ -58,6 +78,89 @@ final class MissedMessagesTest {
           next.machine().restart();
           it.world.runFor(10 * SECOND);
           assertTrue(listener.isInterrupted, "the subscriber is disconnected");
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anExecutorFailsThatTheSubscribersNodeNeverContacts(boolean isLinkStalled) {
+    RedisScenario.run(
+        it -> {
+          Gateway next = it.after(it.leader());
+          Gateway node = it.after(next);
+          Listener listener = subscribe(it, node);
+          node.machine().pause(2 * SECOND);
+          if (isLinkStalled) {
+            next.host.loop().post(() -> next.service.shareScript(Bytes.utf8("--lost"), () -> {}));
+          }
+          transfer(it, next);
+          assertEquals("1", next.ask("publish", "news", "lost"));
+          next.machine().kill();
+          next.machine().restart();
+          it.world.runFor(10 * SECOND);
+          assertTrue(listener.isInterrupted, "the subscriber is disconnected");
+        });
+  }
+
+  /// Makes the outcome of one commit unknown.
+  private static final class Doubt implements Buggify.Controller {
+    final AtomicBoolean isArmed = new AtomicBoolean();
+
+    @Override
+    public long valueOf(Buggify.Limit limit) {
+      return limit.production();
+    }
+
+    @Override
+    public boolean takes(Buggify.RarePath path) {
+      return path.name().equals("redis.commit-in-doubt") && isArmed.getAndSet(false);
+    }
+
+    @Override
+    public void fired(Buggify.Point point) {}
+  }
+
+  @Test
+  void aCommitIsInDoubtBeforeTheSubscribersNodeHasAttached() {
+    Doubt doubt = new Doubt();
+    RedisScenario.run(
+        it -> {
+          Buggify.setController(doubt);
+          Gateway first = it.leader();
+          Gateway node = it.after(it.after(first));
+          Listener listener = subscribe(it, node);
+          node.machine().pause(2 * SECOND);
+          transfer(it, it.after(first));
+          doubt.isArmed.set(true);
+          String script = "redis.call('incr','n') return redis.call('publish','news','lo'..'st')";
+          it.world.network().dropFrames(_ -> false);
+          assertEquals("1", first.ask("eval", script, "0"));
+          it.world.runFor(10 * SECOND);
+          assertTrue(listener.isInterrupted, "the subscriber is disconnected");
+        });
+  }
+
+  @Test
+  void transfersAndTheLossOfAFollowerDisconnectNobody() {
+    RedisScenario.run(
+        it -> {
+          Listener listener = subscribe(it, it.gateway(1));
+          var _ = it.leader();
+          for (int node = 3; node > 0; node--) {
+            it.put(Key.of("native"), Value.text("v"));
+            transfer(it, it.gateway(node));
+          }
+          it.gateway(3).machine().supervise(false);
+          it.gateway(3).machine().kill();
+          it.world.runFor(5 * SECOND);
+          transfer(it, it.gateway(2));
+          Job job = it.gateway(1).command("set", "k", "v");
+          it.gateway(3).machine().restart();
+          it.world.runFor(5 * SECOND);
+          assertEquals(
+              "OK", it.gateway(1).send(RedisScenario.OTHER_TABLE, RedisHost.NODE, job).received());
+          it.world.runFor(5 * SECOND);
+          assertFalse(listener.isInterrupted);
         });
   }
 }

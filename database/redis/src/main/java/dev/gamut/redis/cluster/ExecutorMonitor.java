@@ -1,0 +1,107 @@
+package dev.gamut.redis.cluster;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.model.Table;
+import dev.gamut.redis.RedisHost;
+import dev.gamut.redis.executor.WatchHandover;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Disconnects the subscribers that may have missed messages of an executor to which no [Route] of
+/// this node was attached. Executors announce their start and end to all nodes. Messages can be
+/// missing if:
+///
+/// - a link breaks between the two announcements;
+/// - an executor ends with a commit in doubt; or
+/// - the log has room for an unannounced executor, and a link has recently been down.
+final class ExecutorMonitor {
+  /// Exceeds the time for which an executor can be unaware of its successor.
+  private static final long OVERLAP_NANOS = 60_000_000_000L;
+
+  private final RedisHost host;
+  private final Peers peers;
+  private final Broker broker;
+  private final Map<String, History> tables = new TreeMap<>();
+
+  private static final class History {
+    final Set<NodeId> running = new TreeSet<>();
+
+    /// When the successor of a running executor started. Later subscribers cannot miss its
+    /// messages.
+    final Map<NodeId, Long> supersededNanos = new HashMap<>();
+
+    @Nullable WatchHandover handover;
+  }
+
+  /// When an announcement could last have been lost.
+  private @Nullable Long outageNanos;
+
+  ExecutorMonitor(RedisHost host, Peers peers, Broker broker) {
+    this.host = host;
+    this.peers = peers;
+    this.broker = broker;
+  }
+
+  private History historyOf(String table) {
+    return tables.computeIfAbsent(table, _ -> new History());
+  }
+
+  void started(NodeId node, Message.Started message) {
+    long now = host.nanos();
+    History history = historyOf(message.table());
+    history.running.forEach(each -> history.supersededNanos.putIfAbsent(each, now));
+    history.running.add(node);
+    history.supersededNanos.remove(node);
+    if (!followsKnownExecutor(message)) {
+      // The predecessor's announcements can still be in transit on another link.
+      peers.syncAll(
+          () -> {
+            tick();
+            Long outage = outageNanos;
+            if (outage != null && now - outage < OVERLAP_NANOS && !followsKnownExecutor(message)) {
+              broker.interruptSubscribedBy(Math.min(now, outage));
+            }
+          });
+    }
+  }
+
+  private boolean followsKnownExecutor(Message.Started message) {
+    WatchHandover last = historyOf(message.table()).handover;
+    return last == null ? message.takeover().isFirst() : message.takeover().directlyFollows(last);
+  }
+
+  void stopped(NodeId node, Message.Handover message) {
+    History history = historyOf(message.table());
+    history.handover = message.watches();
+    end(history, node, message.isInDoubt());
+  }
+
+  void broken(NodeId node) {
+    outageNanos = host.nanos();
+    tables.values().forEach(history -> end(history, node, true));
+  }
+
+  private void end(History history, NodeId node, boolean isInDoubt) {
+    Long superseded = history.supersededNanos.remove(node);
+    if (history.running.remove(node) && isInDoubt) {
+      broker.interruptSubscribedBy(superseded == null ? host.nanos() : superseded);
+    }
+  }
+
+  /// Records whether a replica has been unreachable for long enough to have run an executor.
+  void tick() {
+    for (String name : tables.keySet()) {
+      Table table = host.catalog().table(name);
+      if (table != null
+          && table.isCut()
+          && table.partitions().getFirst().replicas().stream()
+              .anyMatch(node -> peers.isDownFor(node, Route.CUT_OFF_NANOS))) {
+        outageNanos = host.nanos();
+      }
+    }
+  }
+}
