@@ -8,25 +8,26 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CausalPast;
+import dev.gamut.model.Condition;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Key;
 import dev.gamut.model.Origins;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
-import dev.gamut.model.Token;
 import dev.gamut.node.causal.Dependency.Scope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Relates origins and requests to the tables of one catalog.
@@ -77,22 +78,64 @@ final class CatalogIndex {
     return table != null && GlobalIndex.isTable(table.spec());
   }
 
-  /// Returns the keys that a request reads or writes.
-  List<Scope> scopesOf(Request request) {
-    TableId table = tableIds.getOrDefault(request.envelope().partition(), TableId.CATALOG);
+  private TableId tableOf(Request request) {
+    return tableIds.getOrDefault(request.envelope().partition(), TableId.CATALOG);
+  }
+
+  /// Returns the keys that a request can change.
+  List<Scope> writtenBy(Request request) {
+    return scopesOf(request, step -> step.write() != null);
+  }
+
+  /// Returns the keys on which the result of a request can depend.
+  List<Scope> observedBy(Request request) {
+    return request.operation() instanceof Operation.Write write && !write.isConditional()
+        ? List.of()
+        : scopesOf(request, CatalogIndex::observes);
+  }
+
+  private static boolean observes(TransactionRequest.Step step) {
+    Operation.Write write = step.write();
+    return write == null || write.isConditional() || !(step.read() instanceof Condition.Always);
+  }
+
+  /// Returns the range that a page covers, or null unless the request scans a table's own keys.
+  @Nullable ScannedRange scannedBy(Request request, Result result) {
+    Table table = tables.get(tableOf(request));
+    if (!(request.operation() instanceof Operation.Scan scan && result instanceof Result.Page page)
+        || table == null
+        || !GlobalIndex.ownerOf(table.name()).equals(table.name())) {
+      return null;
+    }
+    return new ScannedRange(
+        TableIdentity.of(table).table().value(),
+        table.spec().partitionBy(),
+        scan.from(),
+        page.next() == null ? scan.to() : page.next(),
+        Key.placePrefix(scan.prefix()));
+  }
+
+  private List<Scope> scopesOf(Request request, Predicate<TransactionRequest.Step> filter) {
+    TableId table = tableOf(request);
     return switch (request.operation()) {
       case Operation.Get get -> List.of(scope(table, get.encodedKey()));
       case Operation.Write write -> List.of(scope(table, write.encodedKey()));
-      case Operation.OfTransaction(TransactionRequest.Submitted all) -> scopesOf(all.steps());
-      case Operation.OfTransaction(TransactionRequest.Prepare part) -> scopesOf(part.steps());
+      case Operation.OfTransaction(TransactionRequest.Submitted all) ->
+          scopesOf(all.steps(), filter);
+      case Operation.OfTransaction(TransactionRequest.Prepare part) ->
+          scopesOf(part.steps(), filter);
       case Operation.PagedRead _, Operation.ReadChanges _, Operation.OfCopy _ ->
           List.of(scope(table, Bytes.EMPTY));
       default -> List.of();
     };
   }
 
-  private List<Scope> scopesOf(List<TransactionRequest.Step> steps) {
-    return steps.stream().map(step -> scope(step.table(), step.encodedKey())).toList();
+  private List<Scope> scopesOf(
+      List<TransactionRequest.Step> steps, Predicate<TransactionRequest.Step> filter) {
+    return steps.stream()
+        .filter(filter)
+        .map(step -> scope(step.table(), step.encodedKey()))
+        .toList();
   }
 
   /// Returns a scope that survives renames and migrations. A global index reflects its whole table.
@@ -102,18 +145,14 @@ final class CatalogIndex {
     if (owner == null) {
       return Scope.EVERYTHING;
     }
-    long hash =
-        owner.id().equals(id) && !encodedKey.isEmpty() ? hash(owner.spec(), encodedKey) : Scope.ANY;
-    return new Scope(TableIdentity.of(owner).table().value(), hash);
-  }
-
-  private static long hash(TableSpec table, Bytes encodedKey) {
+    Scope all = new Scope(TableIdentity.of(owner).table().value(), Bytes.EMPTY);
     try {
-      return 1
-          + (Token.of(Key.atPlace(table.partitionBy(), encodedKey).place(PartitionBy.RANGE)) >>> 2);
+      return owner.id().equals(id) && !encodedKey.isEmpty()
+          ? Scope.of(all.table(), Key.atPlace(owner.spec().partitionBy(), encodedKey))
+          : all;
     } catch (MalformedException _) {
       // The router rejects the request.
-      return Scope.ANY;
+      return all;
     }
   }
 }

@@ -154,7 +154,12 @@ public final class CausalRequests {
   /// their responses. The own mark of such a request lists the transaction's attempts as origins.
   private void prepare(NodeCall call) {
     SessionMark attempts = SessionMark.NONE;
-    SessionMark dots = dependenciesOf(call.request());
+    // A dot of the transaction that is not pending is active for every key that it writes.
+    SessionMark dots =
+        confirmations.index().writtenBy(call.request()).stream()
+            .map(scope -> dependenciesOf(List.of(scope)))
+            .reduce(CausalRequests::intersect)
+            .orElse(SessionMark.NONE);
     for (Dependency each : registry.current().pendingFor(nameOf(call))) {
       attempts = attempts.and(new Dot(each.attempt(), 1));
       dots = dots.and(each.dot());
@@ -163,6 +168,11 @@ public final class CausalRequests {
     Bytes need = past.appendTo(new SessionNeed(HybridTime.ZERO, SessionMark.NONE).encode());
     Request request = past.isEmpty() ? call.request() : withSession(call.request(), need);
     router.accept(new Tracked(call, withReceipt(request), CausalPast.EMPTY), first);
+  }
+
+  private static SessionMark intersect(SessionMark a, SessionMark b) {
+    return a.filter(dot -> dot.sequence() <= b.sequenceOf(dot.origin()))
+        .and(b.filter(dot -> dot.sequence() <= a.sequenceOf(dot.origin())));
   }
 
   /// Records the result of [#prepare] under the coordinator's attempts, which an abort withdraws.
@@ -178,29 +188,28 @@ public final class CausalRequests {
   }
 
   private void record(NodeCall write, SessionMark dots, long attempt) {
-    registry.add(confirmations.index().scopesOf(write.request()), dots, attempt, nameOf(write));
+    registry.add(confirmations.index().writtenBy(write.request()), dots, attempt, nameOf(write));
   }
 
   private static WriteName nameOf(NodeCall call) {
     return WriteName.of(call.request().envelope().operation());
   }
 
-  /// Records another node's dependencies of a request's keys, if they have overtaken its peer
-  /// frames.
-  private void adopt(Request request, CausalPast relayed) {
-    SessionMark known = dependenciesOf(request);
+  /// Records another node's dependencies of some keys, if they have overtaken its peer frames.
+  private void adopt(List<Scope> scopes, CausalPast relayed) {
+    SessionMark known = dependenciesOf(scopes);
     SessionMark missing =
         confirmations
             .remainder(relayed.inherited())
             .filter(dot -> known.sequenceOf(dot.origin()) < dot.sequence());
     if (!missing.isEmpty()) {
-      registry.add(confirmations.index().scopesOf(request), missing, 0, WriteName.NONE);
+      registry.add(scopes, missing, 0, WriteName.NONE);
     }
   }
 
   private void write(NodeCall call, CausalPast sent) {
     if (confirmations.index().isForIndex(call.request())) {
-      adopt(call.request(), sent);
+      adopt(confirmations.index().writtenBy(call.request()), sent);
       router.accept(call, first);
       return;
     }
@@ -314,8 +323,8 @@ public final class CausalRequests {
     return new Request(request.envelope().withSession(need), request.operation());
   }
 
-  private SessionMark dependenciesOf(Request request) {
-    return confirmations.index().scopesOf(request).stream()
+  private SessionMark dependenciesOf(List<Scope> scopes) {
+    return scopes.stream()
         .map(registry.current()::of)
         .reduce(SessionMark.NONE, SessionMark::and)
         .filter(dot -> !confirmations.isConfirmed(dot));
@@ -359,7 +368,7 @@ public final class CausalRequests {
 
     private void answerOnceShared(long position, Result result, @Nullable Receipt receipt) {
       long nowNanos = first.monotonicNanos();
-      Scope table = confirmations.index().scopesOf(request()).getFirst();
+      Scope table = confirmations.index().observedBy(request()).getFirst();
       if (!registry.current().affects(table) || registry.sender().shareWithCatalog(position)) {
         call.answer(result, receipt);
       } else if (nowNanos < deadlineNanos()) {
@@ -406,13 +415,13 @@ public final class CausalRequests {
       if (receipt != null && isPrepare(request) && !CausalPast.of(receipt).isEmpty()) {
         first.run(
             () -> {
-              adopt(request, CausalPast.of(receipt));
-              call.answer(result, past().addTo(receipt));
+              adopt(confirmations.index().observedBy(request), CausalPast.of(receipt));
+              call.answer(result, past(result).addTo(receipt));
             });
       } else if (receipt == null || (sent.isEmpty() && !hasDependencies())) {
         call.answer(result, receipt);
       } else {
-        first.run(() -> call.answer(result, past().addTo(receipt)));
+        first.run(() -> call.answer(result, past(result).addTo(receipt)));
       }
     }
 
@@ -423,11 +432,13 @@ public final class CausalRequests {
               && !(outcome instanceof Outcome.Unknown));
     }
 
-    private CausalPast past() {
-      Operation operation = request.operation();
-      boolean observes = !(operation instanceof Operation.Write write) || write.isConditional();
-      CausalPast rest = remainder(call, sent);
-      return observes ? rest.and(new CausalPast(SessionMark.NONE, dependenciesOf(request))) : rest;
+    private CausalPast past(Result result) {
+      ScannedRange page = confirmations.index().scannedBy(request, result);
+      SessionMark inherited =
+          page == null
+              ? dependenciesOf(confirmations.index().observedBy(request))
+              : registry.current().of(page).filter(dot -> !confirmations.isConfirmed(dot));
+      return remainder(call, sent).and(new CausalPast(SessionMark.NONE, inherited));
     }
   }
 }

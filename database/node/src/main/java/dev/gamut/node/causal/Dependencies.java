@@ -3,6 +3,7 @@ package dev.gamut.node.causal;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Dot;
+import dev.gamut.model.PartitionBy;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.causal.Dependency.Scope;
@@ -21,7 +22,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -35,15 +35,22 @@ final class Dependencies {
   private static final Comparator<Dependency> BY_SCOPE =
       Comparator.comparing(Dependency::state)
           .thenComparingInt(each -> each.scope().table())
-          .thenComparingLong(each -> each.scope().keyHash())
+          .thenComparing(each -> each.scope().key())
           .thenComparingLong(each -> each.dot().origin())
           .thenComparingLong(Dependency::attempt);
+
+  private static final Comparator<Dependency> IN_RANGE_ORDER =
+      Comparator.comparing(Dependency::state)
+          .thenComparingInt(each -> each.scope().table())
+          .thenComparing(each -> each.scope().keyIn(PartitionBy.RANGE))
+          .thenComparing(BY_SCOPE);
 
   private static final Comparator<Dependency> BY_DOT =
       Comparator.comparing(Dependency::dot).thenComparing(BY_SCOPE);
 
   private final NavigableMap<Long, Dependency> byPosition = new TreeMap<>();
   private final NavigableMap<Dependency, Long> byScope = new TreeMap<>(BY_SCOPE);
+  private final NavigableSet<Dependency> inRangeOrder = new TreeSet<>(IN_RANGE_ORDER);
   private final NavigableSet<Dependency> byDot = new TreeSet<>(BY_DOT);
   private final Map<Integer, NavigableSet<Dependency>> activeByTable = new TreeMap<>();
   private final Map<WriteName, Set<Dependency>> pendingByWrite = new HashMap<>();
@@ -103,6 +110,7 @@ final class Dependencies {
     byPosition.put(++end, next);
     byScope.put(next, end);
     byDot.add(next);
+    inRangeOrder.add(next);
     if (!changes.removed().remove(next)) {
       changes.added().add(next);
     }
@@ -142,6 +150,7 @@ final class Dependencies {
   private void remove(Dependency old) {
     byPosition.remove(requireNonNull(byScope.remove(old)));
     byDot.remove(old);
+    inRangeOrder.remove(old);
     activeByTable.computeIfPresent(
         old.scope().table(), (_, all) -> all.remove(old) && all.isEmpty() ? null : all);
     pendingByWrite.computeIfPresent(
@@ -200,21 +209,46 @@ final class Dependencies {
 
   /// Returns the dots that a reader of a scope inherits.
   SessionMark of(Scope read) {
-    Map<Long, Dot> inherited = new TreeMap<>();
-    Consumer<Dependency> inherit =
-        each ->
-            inherited.merge(each.dot().origin(), each.dot(), BinaryOperator.maxBy(Dot::compareTo));
-    enclosing(read)
-        .forEach(scope -> range(State.ACTIVE, scope, 0, Long.MAX_VALUE).forEach(inherit));
-    if (read.keyHash() == Scope.ANY) {
+    List<Dependency> inherited = activeAround(read);
+    if (read.key().isEmpty()) {
       activeByTable.forEach(
           (table, active) -> {
             if (read.table() == Scope.ANY || read.table() == table) {
-              lastOfEachOrigin(active).forEach(inherit);
+              inherited.addAll(lastOfEachOrigin(active));
             }
           });
     }
-    return new SessionMark(List.copyOf(inherited.values()));
+    return markOf(inherited);
+  }
+
+  /// Returns the dots that the reader of a page inherits.
+  SessionMark of(ScannedRange read) {
+    List<Dependency> inherited = activeAround(read.first().wholeTable());
+    NavigableSet<Dependency> sorted =
+        read.order() == PartitionBy.HASH ? byScope.navigableKeySet() : inRangeOrder;
+    for (Dependency each : sorted.tailSet(new Dependency(read.first(), new Dot(0, 0)))) {
+      if (each.state() != State.ACTIVE || !read.endsAfter(each.scope())) {
+        break;
+      }
+      if (read.matchesPrefix(each.scope())) {
+        inherited.add(each);
+      }
+    }
+    return markOf(inherited);
+  }
+
+  private List<Dependency> activeAround(Scope inner) {
+    List<Dependency> found = new ArrayList<>();
+    enclosing(inner).forEach(scope -> found.addAll(range(State.ACTIVE, scope, 0, Long.MAX_VALUE)));
+    return found;
+  }
+
+  private static SessionMark markOf(List<Dependency> all) {
+    Map<Long, Dot> last = new TreeMap<>();
+    for (Dependency each : all) {
+      last.merge(each.dot().origin(), each.dot(), BinaryOperator.maxBy(Dot::compareTo));
+    }
+    return new SessionMark(List.copyOf(last.values()));
   }
 
   private static List<Dependency> lastOfEachOrigin(NavigableSet<Dependency> all) {

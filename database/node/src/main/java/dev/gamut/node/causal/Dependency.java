@@ -2,8 +2,12 @@ package dev.gamut.node.causal;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.MalformedException;
+import dev.gamut.model.Key;
+import dev.gamut.model.PartitionBy;
+import dev.gamut.model.Token;
 import dev.gamut.model.WriteName;
 import java.util.List;
 
@@ -21,12 +25,36 @@ record Dependency(Scope scope, Dot dot, State state, long attempt, WriteName wri
   }
 
   /// One key, all keys of a table, or everything.
-  record Scope(int table, long keyHash) {
+  ///
+  /// @param key encoded as in a hash-partitioned table, with a hash in place of the end of a long
+  ///   key; empty for all keys
+  record Scope(int table, Bytes key) {
     static final int ANY = 0;
-    static final Scope EVERYTHING = new Scope(ANY, ANY);
+    static final Scope EVERYTHING = new Scope(ANY, Bytes.EMPTY);
+    static final int TOKEN_BYTES = Long.BYTES;
+    static final int PREFIX_BYTES = 64;
+
+    static Scope of(int table, Key key) {
+      Bytes encoded = key.place(PartitionBy.HASH);
+      int length = TOKEN_BYTES + PREFIX_BYTES;
+      if (encoded.length() > length) {
+        encoded =
+            new ByteWriter(length + Long.BYTES)
+                .raw(encoded.slice(0, length))
+                .i64(Token.of(encoded))
+                .take();
+      }
+      return new Scope(table, encoded);
+    }
 
     Scope wholeTable() {
-      return new Scope(table, ANY);
+      return new Scope(table, Bytes.EMPTY);
+    }
+
+    Bytes keyIn(PartitionBy order) {
+      return order == PartitionBy.HASH
+          ? key
+          : key.slice(Math.min(TOKEN_BYTES, key.length()), key.length());
     }
   }
 
@@ -48,7 +76,7 @@ record Dependency(Scope scope, Dot dot, State state, long attempt, WriteName wri
     out.list(
         all,
         each -> {
-          out.varint(each.scope.table()).varint(each.scope.keyHash());
+          out.varint(each.scope.table()).bytes(each.scope.key());
           out.varint(each.dot.origin()).varint(each.dot.sequence()).varint(each.attempt);
           each.write.write(out);
           out.bool(each.state == State.WITHDRAWN);
@@ -60,7 +88,7 @@ record Dependency(Scope scope, Dot dot, State state, long attempt, WriteName wri
   }
 
   private static Dependency read(ByteReader in) throws MalformedException {
-    Scope scope = new Scope(in.natural(), in.varint());
+    Scope scope = new Scope(in.natural(), in.bytes().copy());
     Dependency read = of(scope, new Dot(in.varint(), in.varint()), in.varint(), WriteName.read(in));
     return in.bool() ? read.withdrawn() : read;
   }

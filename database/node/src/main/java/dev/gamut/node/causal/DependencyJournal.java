@@ -24,7 +24,7 @@ final class DependencyJournal {
   private static final long LOOPS = 1 << 16;
   private static final long PAGES = 1 << 30;
 
-  /// Replaces all further changes while the disk is stalled or full, so that they do not pile up.
+  /// Replaces all further changes once too many have piled up for a stalled or full disk.
   private static final Bytes UNKNOWN =
       DependencyPages.encode(
           List.of(new Dependency(Scope.EVERYTHING, CausalPast.UNKNOWN.dots().getFirst())));
@@ -35,6 +35,9 @@ final class DependencyJournal {
 
   /// Counts each write's dependencies that are pending, or that a crash could recover as pending.
   private final Map<WriteName, Integer> pending = new HashMap<>();
+
+  /// The size of the pages that were saved since the disk stalled or became full.
+  private long excessBytes;
 
   private boolean isUnknown;
 
@@ -72,7 +75,16 @@ final class DependencyJournal {
   /// Writes pages that have gained dependencies.
   void save(Map<Integer, Bytes> pages) {
     saveWhenPossible(pages);
-    if (!pages.isEmpty() && !unwritten.isEmpty() && !isUnknown) {
+    if (pages.isEmpty() || unwritten.isEmpty() || isUnknown) {
+      return;
+    }
+    excessBytes += pages.values().stream().mapToLong(Bytes::length).sum();
+    // Counting the earlier pages again leaves at least as much of the reserve to other records.
+    if (excessBytes <= shard.appender().backlogBytesMax() / 4
+        && shard.appender().canSpare(excessBytes)) {
+      pages.forEach(this::write);
+      unwritten.keySet().removeAll(pages.keySet());
+    } else {
       isUnknown = true;
       write(unknownPage, UNKNOWN);
     }
@@ -84,6 +96,7 @@ final class DependencyJournal {
     if (shard.appender().room() == DiskSpace.OPEN && shard.appender().isKeepingUp()) {
       unwritten.forEach(this::write);
       unwritten.clear();
+      excessBytes = 0;
       if (isUnknown) {
         isUnknown = false;
         write(unknownPage, Bytes.EMPTY);

@@ -22,7 +22,7 @@ import java.util.TreeSet;
 /// writes of two pages, so a dependency never moves, and is pruned only after its replacement has
 /// been written. Not thread-safe.
 final class DependencyPages {
-  private static final Limit PAGE_COUNT_MAX = new Limit("causal.journal-page-count", 64, 4, 8);
+  private static final Limit PAGE_COUNT_MAX = new Limit("causal.journal-page-count", 48, 4, 8);
   private static final int FORMAT = 1;
 
   private final Map<Integer, List<Dependency>> pages = new HashMap<>();

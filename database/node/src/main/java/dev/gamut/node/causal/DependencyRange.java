@@ -15,7 +15,7 @@ import java.util.Map;
 /// @param end that process's latest position
 record DependencyRange(long process, long from, long to, long end, List<Dependency> entries) {
   private static final Limit TAIL_COUNT_MAX = new Limit("causal.dependencies", 96, 1, 6);
-  private static final int COUNT_MAX = 16_384;
+  private static final int COUNT_MAX = 8_192;
   private static final RarePath SHORT_RANGE = new RarePath("causal.short-range");
 
   /// Returns the latest dependencies, which precede every peer frame.

@@ -10,6 +10,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.CausalPast;
+import dev.gamut.model.Key;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionNeed;
 import dev.gamut.model.WriteName;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Test;
 final class DependenciesTest {
   private static final Dot DOT = new Dot(5, 7);
   private static final WriteName WRITE = new WriteName(4, 2);
-  private static final Scope KEY = new Scope(3, 1);
+  private static final Scope KEY = Scope.of(3, Key.of("k1"));
   private static final Dot WILDCARD = new Dot(CausalPast.WILDCARD, 99);
 
   private final Dependencies all = new Dependencies();
@@ -40,10 +41,10 @@ final class DependenciesTest {
   void tooManyEntriesAreReplacedByOneThatImpliesThem() {
     assertEquals(
         List.of(new Dependency(KEY.wholeTable(), new Dot(5, 12))),
-        overflow(i -> Dependency.of(new Scope(3, i), new Dot(5, i), i % 2, WRITE)));
+        overflow(i -> Dependency.of(Scope.of(3, Key.of("k" + i)), new Dot(5, i), i % 2, WRITE)));
     assertEquals(
         List.of(new Dependency(Scope.EVERYTHING, WILDCARD)),
-        overflow(i -> new Dependency(new Scope(i, 1), DOT)));
+        overflow(i -> new Dependency(Scope.of(i, Key.of("k1")), DOT)));
   }
 
   @Test
@@ -51,7 +52,7 @@ final class DependenciesTest {
     Dependency only = new Dependency(KEY, new Dot(6, 1));
     assertEquals(
         List.of(only, new Dependency(KEY.wholeTable(), DOT)),
-        overflow(i -> i == 2 ? only : new Dependency(new Scope(3, i), DOT)));
+        overflow(i -> i == 2 ? only : new Dependency(Scope.of(3, Key.of("k" + i)), DOT)));
   }
 
   @Test
@@ -68,7 +69,7 @@ final class DependenciesTest {
   @Test
   void confirmedDotsAreRemovedAlthoughFewAreSampled() {
     for (int i = 1; i <= 2000; i++) {
-      all.add(new Dependency(new Scope(3, i), new Dot(5 + i % 2, i)));
+      all.add(new Dependency(Scope.of(3, Key.of("k" + i)), new Dot(5 + i % 2, i)));
     }
     assertEquals(2 * 92, all.sampleDots().size());
     all.removeConfirmed(dot -> dot.sequence() <= 1500);
@@ -92,8 +93,9 @@ final class DependenciesTest {
 
   @Test
   void theJournalFormatIsStable() {
-    List<Dependency> sample = List.of(Dependency.of(new Scope(3, 300), DOT, 9, WRITE).withdrawn());
-    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103ac02050709040201"));
+    List<Dependency> sample =
+        List.of(Dependency.of(new Scope(3, Bytes.utf8("k")), DOT, 9, WRITE).withdrawn());
+    Bytes golden = Bytes.wrap(HexFormat.of().parseHex("010103016b050709040201"));
     assertEquals(golden, DependencyPages.encode(sample));
     assertEquals(sample, DependencyPages.decode(golden));
     for (int length = 1; length < golden.length(); length++) {

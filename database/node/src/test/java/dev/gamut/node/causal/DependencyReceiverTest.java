@@ -7,6 +7,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Dot;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.Key;
 import dev.gamut.model.SessionMark;
 import dev.gamut.node.causal.Dependency.Scope;
 import dev.gamut.world.Network;
@@ -41,7 +42,7 @@ final class DependencyReceiverTest {
 
   private void write(int keys, long sequence) {
     for (int key = 1; key <= keys; key++) {
-      sent.add(new Dependency(new Scope(3, key), new Dot(5, sequence)));
+      sent.add(new Dependency(Scope.of(3, Key.of("k" + key)), new Dot(5, sequence)));
     }
   }
 
@@ -66,7 +67,7 @@ final class DependencyReceiverTest {
       position = range.to();
     }
     assertEquals(1, delivered);
-    assertEquals(SessionMark.of(5, 3), received.of(new Scope(3, 1)));
+    assertEquals(SessionMark.of(5, 3), received.of(Scope.of(3, Key.of("k1"))));
     assertEquals(200_000, received.byPosition().size());
   }
 

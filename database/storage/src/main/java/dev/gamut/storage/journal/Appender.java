@@ -44,4 +44,7 @@ public interface Appender {
   /// Whether that is little enough to take more of what others can send again. A disk that stalls
   /// would else let more gather than the journal has room for.
   boolean isKeepingUp();
+
+  /// Returns the most pending bytes with which the journal is still keeping up.
+  long backlogBytesMax();
 }

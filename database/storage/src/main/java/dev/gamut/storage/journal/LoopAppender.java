@@ -103,7 +103,12 @@ final class LoopAppender implements Appender {
 
   @Override
   public boolean isKeepingUp() {
-    return pendingBytes() <= config.backlogBytesMax();
+    return pendingBytes() <= backlogBytesMax();
+  }
+
+  @Override
+  public long backlogBytesMax() {
+    return config.backlogBytesMax();
   }
 
   @Override
