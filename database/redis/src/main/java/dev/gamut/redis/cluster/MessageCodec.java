@@ -27,16 +27,7 @@ final class MessageCodec {
               .text(it.table())
               .i64(it.incarnation())
               .list(it.outstanding(), out::varint);
-      case Message.Run it ->
-          it.job()
-              .write(
-                  out.u8(2)
-                      .varint(it.attachment())
-                      .varint(it.number())
-                      .varint(it.connection())
-                      .text(it.principal())
-                      .bool(it.isResent())
-                      .bool(it.isCancelled()));
+      case Message.Run it -> writeRun(it, out.u8(2));
       case Message.Cancel it -> out.u8(3).varint(it.attachment()).varint(it.number());
       case Message.Done it -> out.u8(4).varint(it.attachment()).list(it.numbers(), out::varint);
       case Message.Close it -> out.u8(5).varint(it.attachment());
@@ -78,9 +69,13 @@ final class MessageCodec {
       case Message.LastScriptFlush(long micros) -> out.u8(21).i64(micros);
       case Message.Handover it ->
           it.watches().write(out.u8(22).text(it.table()).bool(it.isInDoubt()));
-      case Message.Started(String table, Takeover it) ->
-          out.u8(23).text(table).i64(it.origin()).varint(it.firstIndex()).varint(it.fenceIndex());
+      case Message.Started it -> it.takeover().write(out.u8(23).text(it.table()));
     }
+  }
+
+  private static void writeRun(Message.Run run, ByteWriter out) {
+    out.varint(run.attachment()).varint(run.number()).varint(run.connection());
+    run.job().write(out.text(run.principal()).bool(run.isResent()).bool(run.isCancelled()));
   }
 
   /// Returns null for a message of a later release, which is ignored, as are trailing fields.
@@ -129,7 +124,7 @@ final class MessageCodec {
       case 20 -> new Message.CachedScript(in.bytes().copy(), in.i64());
       case 21 -> new Message.LastScriptFlush(in.i64());
       case 22 -> new Message.Handover(in.text(), in.bool(), WatchHandover.read(in));
-      case 23 -> new Message.Started(in.text(), new Takeover(in.i64(), in.varint(), in.varint()));
+      case 23 -> new Message.Started(in.text(), Takeover.read(in));
       default -> null;
     };
   }

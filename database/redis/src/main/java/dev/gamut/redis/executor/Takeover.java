@@ -1,5 +1,9 @@
 package dev.gamut.redis.executor;
 
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.MalformedException;
+
 /// The log entries with which an executor has fenced off its predecessors.
 ///
 /// @param origin identifies the partition's log
@@ -20,5 +24,15 @@ public record Takeover(long origin, long firstIndex, long fenceIndex) {
   /// Returns whether the log is too short to have had an earlier executor.
   public boolean isFirst() {
     return directlyFollows(0);
+  }
+
+  /// Appends the form that [#read] decodes.
+  public void write(ByteWriter out) {
+    out.i64(origin).varint(firstIndex).varint(fenceIndex);
+  }
+
+  /// Decodes the result of [#write].
+  public static Takeover read(ByteReader in) throws MalformedException {
+    return new Takeover(in.i64(), in.varint(), in.varint());
   }
 }
