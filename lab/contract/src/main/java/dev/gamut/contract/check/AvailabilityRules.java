@@ -143,10 +143,10 @@ final class AvailabilityRules {
     };
   }
 
-  /// Guarantee 2 permits an error for a retry. A first attempt without an age looks like the retry
-  /// of a write to a former table, if its client ID is older than the table's name (trade-off 6).
+  /// Some retries may fail (guarantee 2). A first attempt without an age looks like the retry of a
+  /// write to a former table, if its client ID is older than the table's name (trade-off 6).
   private boolean mayBeRetry(Exchange call) {
-    return timeline.isRetry(call)
+    return new Retries(timeline).mayFail(call)
         || (call.request() instanceof Request.Write write
             && write.attempt() instanceof Request.Attempt(String client, _, long age)
             && age < 0

@@ -33,6 +33,7 @@ public final class ContractChecker {
     CallRules calls = new CallRules(timeline, all, findings);
     RejectionRules rejections = new RejectionRules(timeline, findings);
     AvailabilityRules availability = new AvailabilityRules(timeline, all, findings);
+    DegradationRules degradations = new DegradationRules(timeline, findings);
     new LockRules(timeline, findings).check();
     new WitnessRules(timeline, findings).check(all);
     for (Exchange call : timeline.table.calls()) {
@@ -40,6 +41,7 @@ public final class ContractChecker {
       restores.check(call);
       rejections.check(call);
       availability.check(call);
+      degradations.check(call);
       if (call.result().isOk()) {
         findings.count(Report.SUCCEEDED);
       }

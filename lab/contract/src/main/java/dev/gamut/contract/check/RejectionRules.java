@@ -27,8 +27,11 @@ final class RejectionRules {
           "commands." + Text.label(command.verb()) + "." + Text.label(call.result().status()));
       return;
     }
-    // Guarantee 2 permits the original response or any error for a retry.
-    if (call.table().isEmpty() || timeline.isRetry(call)) {
+    if (call.table().isEmpty()) {
+      return;
+    }
+    if (timeline.isRetry(call)) {
+      checkRetry(call);
       return;
     }
     Result.Item item = call.firstFailure();
@@ -70,6 +73,20 @@ final class RejectionRules {
           key,
           call,
           List.of(call));
+    }
+  }
+
+  /// A retry can receive the original response although its request is no longer valid (2).
+  private void checkRetry(Exchange call) {
+    if (!new Retries(timeline).mayFail(call)) {
+      Result.Item item = call.firstFailure();
+      findings.covered(Situation.RESOLVED_RETRY);
+      findings.require(
+          hasCause(call, item.status()),
+          Guarantee.AVAILABILITY,
+          "a valid retry ended as " + Text.label(item.status()),
+          item.key(),
+          call);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// The settings and commands of one table over time.
 final class Timeline {
@@ -177,17 +178,25 @@ final class Timeline {
 
   /// Returns whether an earlier call had the same operation ID.
   boolean isRetry(Exchange call) {
-    return call.request() instanceof Request.Write write
-        && write.attempt() instanceof Request.Attempt(String ownClient, long ownSequence, _)
-        && table.calls().stream()
-            .anyMatch(
-                other ->
-                    other.start() < call.start()
-                        && other.request() instanceof Request.Write earlier
-                        && earlier.attempt()
-                            instanceof Request.Attempt(String client, long sequence, _)
-                        && sequence == ownSequence
-                        && client.equals(ownClient));
+    return earlierAttempt(call) != null;
+  }
+
+  /// Returns the first of the earlier calls with the same operation ID, or null.
+  @Nullable Exchange earlierAttempt(Exchange call) {
+    if (!(call.request() instanceof Request.Write write
+        && write.attempt() instanceof Request.Attempt(String ownClient, long ownSequence, _))) {
+      return null;
+    }
+    return table.calls().stream()
+        .filter(
+            other ->
+                other.start() < call.start()
+                    && other.request() instanceof Request.Write earlier
+                    && earlier.attempt() instanceof Request.Attempt(String client, long sequence, _)
+                    && sequence == ownSequence
+                    && client.equals(ownClient))
+        .findFirst()
+        .orElse(null);
   }
 
   /// Returns whether the view of an attempt contains an earlier one that was acknowledged.

@@ -252,7 +252,7 @@ final class Caller {
 
   private void read(Slot slot) {
     switchDriver();
-    Path path = draws.chance(0.6) ? Path.GET : draws.pick(PATHS);
+    Path path = variants.path(draws.chance(0.6) ? Path.GET : draws.pick(PATHS));
     if (path == Path.FEED && table.current.options().containsKey("changes")) {
       poll();
     } else if (path == Path.EXPORT || path == Path.SNAPSHOT) {

@@ -3,6 +3,7 @@ package dev.gamut.contract.generator;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Action;
 import dev.gamut.contract.driver.Request.Guard;
+import dev.gamut.contract.history.TableHistory;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,6 +48,13 @@ record Variants(ScratchTable table, Draws draws) {
     return draws.chance(isWithin || table.current.isRangePartitioned() ? 0.5 : 0.05)
         ? from + "-" + key.substring(0, digit) + (char) (key.charAt(digit) + draws.between(1, 3))
         : from;
+  }
+
+  /// Few tables have a global index, so they receive additional queries.
+  Request.Path path(Request.Path usual) {
+    return table.indexes.contains(TableHistory.GLOBAL_INDEX) && chance(0.15)
+        ? Request.Path.QUERY
+        : usual;
   }
 
   String feedStart() {

@@ -94,11 +94,15 @@ public final class ContractRun {
     try {
       SimulatedTarget target = new SimulatedTarget(world, topology, mode, maintenance);
       world.runFor(STARTUP_NANOS);
-      // Scaling can outlast the load, and prevent a migration.
       Plan whole =
-          maintenance == Maintenance.Kind.SCALING
-              ? plan
-              : plan.followedBy(new Epilogue(world, target)::run);
+          plan.followedBy(
+              (history, environment) -> {
+                new MedianLatency(history, environment).check();
+                // Scaling can outlast the load, and prevent a migration.
+                if (maintenance != Maintenance.Kind.SCALING) {
+                  new Epilogue(world, target).run(history, environment);
+                }
+              });
       target.start(() -> target.run(whole), reports::add);
       return world.runUntil(() -> !reports.isEmpty(), LIMIT_NANOS + mode.suspendedNanos())
           ? reports.getFirst()

@@ -2,6 +2,7 @@ package dev.gamut.simulation.contract;
 
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.TestMode;
 import dev.gamut.base.Version;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
@@ -102,7 +103,11 @@ public final class JavaDriver implements Driver {
     }
     SessionMarks marks =
         new SessionMarks(token.isEmpty() ? SessionToken.EMPTY : SessionToken.parse(token));
-    return call.apply(marks).inSession(marks.token().text());
+    Result result = call.apply(marks);
+    if (TestMode.ENABLED) {
+      TokenCheck.run(marks);
+    }
+    return result.inSession(marks.token().text());
   }
 
   private Result write(

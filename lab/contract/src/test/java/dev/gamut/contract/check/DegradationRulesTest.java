@@ -1,0 +1,61 @@
+package dev.gamut.contract.check;
+
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+
+class DegradationRulesTest {
+  @Test
+  void aWeakReceiptNeedsAViewThatExceedsTheWriteQuorum() {
+    Script script = simulated("strategy=leaderless");
+    script.restart();
+    script.version = "1";
+    script.use("n1", "eventual");
+    script.quorum = 1;
+    script.delete();
+    script.quorum = 0;
+    script.assertViolatedBy(Guarantee.HONEST_SUCCESS, script::delete);
+  }
+
+  @Test
+  void aRetryMayFailOnlyIfTheTableCanHaveForgottenIt() {
+    Script script = simulated("strategy=leaderless");
+    putAndFailRetry(script, 1, 60_000);
+    script.assertViolatedBy(Guarantee.AVAILABILITY, () -> putAndFailRetry(script, 2, 1_000));
+  }
+
+  @Test
+  void aCommandReachesAllNodesWithoutAFault() {
+    Script script = simulated();
+    Request grant = new Request.Command("t", Request.Verb.GRANT, Map.of());
+    script.assertViolatedBy(
+        Guarantee.SETTINGS, () -> script.add(grant, Result.confirmed(List.of("n2")), null));
+  }
+
+  @Test
+  void aValidCommandIsNotRejected() {
+    Script script = simulated();
+    script.status = Status.REJECTED;
+    script.assertViolatedBy(
+        Guarantee.AVAILABILITY, () -> script.command(Request.Verb.DROP, Map.of()));
+  }
+
+  private static void putAndFailRetry(Script script, long sequence, long ageMillis) {
+    script.attempt = new Request.Attempt("client", sequence, 0);
+    script.put("v" + sequence);
+    script.time += ageMillis;
+    script.attempt = new Request.Attempt("client", sequence, ageMillis);
+    script.status = Status.UNKNOWN;
+    script.put("v" + sequence);
+  }
+
+  private static Script simulated(String... options) {
+    Script script = new Script(options);
+    script.roundTripNanos = OptionalLong.of(1_000_000);
+    return script;
+  }
+}
