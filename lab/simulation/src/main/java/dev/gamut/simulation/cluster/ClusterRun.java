@@ -323,7 +323,10 @@ public final class ClusterRun implements Simulation {
     }
     String unfinished = apart == null ? settling.transactions() : apart;
     String wrong = unfinished == null ? settling.indexes() : unfinished;
-    return wrong != null ? wrong : judge();
+    String violation = wrong == null ? judge() : wrong;
+    return violation == null && world.hasInternalChecks()
+        ? new CleanupWait(world, cluster).run()
+        : violation;
   }
 
   long collectedBelow() {

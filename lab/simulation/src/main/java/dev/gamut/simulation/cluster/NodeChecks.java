@@ -2,11 +2,16 @@ package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.simulation.invariant.ResponseCheck;
+import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.world.Connection;
 import dev.gamut.world.Loop;
+import java.util.EnumSet;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Checks the responses and the log of a node, in any run that has internal checks.
 final class NodeChecks {
@@ -16,7 +21,16 @@ final class NodeChecks {
   private static final Pattern MALFORMED =
       Pattern.compile(
           "((frame|message|clock|suggestion|member-check|journal-position)-dropped"
-              + "|client-refused) ");
+              + "|client-refused|snapshot-refused) ");
+
+  /// The events that report a loss of synced data. Recovery would hide a false report.
+  private static final Pattern DATA_LOSS =
+      Pattern.compile(
+          "(older-copy|cluster-rolled-back|replica-damaged|indexes-lost) "
+              + "|replica-behind .*(damaged records|cannot be read|lost records)");
+
+  private static final Set<DiskFault> CRASH_EFFECTS =
+      EnumSet.of(DiskFault.SECTOR_LOST, DiskFault.WRITE_TORN, DiskFault.NAME_CHANGE_LOST);
 
   private NodeChecks() {}
 
@@ -49,5 +63,19 @@ final class NodeChecks {
         !world.hasInternalChecks() || !MALFORMED.matcher(line).lookingAt(),
         "encoding: a node received a malformed message: %s",
         line);
+    Invariant.check(
+        !world.hasInternalChecks()
+            || !DATA_LOSS.matcher(line).lookingAt()
+            || !world.machines().stream().allMatch(NodeChecks::hasIntactDisk),
+        "recovery: a node reports data loss, but no disk has failed: %s",
+        line);
+  }
+
+  /// Returns whether a machine has its original disk, and only crashes have affected it.
+  static boolean hasIntactDisk(SimulatedMachine machine) {
+    return machine.diskReplacements() == 0
+        && Stream.of(DiskFault.values())
+            .allMatch(
+                fault -> CRASH_EFFECTS.contains(fault) || machine.hardware().count(fault) == 0);
   }
 }

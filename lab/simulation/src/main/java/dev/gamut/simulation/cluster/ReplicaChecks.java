@@ -4,30 +4,29 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.node.Node;
-import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.simulation.invariant.AppliedStates;
 import dev.gamut.simulation.invariant.Convergence;
 import dev.gamut.simulation.invariant.FeedEquality;
 import dev.gamut.simulation.invariant.IndexEquality;
+import dev.gamut.simulation.invariant.OrphanedRecords;
 import dev.gamut.simulation.invariant.Preconditions;
 import dev.gamut.simulation.invariant.RaftInvariants;
 import dev.gamut.simulation.invariant.ReplicaEquality;
 import dev.gamut.simulation.invariant.StoredReplicas;
+import dev.gamut.simulation.invariant.TransientState;
 import dev.gamut.simulation.invariant.UniqueDots;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
-import dev.gamut.storage.MemoryStore;
-import dev.gamut.storage.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +38,7 @@ public final class ReplicaChecks {
   private final StoredReplicas replicas;
   private final Preconditions preconditions;
   private final RaftInvariants invariants;
+  private final TransientState memory = new TransientState();
   private Map<PartitionId, Long> lastPositions = Map.of();
 
   ReplicaChecks(
@@ -76,6 +76,8 @@ public final class ReplicaChecks {
     return preconditions.catalog().userTables().stream()
         .flatMap(this::unfinished)
         .findFirst()
+        .or(() -> Optional.ofNullable(leftover()))
+        .or(() -> Optional.ofNullable(memory.poll(preconditions.catalog(), nodes::get)))
         .orElse(null);
   }
 
@@ -121,26 +123,8 @@ public final class ReplicaChecks {
         : "quiescence: logs grow without load, from " + before + " to " + lastPositions;
   }
 
-  /// Returns which node stores records of a table that no longer exists, or null.
+  /// Returns which node stores records of a replica that it no longer has, or null.
   public @Nullable String leftover() {
-    Catalog catalog = preconditions.catalog();
-    for (int id = TableId.CATALOG.value() + 1; id < catalog.counters().table(); id++) {
-      TableId table = new TableId(id);
-      Store.Range records =
-          new Store.Range(
-              StoreKeys.item(table, Bytes.EMPTY),
-              StoreKeys.item(new TableId(id + 1), Bytes.EMPTY),
-              1,
-              Integer.MAX_VALUE);
-      for (Member member : catalog.members()) {
-        MemoryStore store = replicas.running(member.id(), PartitionId.CATALOG);
-        if (catalog.table(table) == null
-            && store != null
-            && !store.look(records).entries().isEmpty()) {
-          return "quiescence: " + member.id() + " retains records of the dropped table " + table;
-        }
-      }
-    }
-    return null;
+    return new OrphanedRecords(replicas).find(preconditions.catalog(), _ -> true);
   }
 }

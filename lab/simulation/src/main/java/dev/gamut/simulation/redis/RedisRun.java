@@ -26,6 +26,7 @@ import dev.gamut.simulation.cluster.ServerCluster;
 import dev.gamut.simulation.cluster.Simulation;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.invariant.TransientState;
 import dev.gamut.simulation.nemesis.Nemesis;
 import dev.gamut.simulation.redis.Progress.Phase;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -212,6 +213,16 @@ public final class RedisRun implements Simulation, ServerCluster.Setup {
     Invariant.check(await(30, load::isIdle), "every command gets a reply");
     check(admin);
     load.connect().forEach(scripts::check);
+    load.connect().forEach(this::awaitCleanup);
+  }
+
+  private void awaitCleanup(RedisCaller node) {
+    TransientState memory = new TransientState();
+    String retained;
+    for (int i = 0; (retained = memory.poll(node.host.self(), node.service)) != null; i++) {
+      Invariant.check(i < 200, "%s", retained);
+      world.runFor(730_000_000);
+    }
   }
 
   private static void create(ProgramClient admin, TableSpec spec) {

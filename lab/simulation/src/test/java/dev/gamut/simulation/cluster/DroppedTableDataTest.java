@@ -98,6 +98,7 @@ final class DroppedTableDataTest {
       world.runFor(5 * SECOND);
     }
 
+    assertNull(requireNonNull(cluster.checks()).leftover());
     assertInstanceOf(Reply.Changed.class, client.await(new Call.DropTable("moved", 10 * SECOND)));
     world.runFor(10 * SECOND);
     assertNull(requireNonNull(cluster.checks()).leftover());
