@@ -7,6 +7,7 @@ import dev.gamut.simulation.invariant.CatalogRules;
 import dev.gamut.simulation.invariant.FeedEquality;
 import dev.gamut.simulation.invariant.FrontierGrowth;
 import dev.gamut.simulation.invariant.IndexEquality;
+import dev.gamut.simulation.invariant.LeaderlessQuiescence;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.function.Function;
@@ -19,6 +20,7 @@ final class ConvergenceWait {
   private static final long SECOND = 1_000_000_000L;
   private static final long CONVERGED_WITHIN_NANOS = 30 * SECOND;
   private static final long MOVED_WITHIN_NANOS = 60 * SECOND;
+  private static final long QUIESCENT_WITHIN_NANOS = 120 * SECOND;
   private static final long COLLECTED_WITHIN_NANOS = 60 * SECOND;
 
   private final SimulatedWorld world;
@@ -120,7 +122,13 @@ final class ConvergenceWait {
   /// What is wrong with replicas that have converged; null for nothing.
   @Nullable String leaderless() {
     String uncompared = compared();
-    return uncompared == null ? collected() : uncompared;
+    String uncollected = uncompared == null ? collected() : uncompared;
+    return uncollected == null ? quiescent() : uncollected;
+  }
+
+  private @Nullable String quiescent() {
+    LeaderlessQuiescence memory = new LeaderlessQuiescence(cluster.replicas, cluster::node);
+    return waitFor(memory::poll, QUIESCENT_WITHIN_NANOS);
   }
 
   /// Waits until all replicas have compared with each other what they hold since they converged.

@@ -68,8 +68,8 @@ final class Epilogue {
     if (random.chance(0.3)) {
       new ClosingClient(this, connect(nodes), gamut).run();
     }
-    if (random.chance(0.25)) {
-      new CausalTransactions(this, commands).run();
+    if (random.chance(0.4)) {
+      new CausalChain(this, commands).run();
     }
   }
 

@@ -1,28 +1,38 @@
 package dev.gamut.simulation.contract;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.WriteResult;
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
+import dev.gamut.contract.driver.Status;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.LossReports;
 import dev.gamut.model.PartitionBy;
+import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.wire.CatalogChange;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// Migrates the table of a run after its final reads, while reads are paused. During the load, a
-/// cutover seldom falls between two pages. Without faults and writers, each result is known.
+/// cutover seldom falls between two pages. Without faults and writers, each result is known. Some
+/// runs first rebuild replicas, which must preserve the conflict log.
 ///
 /// @param isSettled whether a key has converged, and is not written any more
 record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<String> isSettled) {
   private static final double SHARE = 0.5;
+  private static final int REBUILD_SECONDS_MAX = 300;
 
   void run(String name) {
     RandomSource random = epilogue.random;
@@ -37,6 +47,9 @@ record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<Strin
       MigratedLosses.addConflicts(epilogue, table);
     }
     MigratedLosses losses = new MigratedLosses(gamut, table, isSettled);
+    if (table.spec().strategy().hasQuorums() && random.chance(SHARE)) {
+      rebuildTwoReplicas(table);
+    }
     boolean hasGlobalIndex = !catalog.indexTables(table).isEmpty();
     if (!isDrawn
         && !hasGlobalIndex
@@ -59,6 +72,38 @@ record FinalMigrations(Epilogue epilogue, JavaCommands commands, Predicate<Strin
       reads.check();
       losses.check();
     }
+  }
+
+  /// Requests the second rebuild during the first, which the catalog must reject if it is unsafe.
+  private void rebuildTwoReplicas(Table table) {
+    PartitionDescriptor partition =
+        table.partitions().get(epilogue.random.below(table.partitions().size()));
+    List<NodeId> nodes = partition.participants();
+    List<NodeId> rebuilt = new ArrayList<>();
+    int first = epilogue.random.below(nodes.size());
+    for (NodeId node : List.of(nodes.get(first), nodes.get((first + 1) % nodes.size()))) {
+      Result result =
+          commands.change(
+              new CatalogChange.RebuildReplica(
+                  partition.id(), node, partition.originOf(node), false));
+      Invariant.check(
+          result.status() != Status.UNKNOWN, "a rebuild starts or is rejected: %s", result);
+      if (result.isOk()) {
+        rebuilt.add(node);
+      }
+    }
+    for (int seconds = 0; isRebuilding(partition, rebuilt); seconds++) {
+      Invariant.check(seconds < REBUILD_SECONDS_MAX, "a rebuild of %s completes", partition);
+      SimulatedTarget.sleep(epilogue.process, Duration.ofSeconds(1).toNanos());
+    }
+  }
+
+  /// Also returns true if the responding node has yet to learn of a rebuild.
+  private boolean isRebuilding(PartitionDescriptor before, List<NodeId> nodes) {
+    PartitionDescriptor now =
+        Objects.requireNonNull(commands.gamut().catalog().partitions().get(before.id()));
+    return TableCopy.isChangingReplicas(now)
+        || nodes.stream().anyMatch(node -> now.originOf(node) == before.originOf(node));
   }
 
   /// Checks that the feed after a snapshot has exactly the later puts (guarantee 21).

@@ -4,6 +4,8 @@ import dev.gamut.base.Invariant;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.simulation.cluster.ReplicaChecks;
 import dev.gamut.simulation.cluster.ServerCluster;
+import dev.gamut.simulation.invariant.LeaderlessQuiescence;
+import dev.gamut.simulation.invariant.StoredReplicas;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,8 @@ record QuiescenceWait(Target target, ServerCluster cluster) {
   void beforeDrop() {
     await(ReplicaChecks::unfinished);
     await(ReplicaChecks::growingLogs);
+    var memory = new LeaderlessQuiescence(new StoredReplicas(cluster.machines()), cluster::node);
+    await(_ -> memory.poll());
   }
 
   void afterDrop() {

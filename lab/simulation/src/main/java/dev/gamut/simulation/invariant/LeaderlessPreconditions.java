@@ -5,18 +5,24 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// Checks the steps after which a leaderless partition relies on other copies of a write:
 ///
 /// - a tombstone or a hint is discarded only when every replica has seen the write;
 /// - an atomic read returns a write only when enough replicas have seen it;
+/// - a partition is synchronized only when every replica has the writes from before a change of W;
+/// - a replica is rebuilt without force only if that leaves a member of every write quorum intact;
 /// - a replica leaves only when the remaining replicas of its site have seen all of its writes;
 /// - a replica joins only when it has seen what the replicas of its site had when the move began.
 ///
@@ -34,6 +40,11 @@ final class LeaderlessPreconditions {
 
   /// The same when the catalog started an epoch.
   private final Map<ReplicaInEpoch, Frontier> atEpochStart = new HashMap<>();
+
+  private final Map<PartitionId, Synchronization> synchronizations = new HashMap<>();
+
+  /// @param writes what each replica had at the start, by its origin
+  private record Synchronization(long since, Map<Long, Frontier> writes) {}
 
   private record Replica(PartitionId partition, NodeId node) {}
 
@@ -76,6 +87,59 @@ final class LeaderlessPreconditions {
         atEpochStart.put(new ReplicaInEpoch(after.id(), node, after.epoch()), seen);
       }
     }
+  }
+
+  /// Follows a table into the next version of the catalog.
+  void configured(Table table) {
+    TableSpec spec = table.spec();
+    if (!spec.strategy().hasQuorums() || TableCopy.isReplaced(spec)) {
+      return;
+    }
+    GuaranteedCopies copies = GuaranteedCopies.of(spec);
+    for (PartitionDescriptor partition : table.partitions()) {
+      Synchronization running = synchronizations.get(partition.id());
+      if (copies.isSynchronized(partition.id())) {
+        if (running != null) {
+          checkSynchronized(partition, running);
+          synchronizations.remove(partition.id());
+        }
+      } else if (running == null || running.since() != copies.since()) {
+        Map<Long, Frontier> writes = new HashMap<>();
+        complete(partition, partition.replicas())
+            .forEach(node -> writes.put(partition.originOf(node), retained(partition, node)));
+        synchronizations.put(partition.id(), new Synchronization(copies.since(), writes));
+      }
+    }
+  }
+
+  private void checkSynchronized(PartitionDescriptor partition, Synchronization completed) {
+    for (NodeId source : partition.replicas()) {
+      Frontier writes = completed.writes().getOrDefault(partition.originOf(source), Frontier.EMPTY);
+      for (NodeId replica : complete(partition, partition.replicas())) {
+        checkSeen(replica, partition, writes, "quorum", source);
+      }
+    }
+  }
+
+  private Frontier retained(PartitionDescriptor partition, NodeId node) {
+    return retained.getOrDefault(new Replica(partition.id(), node), Frontier.EMPTY);
+  }
+
+  /// The catalog has just accepted a rebuild without force.
+  void rebuilding(PartitionId id, NodeId node) {
+    PartitionDescriptor partition = catalog.partition(id);
+    if (partition == null || !partition.isRebuilding(node)) {
+      return;
+    }
+    TableSpec spec = Objects.requireNonNull(catalog.get().table(partition.table())).spec();
+    List<NodeId> site = partition.siteOf(node, spec);
+    int discarded = site.size() - complete(partition, site).size();
+    Invariant.check(
+        (spec.quorums().conditionalOnly() || discarded < spec.quorums().write())
+            && (spec.strategy().isOfSites() || 2 * discarded <= site.size()),
+        "rebuild precondition: with %s, a write quorum of %s is discarded",
+        node,
+        partition);
   }
 
   void discarding(NodeId node, PartitionDescriptor partition, Frontier writes) {

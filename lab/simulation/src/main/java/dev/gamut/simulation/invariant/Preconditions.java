@@ -17,7 +17,11 @@ import dev.gamut.model.lock.LockRequest;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.replica.StepObserver;
+import dev.gamut.node.strategy.replica.StepObserver.AcceptorKey;
+import dev.gamut.node.strategy.replica.StepObserver.BallotNumber;
+import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
 import dev.gamut.simulation.world.SimulatedWorld;
+import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -97,6 +101,12 @@ public final class Preconditions {
       Catalog next = nodeCatalogs.apply(node);
       if (next != null && next.version() > catalog.get().version()) {
         advance(next);
+        if (result.equals(new Result.Changed(next.version()))
+            && entry.isCommand()
+            && Command.of(entry).operation() instanceof CatalogChange.RebuildReplica rebuild
+            && !rebuild.forced()) {
+          leaderless.rebuilding(rebuild.partition(), rebuild.node());
+        }
       }
     } else if (entry.isCommand()) {
       committed(new CommittedCommand(partition, entry, Command.of(entry), result));
@@ -148,6 +158,7 @@ public final class Preconditions {
         cutovers.replaced(table, target);
       }
     }
+    next.tables().values().forEach(leaderless::configured);
     for (Table table : previous.dropped()) {
       if (next.dropped().stream().noneMatch(each -> each.id().equals(table.id()))) {
         transactions.forgotten(table);

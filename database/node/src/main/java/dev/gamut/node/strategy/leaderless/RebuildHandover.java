@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless;
 
+import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// therefore resumes only those writes that also reach another node.
 final class RebuildHandover {
   private static final long PAUSE_NANOS = 2_000_000_000L;
+  private static final RarePath WRITE_AHEAD = new RarePath("leaderless.conflict-write-ahead");
 
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
@@ -37,6 +39,7 @@ final class RebuildHandover {
 
   private boolean isFlushRequested;
   private boolean isFlushed;
+  private boolean alwaysWritesAhead;
 
   RebuildHandover(ReplicaHost host, ReplicaMoveTask.Shared replica, Incarnation incarnation) {
     this.host = host;
@@ -46,15 +49,16 @@ final class RebuildHandover {
         .machine()
         .ledger()
         .writeAhead()
-        .enable(this::isDiscarding, replica.log().applier()::isClosed);
+        .enable(this::writesAhead, replica.log().applier()::isClosed);
   }
 
   boolean isPaused() {
     return pausedUntilNanos != Long.MIN_VALUE && host.monotonicNanos() < pausedUntilNanos;
   }
 
-  private boolean isDiscarding() {
-    return isPaused() || incarnation.isReleased();
+  private boolean writesAhead() {
+    alwaysWritesAhead = alwaysWritesAhead || WRITE_AHEAD.isTaken();
+    return alwaysWritesAhead || isPaused() || incarnation.isReleased();
   }
 
   /// Handles a request of the catalog leader.
