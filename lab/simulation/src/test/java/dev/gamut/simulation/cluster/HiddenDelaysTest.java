@@ -153,6 +153,47 @@ final class HiddenDelaysTest {
     run.assertLaterWriteRemains();
   }
 
+  @ParameterizedTest
+  @CsvSource({"siblings", "last-writer-wins"})
+  void aRetryOnASloppyTableSucceedsWhileADiskHangs(String policy) {
+    Run run = new Run(policy, Map.of("sloppy", "true", "writeQuorum", "1", "readQuorum", "1"));
+    var machine = sites.machine(run.node);
+    machine.disk().stall(sites.world.fault(FaultKind.DISK_STALLED));
+    write(run.other, numbered(DELETE, RETRY));
+    write(run.other, run.put(KEY, 4));
+    run.gateway.submit(numbered(DELETE, FIRST), _ -> {});
+    sites.world.runFor(SECOND / 10);
+    machine.releaseDisk();
+    run.assertLaterWriteRemains();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0", "20", "60", "120", "200"})
+  void aDeleteJustAfterAPartitionKeepsALaterWrite(long millis) {
+    Run run = new Run("last-writer-wins", Map.of());
+    Runnable end = run.start("partition");
+    write(run.other, numbered(DELETE, RETRY));
+    write(run.other, run.put(KEY, 4));
+    sites.world.runFor(20 * SECOND + millis * 7_000_000);
+    end.run();
+    sites.world.runFor(millis * 1_000_000);
+    Reply _ = run.gateway.await(numbered(DELETE, FIRST));
+    run.assertLaterWriteRemains();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "200, false", "200, true", "800, false", "800, true"})
+  void aNewDeleteNeedsOnlyAQuorum(long roundTripMillis, boolean stopsPeer) {
+    Run run = new Run("last-writer-wins", Map.of());
+    sites.setRoundTrip(roundTripMillis * 1_000_000);
+    if (stopsPeer) {
+      sites.stop(run.peers.getLast());
+    }
+    sites.world.runFor(11 * SECOND);
+    reconnect(run.gateway);
+    write(run.gateway, numbered(DELETE, FIRST));
+  }
+
   private static void write(ProgramClient client, Call call) {
     Reply.Written reply = expect(Reply.Written.class, client, call);
     assertNotNull(reply.outcome().written(), reply::toString);

@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.WriteName;
@@ -17,7 +18,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Checks a first or confined attempt of an application's write that other nodes have looked up.
+/// Checks a first or confined attempt of an application's write that other nodes may have looked
+/// up.
 ///
 /// A delay before the gateway is invisible, so those nodes may have executed a later attempt. They
 /// may also have rejected an earlier one, so the write proceeds if all of them rule it out.
@@ -34,13 +36,32 @@ record OvertakenAttempts(
       return false;
     }
     List<NodeId> nodes = lookups.requesters(name);
-    return !nodes.isEmpty()
+    boolean needsQuorum = needsQuorum(call);
+    return (!nodes.isEmpty() || needsQuorum)
         && replica.core().known(write.encodedKey(), name) == null
         && polls.start(
             call,
             replica.paxos().terms().descriptor(),
             false,
-            new Check(call, write.encodedKey(), nodes, proceed));
+            new Check(call, write.encodedKey(), nodes, needsQuorum, proceed));
+  }
+
+  /// A last-writer-wins delete also replaces writes of which this replica has heard nothing, so a
+  /// majority must rule it out. Without a write quorum, the delete is rejected anyway.
+  private boolean needsQuorum(NodeCall call) {
+    int quorum = replica.paxos().terms().writeQuorum(call);
+    return call.request().operation() instanceof Operation.Delete
+        && !replica.machine().rules().keepsSiblings()
+        && replica.core().quorumsOverlap(quorum)
+        && replica.paxos().rounds().canWrite(quorum)
+        && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  private boolean hasMajorityWithout(List<NodeId> missing) {
+    LeaderlessCapabilities terms = replica.paxos().terms();
+    List<NodeId> responded =
+        terms.descriptor().participants().stream().filter(it -> !missing.contains(it)).toList();
+    return replica.paxos().rounds().isWriteQuorum(responded, terms.majority());
   }
 
   private boolean replacesLaterWrites(NodeCall call) {
@@ -61,13 +82,20 @@ record OvertakenAttempts(
     private final NodeCall call;
     private final Bytes key;
     private final List<NodeId> nodes;
+    private final boolean needsQuorum;
     private final Consumer<NodeCall> proceed;
     private boolean mayBeApplied;
 
-    Check(NodeCall call, Bytes key, List<NodeId> nodes, Consumer<NodeCall> proceed) {
+    Check(
+        NodeCall call,
+        Bytes key,
+        List<NodeId> nodes,
+        boolean needsQuorum,
+        Consumer<NodeCall> proceed) {
       this.call = call;
       this.key = key;
       this.nodes = nodes;
+      this.needsQuorum = needsQuorum;
       this.proceed = proceed;
     }
 
@@ -86,7 +114,9 @@ record OvertakenAttempts(
 
     @Override
     public boolean isCompleteWithout(List<NodeId> missing) {
-      return mayBeApplied || Collections.disjoint(nodes, missing);
+      return mayBeApplied
+          || (Collections.disjoint(nodes, missing)
+              && (!needsQuorum || hasMajorityWithout(missing)));
     }
 
     /// A rejection leaves the outcome to the gateway's other attempts, which may still be running.

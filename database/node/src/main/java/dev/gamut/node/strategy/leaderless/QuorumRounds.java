@@ -100,7 +100,7 @@ final class QuorumRounds {
   }
 
   /// Returns whether some nodes form a quorum together with the reachable handoff nodes.
-  private boolean isWriteQuorum(List<NodeId> nodes, int quorum) {
+  boolean isWriteQuorum(List<NodeId> nodes, int quorum) {
     if (isQuorum(nodes, quorum)) {
       return true;
     }

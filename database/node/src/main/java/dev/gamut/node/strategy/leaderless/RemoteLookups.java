@@ -12,14 +12,18 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /// Durably records that another node has looked up an application's write, and may execute it; see
 /// [OvertakenAttempts]. A lookup from another site also ends the write's confinement to this one.
 /// Counters have [CounterPromises] instead.
 record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
-  /// Returns whether a lookup must be logged first, and if so, runs `redeliver` afterwards. Once a
-  /// full disk has exhausted the journal's reserve, a lookup from another site receives no
-  /// response.
+  /// Limits the wait for a hanging disk.
+  private static final long LOG_WAIT_NANOS = 400_000_000;
+
+  /// Returns whether a lookup must be logged first, and if so, runs `redeliver` afterwards. If the
+  /// disk hangs, or is full and the journal's reserve exhausted, only lookups that end no
+  /// confinement receive a response.
   boolean defers(NodeId from, RetryLookupRequest request, Runnable redeliver) {
     WriteName name = request.name();
     recordRetry(name);
@@ -28,11 +32,14 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     }
     ClientSequences sequences = replica.machine().sequences();
     boolean isOfOtherSite = endsConfinement(from);
-    Bytes record =
-        sequences.recordOf(
-            ClientSequences.lookup(name, List.of(from), isOfOtherSite, host.wallMillis()));
+    var page = ClientSequences.lookup(name, List.of(from), isOfOtherSite, host.wallMillis());
+    Bytes record = sequences.recordOf(page);
     if (record != null && host.mayAppend(record.length()) && !host.backpressure().isBacklogFull()) {
       replica.log().append(record, HybridTime.ZERO, _ -> redeliver.run());
+      if (!isOfOtherSite) {
+        long dueNanos = host.monotonicNanos() + LOG_WAIT_NANOS;
+        var _ = host.loop().schedule(dueNanos, () -> stopWaiting(page, redeliver));
+      }
       return true;
     }
     if (record != null && isOfOtherSite) {
@@ -42,6 +49,15 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
       share(name, isOfOtherSite ? site() : List.of(from));
     }
     return false;
+  }
+
+  /// Records a lookup in memory if its log record is still pending.
+  private void stopWaiting(Map<Long, UsedNumbers> page, Runnable redeliver) {
+    ClientSequences sequences = replica.machine().sequences();
+    if (sequences.recordOf(page) != null) {
+      page.forEach(sequences::addRemote);
+      redeliver.run();
+    }
   }
 
   /// Makes a write's number precede later messages; see [SequenceExchange#sendRetriesBefore].
