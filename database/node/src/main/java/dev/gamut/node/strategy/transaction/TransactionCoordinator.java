@@ -457,6 +457,9 @@ public final class TransactionCoordinator {
   /// Called now and then.
   public void runMaintenance() {
     followLeadership();
+    // A retried commit can add an entry just before its commit record is deleted.
+    finishing.keySet().removeIf(id -> !state.mayAwaitCommit(id));
+    finished.removeIf(id -> !state.mayAwaitCommit(id));
     queue.extendTurns(host.withRoundTrips(0, 4));
     applied();
   }

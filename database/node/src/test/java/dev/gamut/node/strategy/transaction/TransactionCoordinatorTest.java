@@ -69,6 +69,7 @@ final class TransactionCoordinatorTest {
   private final LoneReplicaHost host = new LoneReplicaHost(new NodeId(1), loop, store);
   private final List<NodeCall> log = new ArrayList<>();
   private final List<TransactionRequest> asked = new ArrayList<>();
+  private Consumer<Result> respond = _ -> {};
   private @Nullable Result whenPrepared;
   private List<Integer> fingerprints = List.of();
   private final TableStateMachine machine =
@@ -98,6 +99,7 @@ final class TransactionCoordinatorTest {
         long timeoutNanos,
         Consumer<Result> done) {
       asked.add(request);
+      respond = done;
       if (whenPrepared != null) {
         done.accept(whenPrepared);
       }
@@ -123,11 +125,7 @@ final class TransactionCoordinatorTest {
   }
 
   private Caller commit() {
-    return commit(Long.MAX_VALUE);
-  }
-
-  private Caller commit(long deadlineNanos) {
-    return commit(deadlineNanos, step(1, new TableId(4)));
+    return commit(Long.MAX_VALUE, step(1, new TableId(4)));
   }
 
   private Caller commit(long deadlineNanos, Step remote) {
@@ -202,6 +200,23 @@ final class TransactionCoordinatorTest {
   }
 
   @Test
+  void aRetryIsNotTrackedAfterItsCommitRecordIsDeleted() {
+    whenPrepared = APPLIED;
+    commit();
+    apply(1, false);
+    respond.accept(new Result.Missing());
+    commit();
+    loop.pass(101_000_000);
+    assertInstanceOf(TransactionRequest.Forget.class, requestOf(log.get(2)));
+    apply(2, false);
+    apply(3, false);
+    coordinator.runMaintenance();
+    respond.accept(new Result.Missing());
+    loop.pass(101_000_000);
+    assertEquals(3, log.size());
+  }
+
+  @Test
   void aParticipantThatNeverAnswersIsNotWaitedFor() {
     Caller caller = commit();
     loop.pass(2_999_000_000L);
@@ -227,7 +242,7 @@ final class TransactionCoordinatorTest {
 
   @Test
   void aCallerWithLittleTimeHearsWithinItThatNothingCameOfIt() {
-    commit(loop.monotonicNanos() + 200_000_000);
+    commit(loop.monotonicNanos() + 200_000_000, step(1, new TableId(4)));
     loop.pass(101_000_000);
     assertEquals(SILENT, aborted());
   }
