@@ -61,6 +61,8 @@ public final class TransientState {
           "node.strategy.transaction.LockQueue.turns",
           "node.strategy.transaction.LockQueue.writes",
           "node.strategy.transaction.TransactionCoordinator.deciding",
+          "node.strategy.transaction.TransactionCoordinator.finished",
+          "node.strategy.transaction.TransactionCoordinator.finishing",
           "node.strategy.transaction.TransactionCoordinator.isForgetting",
           "node.strategy.transaction.WritePause.pauses",
           "node.strategy.transaction.WritePause.waiting",
