@@ -192,7 +192,8 @@ final class LeaderlessCalls {
     int copies = sync.earlierQuorum(call, quorum);
     boolean isBlocked = !isKnown && !isLate && quorums.isBlocked(envelope, copies);
     var rejection = isKnown || isLate ? LookupLimit.Rejection.NEVER : quorums.rejection(call);
-    LookupLimit limit = LookupLimit.of(attempt, isBlocked, rejection, host);
+    boolean isApplied = !machine.rules().counts() && machine.sequences().isUsed(name);
+    LookupLimit limit = LookupLimit.of(attempt, isBlocked, isApplied, rejection, host);
     long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
         note(new Asked(call, terms.writeLevel(call), null, 0, limit)),

@@ -29,8 +29,11 @@ record LookupLimit(long untilNanos, Rejection rejection) {
   }
 
   /// @param isBlocked whether the lookup needs an unreachable node unless it finds the write
+  /// @param isApplied whether its number shows that the write was applied. If all nodes have
+  ///   forgotten its outcome, sending it again cannot help
   /// @param usual applies to a lookup that is neither blocked nor delayed
-  static LookupLimit of(NodeCall call, boolean isBlocked, Rejection usual, ReplicaHost host) {
+  static LookupLimit of(
+      NodeCall call, boolean isBlocked, boolean isApplied, Rejection usual, ReplicaHost host) {
     Envelope envelope = call.request().envelope();
     boolean isDelayed = envelope.attempts().isDelayed();
     if (!isBlocked && !isDelayed) {
@@ -47,7 +50,9 @@ record LookupLimit(long untilNanos, Rejection rejection) {
     // Only the gateway can resend an application's write as a first attempt, so it needs time.
     boolean isResent = isBlocked && isDelayed && WriteName.of(envelope.operation()).isOfCaller();
     long nanosMax = isResent ? remainingNanos / 3 : remainingNanos;
-    return new LookupLimit(now + Math.min(nanosMax, nanos), Rejection.ALWAYS);
+    boolean isFinal = isApplied && !isBlocked && usual != Rejection.ALWAYS;
+    return new LookupLimit(
+        now + Math.min(nanosMax, nanos), isFinal ? Rejection.ON_TIMEOUT : Rejection.ALWAYS);
   }
 
   boolean rejects(boolean hasTimedOut) {
