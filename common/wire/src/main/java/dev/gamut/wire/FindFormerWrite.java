@@ -11,7 +11,9 @@ import dev.gamut.model.TableId;
 ///
 /// @param current the table that has the name now
 /// @param catalogVersion the version that the node must have applied
-public record FindFormerWrite(String name, TableId current, OperationId id, long catalogVersion)
+/// @param isFirst whether the attempt has age 0. It may follow rejected ones, which do not count
+public record FindFormerWrite(
+    String name, TableId current, OperationId id, long catalogVersion, boolean isFirst)
     implements Operation.NodeRead {
   static final int NUMBER = 69;
 
@@ -27,11 +29,11 @@ public record FindFormerWrite(String name, TableId current, OperationId id, long
 
   void writeTo(ByteWriter out) {
     id.write(out.u8(NUMBER).text(name).varint(current.value()));
-    out.varint(catalogVersion);
+    out.varint(catalogVersion).bool(isFirst);
   }
 
   static FindFormerWrite readFields(ByteReader in) throws MalformedException {
     return new FindFormerWrite(
-        in.text(), new TableId(in.natural()), OperationId.read(in), in.varint());
+        in.text(), new TableId(in.natural()), OperationId.read(in), in.varint(), in.bool());
   }
 }

@@ -38,8 +38,9 @@ final class CatalogOperationsTest {
     assertEncoding(
         "4305060174", new CatalogChange.PrepareNameChange(new CatalogChange.DropTable("t"), 5));
     assertEncoding(
-        "45017402050908070000000000000004",
-        new FindFormerWrite("t", new TableId(2), new OperationId(5, 9, 1, new HybridTime(7)), 4));
+        "4501740205090807000000000000000401",
+        new FindFormerWrite(
+            "t", new TableId(2), new OperationId(5, 9, 1, new HybridTime(7)), 4, true));
     SequenceWindow used = SequenceWindow.of(7).union(SequenceWindow.of(9));
     assertEncoding(
         "460302010105090105",

@@ -257,7 +257,8 @@ final class WireSamples {
   private static Operation ofItems(RandomSource entropy, Bytes encodedKey) {
     return switch (entropy.below(18)) {
       case 17 -> new FindLatestWrite(new PartitionId(1), encodedKey);
-      case 16 -> new FindFormerWrite("t", new TableId(1), OperationId.NONE, positive(entropy));
+      case 16 ->
+          new FindFormerWrite("t", new TableId(1), OperationId.NONE, positive(entropy), true);
       case 15 ->
           new ReadChangedKeys(
               bytes(entropy, 9), positive(entropy), positive(entropy), entropy.chance(0.5));

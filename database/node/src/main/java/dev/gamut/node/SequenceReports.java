@@ -13,6 +13,7 @@ import dev.gamut.node.catalog.FormerWrites;
 import dev.gamut.node.catalog.NameDeparture;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
+import dev.gamut.node.statemachine.EarlierWrites;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.CatalogChange.ReportSequences;
@@ -185,7 +186,9 @@ final class SequenceReports {
     part.isComplete = true;
     BiConsumer<Long, SequenceWindow> add =
         (client, used) -> part.clients.merge(client, used, SequenceWindow::union);
-    received.get(shard.index()).list(table, add);
+    received
+        .get(shard.index())
+        .list(table, (client, used) -> add.accept(EarlierWrites.ATTEMPTED + client, used));
     ofLoop.forEach(
         (partition, registered) -> {
           registered.machine.listSequences(add);
@@ -209,11 +212,7 @@ final class SequenceReports {
   }
 
   private void send(NameDeparture departure, Report report) {
-    report.clients.headMap(departure.firstClient(node.catalog().get().instance())).clear();
-    report
-        .clients
-        .entrySet()
-        .removeIf(each -> departure.usedBy(each.getKey()).containsAll(each.getValue()));
+    departure.retainNew(report.clients, node.catalog().get().instance());
     SortedMap<Long, SequenceWindow> page = new TreeMap<>();
     int size = 0;
     for (Map.Entry<Long, SequenceWindow> each : report.clients.entrySet()) {

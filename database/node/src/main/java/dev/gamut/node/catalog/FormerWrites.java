@@ -94,7 +94,11 @@ public final class FormerWrites {
             .filter(
                 each -> each.name().equals(write.name()) && !each.table().equals(write.current()))
             .toList();
-    if (former.stream().anyMatch(each -> each.usedBy(id.client()).contains(id.sequence()))) {
+    Predicate<NameDeparture> isUsed =
+        write.isFirst()
+            ? each -> each.hasApplied(id)
+            : each -> each.usedBy(id.client()).contains(id.sequence());
+    if (former.stream().anyMatch(isUsed)) {
       return Verdict.USED;
     }
     boolean isPending = false;

@@ -11,6 +11,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.EarlierWrites;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -31,9 +32,24 @@ public record NameDeparture(
     SortedMap<Long, SequenceWindow> clients) {
   private static final int FORMAT = 1;
 
-  /// Returns the numbers that have been reported for a client.
-  public SequenceWindow usedBy(long client) {
-    return clients.getOrDefault(client, SequenceWindow.EMPTY);
+  /// Returns the numbers that have been reported for a client, including rejected writes.
+  SequenceWindow usedBy(long client) {
+    return window(clients, client).union(window(clients, EarlierWrites.ATTEMPTED + client));
+  }
+
+  /// Returns whether a replica has reported a write as applied, among its exactly tracked numbers.
+  boolean hasApplied(OperationId id) {
+    SequenceWindow applied = window(clients, id.client());
+    return applied.highest() - id.sequence() < SequenceWindow.SIZE
+        && applied.contains(id.sequence());
+  }
+
+  private static SequenceWindow window(Map<Long, SequenceWindow> windows, long key) {
+    return windows.getOrDefault(key, SequenceWindow.EMPTY);
+  }
+
+  private static long clientOf(long key) {
+    return key % EarlierWrites.ATTEMPTED;
   }
 
   /// Returns whether the numbers of a client ID may be incomplete.
@@ -46,18 +62,25 @@ public record NameDeparture(
     return clients.values().stream().mapToInt(SequenceWindow::sizeBytes).sum();
   }
 
-  /// Returns the lowest client ID whose numbers are retained.
-  public long firstClient(long instance) {
-    return isLost ? ClientGrants.clientId(instance, 0, millis) : 0;
+  /// Removes the entries of a report that would add nothing, or would not be retained.
+  public void retainNew(Map<Long, SequenceWindow> report, long instance) {
+    long firstClient = isLost ? ClientGrants.clientId(instance, 0, millis) : 0;
+    report.keySet().removeIf(key -> clientOf(key) < firstClient || isRedundant(report, key));
+  }
+
+  private boolean isRedundant(Map<Long, SequenceWindow> report, long key) {
+    long client = clientOf(key);
+    SequenceWindow reported = window(report, key);
+    return window(clients, key).containsAll(reported)
+        || (key != client && usedBy(client).union(window(report, client)).containsAll(reported));
   }
 
   /// Discards the numbers of the IDs that the catalog granted before the change. Later IDs remain
   /// valid, so their numbers are still needed. The random IDs of nodes sort after them.
   NameDeparture lost(long instance) {
-    SortedMap<Long, SequenceWindow> later =
-        clients.tailMap(ClientGrants.clientId(instance, 0, millis));
-    return new NameDeparture(
-        number, version, millis, name, table, true, pending, new TreeMap<>(later));
+    SortedMap<Long, SequenceWindow> later = new TreeMap<>(clients);
+    later.keySet().removeIf(key -> clientOf(key) < ClientGrants.clientId(instance, 0, millis));
+    return new NameDeparture(number, version, millis, name, table, true, pending, later);
   }
 
   /// Discards all numbers, which expires the IDs that were granted before the given time.

@@ -74,11 +74,26 @@ final class ClientOutcomes {
   }
 
   SequenceWindow window() {
+    return window(_ -> true);
+  }
+
+  private SequenceWindow window(Predicate<Outcome> wanted) {
     SequenceWindow window = SequenceWindow.below(lowestUnfinished);
     for (int i = from; i < to; i++) {
-      window = window.union(SequenceWindow.of(numbers[i]));
+      if (wanted.test(requireNonNull(outcomes[i]))) {
+        window = window.union(SequenceWindow.of(numbers[i]));
+      }
     }
     return window;
+  }
+
+  /// Omits the transactions that were aborted or only prepared; see [Command#isUntimedPrepare].
+  SequenceWindow appliedWindow() {
+    return window(
+        outcome ->
+            outcome instanceof Outcome.Applied applied
+                ? !applied.version().time().equals(HybridTime.ZERO)
+                : !(outcome instanceof Outcome.Aborted));
   }
 
   HybridTime expires() {

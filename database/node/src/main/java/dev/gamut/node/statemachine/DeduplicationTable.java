@@ -422,9 +422,12 @@ public final class DeduplicationTable {
     return grantedMillis;
   }
 
-  /// See [StateMachine#listSequences].
   public void listSequences(BiConsumer<Long, SequenceWindow> each) {
-    clients.subMap(1L, WriteName.OWN_CLIENT_MIN).forEach((id, of) -> each.accept(id, of.window()));
+    callers().forEach(caller -> each.accept(caller.id, caller.window()));
+  }
+
+  Iterable<ClientOutcomes> callers() {
+    return clients.subMap(1L, WriteName.OWN_CLIENT_MIN).values();
   }
 
   public int clientCount() {

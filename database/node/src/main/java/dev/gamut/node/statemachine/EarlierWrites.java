@@ -28,6 +28,9 @@ public final class EarlierWrites {
   /// They are thus stored, exchanged and migrated like any other numbers.
   public static final long EVICTED_IDS = WriteName.OWN_CLIENT_MIN - 1;
 
+  /// Added to a client ID in a report of numbers whose writes may have been rejected.
+  public static final long ATTEMPTED = 1L << 62;
+
   private EarlierWrites() {}
 
   /// Returns the write that counts as forgotten if the client of an operation may have been

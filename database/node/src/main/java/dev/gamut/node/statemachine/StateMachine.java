@@ -56,7 +56,8 @@ public interface StateMachine {
     return Map.of();
   }
 
-  /// Lists the numbers of the writes that were applied under ids of applications, by client id.
+  /// Lists the numbers of the writes that were applied under ids of applications, by client id. See
+  /// also [EarlierWrites#ATTEMPTED].
   default void listSequences(BiConsumer<Long, SequenceWindow> each) {}
 
   /// What is derived from the items; null where there are none.

@@ -266,7 +266,10 @@ public final class TableStateMachine implements StateMachine {
 
   @Override
   public void listSequences(BiConsumer<Long, SequenceWindow> each) {
-    outcomes.listSequences(each);
+    for (ClientOutcomes caller : outcomes.callers()) {
+      each.accept(caller.id, caller.appliedWindow());
+      each.accept(EarlierWrites.ATTEMPTED + caller.id, caller.window());
+    }
     if (outcomes.grantedMillis() > 0) {
       each.accept(EarlierWrites.EVICTED_IDS, SequenceWindow.below(outcomes.grantedMillis() + 1));
     }

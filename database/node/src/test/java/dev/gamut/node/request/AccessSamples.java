@@ -88,7 +88,7 @@ final class AccessSamples {
   static List<Sample> ofBackups() {
     return List.of(
         new Sample(new ReadChangedKeys(Bytes.EMPTY, 1, 1, true), Need.READ),
-        new Sample(new FindFormerWrite("carts", CARTS, OperationId.NONE, 1), Need.READ),
+        new Sample(new FindFormerWrite("carts", CARTS, OperationId.NONE, 1, false), Need.READ),
         new Sample(new FindLatestWrite(PARTITION, Bytes.EMPTY), Need.READ),
         new Sample(new ReadViewChanges(PARTITION, 1, Bytes.EMPTY, Bytes.EMPTY, 1, 1), Need.READ),
         new Sample(

@@ -36,7 +36,8 @@ import java.util.List;
 ///
 /// A table that is not locked accepts writes after the recorded time of the change, until its
 /// replicas learn of the commit. Later writes are therefore looked up too, but proceed if a fault
-/// hides their numbers, because the new table must remain available.
+/// hides their numbers, because the new table must remain available. The same applies to a first
+/// attempt, which a proxy may have delayed past its retry.
 final class FormerTables {
   static final Reply EXPIRED = new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null);
 
@@ -114,22 +115,24 @@ final class FormerTables {
       }
     }
     doubtful.removeIf(writer -> id.sequence() >= unusedFrom.getOrDefault(writer, Long.MAX_VALUE));
-    lookUp(asked, id, sinceMillis, doubtful, proceed);
+    lookUp(asked, named, sinceMillis, doubtful, proceed);
   }
 
   private void lookUp(
-      Asked asked, OperationId id, long sinceMillis, List<Writer> doubtful, Runnable proceed) {
+      Asked asked, Call.Named named, long sinceMillis, List<Writer> doubtful, Runnable proceed) {
     if (doubtful.isEmpty()) {
       proceed.run();
       return;
     }
+    OperationId id = named.operation();
+    boolean isFirst = named.age().isFirst();
     Writer writer = doubtful.removeLast();
-    Runnable next = () -> lookUp(asked, id, sinceMillis, doubtful, proceed);
+    Runnable next = () -> lookUp(asked, named, sinceMillis, doubtful, proceed);
     boolean needsVerdict =
-        areForgottenSince(sinceMillis) || hasChangedSince(writer.name(), sinceMillis);
+        !isFirst && (areForgottenSince(sinceMillis) || hasChangedSince(writer.name(), sinceMillis));
     long deadlineNanos = needsVerdict ? asked.deadlineNanos() : reportDeadline(asked);
     Operation find =
-        new FindFormerWrite(writer.name(), writer.table(), id, view().catalog().version());
+        new FindFormerWrite(writer.name(), writer.table(), id, view().catalog().version(), isFirst);
     dispatcher.submit(
         new PendingOperation.Spec(find, ReadTerms.NONE, deadlineNanos, null),
         reply -> {
@@ -145,6 +148,7 @@ final class FormerTables {
           } else if (verdict == Verdict.UNKNOWN && needsVerdict) {
             asked.answer(reply instanceof Reply.Changed ? EXPIRED : reply);
           } else if (verdict == Verdict.UNKNOWN
+              && !isFirst
               && reply instanceof Reply.Changed
               && sinceMillis == OperationId.grantedMillis(id.expires())) {
             // The ID is later than the change, but its own numbers were discarded.

@@ -61,14 +61,12 @@ final class RepeatedWrite {
     } else if ((isRetry(age) || age.equals(AttemptAge.UNKNOWN))
         && former.predatesHistory(named, isRetry(age) ? earliestMillis(age) : 0)) {
       asked.answer(FormerTables.EXPIRED);
-    } else if (age.equals(AttemptAge.UNKNOWN)) {
+    } else if (!isRetry(age)) {
       former.requireNew(asked, named, 0, proceed);
-    } else if (isRetry(age) && former.haveChangedSince(named, earliestMillis(age))) {
+    } else if (former.haveChangedSince(named, earliestMillis(age))) {
       asked.answer(UNKNOWN);
-    } else if (isRetry(age)) {
-      former.requireNew(asked, named, earliestMillis(age), proceed);
     } else {
-      proceed.run();
+      former.requireNew(asked, named, earliestMillis(age), proceed);
     }
   }
 

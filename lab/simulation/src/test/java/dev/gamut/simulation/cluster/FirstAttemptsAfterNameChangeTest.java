@@ -1,0 +1,123 @@
+package dev.gamut.simulation.cluster;
+
+import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AttemptAge;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.TableOptions;
+import dev.gamut.model.Value;
+import dev.gamut.wire.CatalogChange;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// An attempt with age 0 reaches the next table with a name. It is a duplicate if a proxy has
+/// delayed it past its retry, but not if the former table has only rejected the write.
+final class FirstAttemptsAfterNameChangeTest {
+  private static final Condition ALWAYS = new Condition.Always();
+  private static final AttemptAge FIRST = AttemptAge.first(0);
+  private static final long TIMEOUT_NANOS = 5 * SECOND;
+
+  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final Reply.Granted client =
+      (Reply.Granted) cluster.call(new Call.GrantClient(3_600_000, TIMEOUT_NANOS));
+
+  @ParameterizedTest
+  @CsvSource({
+    "leaderless, false, true",
+    "leaderless, false, false",
+    "single-leader, false, true",
+    "consensus, false, false",
+    "consensus, true, true"
+  })
+  void anAppliedWriteIsNotRepeated(String strategy, boolean isTransaction, boolean renames) {
+    create(strategy);
+    Call write = isTransaction ? transaction(ALWAYS) : put("k", ALWAYS);
+    assertApplied(send(write, 2, AttemptAge.repeated(SECOND)));
+    replace(strategy, renames);
+
+    assertApplied(send(put("later", ALWAYS), 3, FIRST));
+    assertEquals(
+        new Reply.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), null),
+        send(write, 2, FIRST));
+    assertNull(cluster.read("t", "k"));
+    assertApplied(send(put("earlier", ALWAYS), 1, FIRST));
+  }
+
+  @Test
+  void aRejectedWriteCanBeSentAgain() {
+    create("leaderless");
+    List<NodeId> majority = List.of(new NodeId(2), new NodeId(3));
+    majority.forEach(cluster::stop);
+    cluster.world.runFor(11 * SECOND);
+    assertFalse(NodeClient.isApplied(send(put("k", ALWAYS), 1, FIRST)));
+    majority.forEach(node -> cluster.machine(node).restart());
+    cluster.world.runFor(11 * SECOND);
+    replace("leaderless", true);
+    assertApplied(send(put("k", ALWAYS), 1, FIRST));
+  }
+
+  @Test
+  void aTransactionThatWasOnlyPreparedCanBeSentAgain() {
+    create("consensus");
+    Call write = transaction(new Condition.Absent());
+    assertApplied(cluster.call(put("k", ALWAYS)));
+    assertFalse(NodeClient.isApplied(send(write, 1, FIRST)));
+    replace("consensus", true);
+    assertApplied(send(write, 1, FIRST));
+  }
+
+  @Test
+  void aNewWriteNeedsNoReportOfAStoppedNode() {
+    create("consensus");
+    cluster.stop(new NodeId(3));
+    cluster.world.runFor(11 * SECOND);
+    replace("consensus", true);
+    assertApplied(send(put("k", ALWAYS), 1, FIRST));
+  }
+
+  private void create(String strategy) {
+    cluster.create(
+        TableOptions.create("t", Map.of("strategy", strategy, "partitions", "4", "replicas", "3")));
+    cluster.world.runFor(5 * SECOND);
+  }
+
+  private void replace(String strategy, boolean renames) {
+    cluster.change(
+        renames ? new CatalogChange.RenameTable("t", "u") : new CatalogChange.DropTable("t"));
+    create(strategy);
+  }
+
+  private Reply send(Call write, long number, AttemptAge age) {
+    OperationId id = new OperationId(client.client(), number, 1, client.expires());
+    return cluster.call(new Call.Named(write, id, age));
+  }
+
+  private static Call.Put put(String key, Condition condition) {
+    return new Call.Put("t", Key.of(key), Value.text("v"), condition, TIMEOUT_NANOS);
+  }
+
+  private static Call transaction(Condition condition) {
+    return new Call.Transact(
+        Stream.of("a", "b", "c", "d", "k").map(key -> Call.Part.of(put(key, condition))).toList(),
+        WriteTerms.within(TIMEOUT_NANOS));
+  }
+
+  private static void assertApplied(Reply reply) {
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+  }
+}
