@@ -78,7 +78,7 @@ public final class SiteScope {
         if (!nodes.isEmpty()) {
           long epoch = NameGeneration.partitionEpoch(partition.epoch());
           partitions.put(partition.id(), new Replicas(epoch, nodes));
-          ByteWriter hashed = groups.computeIfAbsent(groupOf(partition), _ -> new ByteWriter());
+          ByteWriter hashed = groups.computeIfAbsent(groupOf(partition), group -> new ByteWriter());
           hashed.varint(partition.id().value()).varint(epoch).varint(nodes.getFirst().value());
         }
       }
