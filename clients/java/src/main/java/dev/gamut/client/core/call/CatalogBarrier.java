@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /// A node counts as unreachable if it cannot be connected to, or makes no progress for a few
 /// attempt timeouts. This includes a node that responds but is cut off from the catalog leader. A
 /// node that was declared lost receives no catalogs, so it is reported without being asked.
+///
+/// A node stops when it is removed from the cluster, so the catalog leader is asked whether a node
+/// that refuses connections is still a member. A silent node may still be serving other clients.
 final class CatalogBarrier {
   private static final long PAUSE_NANOS_MIN = 2_000_000;
   private static final long PAUSE_NANOS_MAX = 8_000_000;
@@ -44,6 +47,7 @@ final class CatalogBarrier {
   private final Set<NodeId> asked = new TreeSet<>();
   private final Set<NodeId> confirmed = new TreeSet<>();
   private int waiting;
+  private boolean wasRefused;
   private boolean mayRevokeCaller;
   private @Nullable String created;
 
@@ -110,6 +114,18 @@ final class CatalogBarrier {
     waiting = added.size();
     added.forEach(
         node -> new Poll(node, requireNonNull(view.nodeOrNull(node))).fire(dispatcher.now()));
+  }
+
+  private void finishRound() {
+    long now = dispatcher.now();
+    if (!wasRefused || now >= deadlineNanos || dispatcher.isClosed()) {
+      askNewMembers();
+      return;
+    }
+    wasRefused = false;
+    long nanos = dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 3);
+    CatalogRefresh.askLeader(
+        dispatcher, Math.min(deadlineNanos, now + nanos), unused -> askNewMembers());
   }
 
   /// Polls the catalog of one node.
@@ -197,8 +213,9 @@ final class CatalogBarrier {
     }
 
     private void finish() {
+      wasRefused |= channel.isRefusing();
       if (--waiting == 0) {
-        askNewMembers();
+        finishRound();
       }
     }
 
