@@ -2,6 +2,7 @@ package dev.gamut.real.loop;
 
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -44,6 +45,12 @@ public enum Transport {
   }
 
   public ServerSocketChannel newServerSocket() {
-    return this == EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    ServerSocketChannel socket =
+        this == EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    // Netty's epoll transport mistakes each accepted connection for a short read, and would accept
+    // one per turn instead of 16. On a busy loop, connections would time out in the backlog.
+    ServerChannelRecvByteBufAllocator reads = socket.config().getRecvByteBufAllocator();
+    reads.respectMaybeMoreData(false);
+    return socket;
   }
 }
