@@ -178,7 +178,7 @@ public final class LeaderlessQuiescence {
       expect(at(replica, path).equals(table.spec()), name, "has an outdated " + path);
     }
     var machine = (LeaderlessStateMachine) at(replica, "machine");
-    for (String path : machine.rules().replica() ? FRONTIERS : List.<String>of()) {
+    for (String path : machine.identity().isHandoffNode() ? List.<String>of() : FRONTIERS) {
       expect(at(replica, path).equals(machine.seen()), name, "has an outdated " + path);
     }
     expect(!machine.hasUnlistedDots(), name, "has unlisted dots");
@@ -206,7 +206,7 @@ public final class LeaderlessQuiescence {
           name,
           "has not delivered its write numbers");
     }
-    if (!machine.rules().replica()) {
+    if (machine.identity().isHandoffNode()) {
       expect(sequences.hasNumbersOfReplica(), name, "lacks the write numbers of a replica");
       expect(
           at(replica, "moveTask.conflicts.end").equals(machine.ledger().nextNumber()),

@@ -80,7 +80,7 @@ public final class ReplicaIdentity {
     return cutover;
   }
 
-  boolean isHandoffNode() {
+  public boolean isHandoffNode() {
     return isHandoffNode;
   }
 
