@@ -127,12 +127,23 @@ final class FollowedPartition {
   ChangePosition in(ChangePosition position) {
     ChangeWitness read = position.witnesses().get(id);
     ChangeWitness now = read == null ? last : read;
+    Bytes previous = position.partitions().getOrDefault(id, next);
     try {
-      return position.with(id, next, now == null ? null : now.readTo(PartitionPosition.read(next)));
+      return position.with(id, next, now == null ? null : extend(now, previous));
     } catch (MalformedException unused) {
       // A node will say so.
       return position.with(id, next, now);
     }
+  }
+
+  /// Extends the range without changes after a witness, if the empty page after `previous` adjoins
+  /// it in the same log. A reader that returns from another replica skips changes, and a client of
+  /// an earlier release reads them without updating the witness.
+  private ChangeWitness extend(ChangeWitness change, Bytes previous) throws MalformedException {
+    PartitionPosition from = PartitionPosition.read(previous);
+    PartitionPosition to = PartitionPosition.read(next);
+    boolean isSameLog = from.origin() == change.origin() && to.origin() == change.origin();
+    return isSameLog && from.lastRead() == change.readTo() ? change.readTo(to) : change;
   }
 
   /// What the next page is asked with.
