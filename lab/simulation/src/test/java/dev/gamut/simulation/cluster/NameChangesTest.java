@@ -374,14 +374,54 @@ final class NameChangesTest {
     operator.submit(new Call.Change(prepare("drop"), 60 * SECOND), _ -> {});
     cluster.world.runFor(6 * SECOND);
     cluster.world.network().mend(cut);
+    awaitLock();
+    var _ = cluster.world.network().partition(List.of(operator.machine()), nodes);
+
+    assertServedInTime();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"drop, single-leader", "rename, leaderless", "replace, local", "undo, consensus"})
+  void aChangeThatFailsAfterLockingDelaysRequestsByLessThanFiveSeconds(
+      String command, String strategy) {
+    cluster.create(
+        TableOptions.create("t", Map.of("strategy", strategy, "partitions", "1")).forNodes(5));
+    CatalogChange change = prepare(command);
+    ProgramClient operator =
+        new ProgramClient(
+            cluster.world, "operator", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
+    var replicas = cluster.table("t").partitions().getFirst().participants().stream();
+    // The distance leaves time to cut the links between the lock and its confirmation.
+    LinkProfile slow = new LinkProfile(SECOND / 200, 0, 1L << 30, 1L << 26);
+    for (Member member : cluster.catalog().members()) {
+      cluster.world.network().between(operator.machine(), cluster.machine(member.id()), slow);
+    }
+    List<Reply> replies = new ArrayList<>();
+    operator.submit(new Call.Change(change, 15 * SECOND), replies::add);
+    awaitLock();
+    var _ =
+        cluster
+            .world
+            .network()
+            .partition(List.of(operator.machine()), replicas.map(cluster::machine).toList());
+
+    assertServedInTime();
+    assertInstanceOf(Reply.Failed.class, replies.getFirst());
+  }
+
+  private void awaitLock() {
     for (int i = 0; i < 100_000 && cluster.catalog().history().fences().isEmpty(); i++) {
       cluster.world.runFor(SECOND / 10_000);
     }
-    var _ = cluster.world.network().partition(List.of(operator.machine()), nodes);
+    assertFalse(cluster.catalog().history().fences().isEmpty());
+  }
 
-    assertEquals(1, cluster.catalog().history().fences().size());
-    assertTrue(cluster.holdsWithin(() -> cluster.catalog().history().fences().isEmpty(), 11));
-    assertEquals("t", cluster.table("t").name());
+  private void assertServedInTime() {
+    long startNanos = cluster.world.nowNanos();
+    cluster.world.runFor(SECOND / 10);
+    assertNull(cluster.read("t", "absent"));
+    long nanos = cluster.world.nowNanos() - startNanos;
+    assertTrue(nanos < 5 * SECOND, nanos + " ns");
   }
 
   /// A drop as release 0.5.0 sends it: without a probe, and without a catalog format.

@@ -31,17 +31,19 @@ import org.jspecify.annotations.Nullable;
 ///     commit   apply the change, which releases the locks
 ///
 /// The change fails before its commit if the unreachable nodes could form a quorum of a table. The
-/// locks ensure that no client sees the old table after another has seen the new one. If the client
-/// stops, the catalog leader releases them, but only after the commit request has expired.
+/// locks ensure that no client sees the old table after another has seen the new one. If the change
+/// fails or the client stops, the catalog leader releases them, but only after the commit request
+/// has expired.
 ///
 /// A table without a lock can lose a quorum between the probe and the commit. The change is then
 /// reported as not in force. Before [ClusterVersion#V0_6], no table is locked.
 final class NameChange {
-  /// A lock lasts for this many attempt timeouts and durations of a catalog change.
-  private static final int LOCK_STEPS = 5;
+  /// With [#LOCK_ROUND_TRIPS], the duration of a lock. A request that waits for it must still
+  /// succeed within five seconds and 20 round trips (guarantee 30), which also have to cover the
+  /// release, up to one second of backoff, and the retry.
+  private static final long LOCK_NANOS = 3_500_000_000L;
 
-  /// With [#ROUND_TRIPS], the longest that an abandoned lock may keep its tables unavailable.
-  private static final long LOCK_NANOS_MAX = 10_000_000_000L;
+  private static final int LOCK_ROUND_TRIPS = 12;
 
   private static final long DEFAULT_TIMEOUT_NANOS = 15_000_000_000L;
   private static final int ROUND_TRIPS = 20;
@@ -55,7 +57,6 @@ final class NameChange {
   /// The tables that lose their names and are not locked.
   private List<Table> serving = List.of();
 
-  private long changeNanos;
   private boolean hasAskedAgain;
 
   NameChange(
@@ -84,13 +85,8 @@ final class NameChange {
       return;
     }
     long now = dispatcher.now();
-    long wanted =
-        LOCK_STEPS
-            * dispatcher
-                .channels()
-                .withRoundTrips(dispatcher.config().attemptTimeoutNanos() + changeNanos, 1);
-    long longest = dispatcher.channels().withRoundTrips(LOCK_NANOS_MAX, ROUND_TRIPS);
-    long nanos = Math.min(Math.min(wanted, longest), deadlineNanos() - now);
+    long wanted = dispatcher.channels().withRoundTrips(LOCK_NANOS, LOCK_ROUND_TRIPS);
+    long nanos = Math.min(wanted, deadlineNanos() - now);
     long millis = Math.clamp(nanos / 1_000_000, 1L, PrepareNameChange.LOCK_MILLIS_MAX);
     Asked locked = asked.with(now + millis * 1_000_000, asked.done());
     prepare(
@@ -103,12 +99,10 @@ final class NameChange {
   }
 
   private void prepare(Asked step, long lockMillis, Runnable next) {
-    long startNanos = dispatcher.now();
     calls.submit(
         step,
         new PrepareNameChange(change, lockMillis),
         reply -> {
-          changeNanos = dispatcher.now() - startNanos;
           switch (reply) {
             case Reply.Changed(long version) -> requireQuorums(step, version, next);
             case Reply.Written unused -> fail("the catalog leader did not respond in time");
