@@ -59,7 +59,11 @@ final class Epilogue {
   private void check(TableHistory history) {
     Gamut gamut = connect(nodes);
     var commands =
-        new JavaCommands(gamut, DEADLINE, nanos -> SimulatedTarget.sleep(process, nanos));
+        new JavaCommands(
+            gamut,
+            DEADLINE,
+            process.clock()::monotonicNanos,
+            nanos -> SimulatedTarget.sleep(process, nanos));
     Set<String> recent = recentKeys(history);
     gamut.tables().stream()
         .map(TableSpec::name)

@@ -33,12 +33,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /// The administrative commands of the Java client. `sleep` suspends the caller for nanoseconds.
-record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
+record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongConsumer sleep) {
   private static final Duration POLL_TIME = Duration.ofMillis(250);
   private static final Duration COMMAND_TIME = Duration.ofSeconds(15);
   private static final Duration MIGRATION_TIME = Duration.ofSeconds(20);
+
+  /// Limits the wait for a migration if polls are slow, as they are without a catalog majority.
+  /// Faults can last until every call has returned.
+  private static final Duration MIGRATION_TIME_MAX = Duration.ofMinutes(5);
 
   Result run(Request.Command command) {
     String table = command.table();
@@ -151,10 +156,16 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
         return Result.CANCELED;
       }
     }
+    return awaitReplacement(before);
+  }
+
+  private Result awaitReplacement(Table before) {
+    long remainingNanos = MIGRATION_TIME_MAX.toNanos();
     for (long polls = MIGRATION_TIME.plus(deadline.multipliedBy(4)).dividedBy(POLL_TIME);
-        polls > 0;
+        polls > 0 && remainingNanos > 0;
         polls--) {
-      if (!(gamut.call(new Call.GetTable(name, deadline.toNanos()))
+      long startNanos = nanoTime.getAsLong();
+      if (!(gamut.call(new Call.GetTable(before.name(), deadline.toNanos()))
           instanceof Reply.TableIs found)) {
         polls -= deadline.dividedBy(POLL_TIME);
       } else if (!found.table().id().equals(before.id())) {
@@ -163,6 +174,9 @@ record JavaCommands(Gamut gamut, Duration deadline, LongConsumer sleep) {
         change(new CatalogChange.ProceedCopy(before.id(), CatalogChange.CopyStep.TAKE_LATEST, 0));
       }
       sleep.accept(POLL_TIME.toNanos());
+      // A suspension of all machines for days counts as one slow poll.
+      remainingNanos -=
+          Math.min(nanoTime.getAsLong() - startNanos, deadline.plus(COMMAND_TIME).toNanos());
     }
     return Result.of(Status.UNKNOWN, "the migration did not finish");
   }

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the requests of the contract test through a real or simulated Java client. Thread-safe.
@@ -52,12 +53,18 @@ public final class JavaDriver implements Driver {
 
   /// Creates a driver for a client in the site of `node`. The caller closes the client.
   public JavaDriver(String name, String node, Gamut gamut, Duration deadline) {
-    this(name, node, gamut, deadline, LockSupport::parkNanos);
+    this(name, node, gamut, deadline, System::nanoTime, LockSupport::parkNanos);
   }
 
-  /// Creates a driver whose migrations wait with `sleep`, as they must in virtual time.
-  public JavaDriver(String name, String node, Gamut gamut, Duration deadline, LongConsumer sleep) {
-    commands = new JavaCommands(gamut, deadline, sleep);
+  /// Creates a driver whose migrations wait in virtual time.
+  public JavaDriver(
+      String name,
+      String node,
+      Gamut gamut,
+      Duration deadline,
+      LongSupplier nanoTime,
+      LongConsumer sleep) {
+    commands = new JavaCommands(gamut, deadline, nanoTime, sleep);
     this.name = name;
     this.node = node;
     this.gamut = gamut;

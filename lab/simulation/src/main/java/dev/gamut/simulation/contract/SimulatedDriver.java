@@ -194,12 +194,13 @@ final class SimulatedDriver implements Driver {
               _ -> {},
               () -> {});
       Gamut gamut = Gamut.simulated(options, world, process.steps());
-      JavaDriver core = new JavaDriver(name(), node, gamut, options.deadline(), this::sleep);
+      JavaDriver core =
+          new JavaDriver(name(), node, gamut, options.deadline(), target::nanoTime, this::sleep);
       client =
           new Client(
               new PublicApiDriver(core),
               core,
-              new JavaCommands(gamut, options.deadline(), this::sleep));
+              new JavaCommands(gamut, options.deadline(), target::nanoTime, this::sleep));
     }
     return client;
   }
