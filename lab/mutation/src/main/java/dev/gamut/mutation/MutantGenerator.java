@@ -64,9 +64,16 @@ final class MutantGenerator {
     }
     List<String> text = Files.readAllLines(source.path());
     for (String name : source.classNames()) {
-      for (MutationDetails details : MUTATER.findMutations(ClassName.fromString(name))) {
-        if (lines.get(details.getLineNumber())) {
-          candidates.add(new Mutant(details, statement(text, details.getLineNumber())));
+      List<MutationDetails> all = MUTATER.findMutations(ClassName.fromString(name));
+      for (MutationDetails details : all) {
+        int line = details.getLineNumber();
+        if (lines.get(line)) {
+          List<MutationDetails> alternatives =
+              all.stream()
+                  .filter(each -> each.getLineNumber() == line)
+                  .filter(each -> each.getDescription().equals(details.getDescription()))
+                  .toList();
+          candidates.add(new Mutant(details, statement(text, line), alternatives));
         }
       }
     }

@@ -77,6 +77,13 @@ final class MutationTest {
   }
 
   @Test
+  void aDescriptionIdentifiesOneOfSeveralConditionsOnALine() throws IOException {
+    String description = mutant("seed == 0", "negated").description();
+    assertTrue(description.matches("negated conditional, [123] of 3"), description);
+    assertEquals("negated conditional", mutant("seed > 100", "negated").description());
+  }
+
+  @Test
   void aSavedReferenceRunNeedsNoWorker() throws Exception {
     WorkerProcess worker = WorkerProcess.forCoverage(ToySimulator.class, directory);
     ReferenceRun first;
