@@ -2,6 +2,7 @@ package dev.gamut.node.causal;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Dot;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.SessionMark;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
 /// An indexed set of dependencies. Each has a *position*, which increases with every addition. Not
 /// thread-safe.
 final class Dependencies {
-  private static final int SAMPLES_PER_ORIGIN = 96;
+  private static final Limit SAMPLES_PER_ORIGIN = new Limit("causal.sampled-dots", 96, 2, 8);
 
   /// Ignores the sequence, because a later dot replaces an earlier one.
   private static final Comparator<Dependency> BY_SCOPE =
@@ -280,7 +281,7 @@ final class Dependencies {
     for (Dependency each : lastOfEachOrigin(byDot)) {
       Dot last = each.dot();
       Dot dot = requireNonNull(byDot.ceiling(bound(last.origin(), 0))).dot();
-      long step = (last.sequence() - dot.sequence()) / SAMPLES_PER_ORIGIN + 1;
+      long step = (last.sequence() - dot.sequence()) / SAMPLES_PER_ORIGIN.get() + 1;
       while (!dot.equals(last)) {
         dots.add(dot);
         long next = dot.sequence() + Math.min(step, last.sequence() - dot.sequence());

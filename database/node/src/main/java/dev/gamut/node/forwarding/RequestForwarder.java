@@ -71,7 +71,8 @@ public final class RequestForwarder {
           Duration.ofMillis(20),
           Duration.ofMillis(200));
 
-  private static final long FALLBACK_NANOS = 5_000 * MILLI;
+  private static final Limit FALLBACK_NANOS =
+      new Limit("forwarding.fallback-nanos", 5_000 * MILLI, 2_000 * MILLI, 4_000 * MILLI);
 
   private static final ChannelConfig CHANNELS =
       new ChannelConfig(
@@ -322,7 +323,7 @@ public final class RequestForwarder {
     if (answer.result() instanceof Result.Refused refused && refused.reason().isRetryable()) {
       turnFrom(partition, call.hop().to);
       if (refused.leader() == null && refused.reason() != Result.Reason.OVERLOADED) {
-        fallbackUntilNanos.put(partition, channels.now() + FALLBACK_NANOS);
+        fallbackUntilNanos.put(partition, channels.now() + FALLBACK_NANOS.get());
       }
     } else if (REPLICA_ROTATED.isTaken()) {
       turnFrom(partition, call.hop().to);

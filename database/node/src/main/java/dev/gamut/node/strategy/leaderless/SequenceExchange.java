@@ -37,7 +37,8 @@ final class SequenceExchange {
           Duration.ofMillis(1),
           Duration.ofMillis(200));
 
-  private static final long NOTICE_INTERVAL_NANOS = 10_000_000;
+  private static final Limit NOTICE_INTERVAL_NANOS =
+      new Limit("leaderless.retry-notice-nanos", 10_000_000, 100_000, 5_000_000);
 
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
@@ -57,7 +58,7 @@ final class SequenceExchange {
         return false;
       }
       change = lastRetry;
-      dueNanos = nowNanos + NOTICE_INTERVAL_NANOS;
+      dueNanos = nowNanos + NOTICE_INTERVAL_NANOS.get();
       return true;
     }
   }
