@@ -123,8 +123,8 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--branches",
       description =
-          "List how often each defensive branch was taken, and the buggify points that"
-              + " never fired.")
+          "After a campaign, list how often each defensive branch was taken, and the buggify"
+              + " points that never fired.")
   private boolean withBranches;
 
   @Option(
