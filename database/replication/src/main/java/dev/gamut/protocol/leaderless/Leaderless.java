@@ -341,6 +341,10 @@ public final class Leaderless {
     return deduplication.isOfAnotherKey(encodedKey, name);
   }
 
+  public boolean isLookingUpDelete(WriteName name) {
+    return deduplication.lookups().isDeletePending(name);
+  }
+
   private void received(NodeId from, LeaderlessMessage message) {
     state.unresponsive().contacted(from);
     if (message.isLogged() && antiEntropy.isBeginning()) {

@@ -149,6 +149,12 @@ final class RetryLookup {
     }
   }
 
+  boolean isDeletePending(WriteName name) {
+    return rivals.containsKey(name)
+        && pending.values().stream()
+            .anyMatch(one -> one.of.name().equals(name) && one.of.value().isTombstone());
+  }
+
   private void number(Pending one) {
     one.answers.values().removeIf(leases::expires);
     one.id = state.nextId();

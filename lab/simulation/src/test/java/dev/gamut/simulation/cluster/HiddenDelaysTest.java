@@ -194,6 +194,37 @@ final class HiddenDelaysTest {
     write(run.gateway, numbered(DELETE, FIRST));
   }
 
+  /// The first check is rejected as slow. The peers respond to the second one 625 ms after the
+  /// first attempt, and then execute the retry. With W = 1, its lookup has preceded both checks.
+  @ParameterizedTest
+  @CsvSource({"2, 0, 350, 200", "2, 0, 630, 1100", "1, 220, 0, 200"})
+  void aRetryDuringTheCheckOfADeleteKeepsALaterWrite(
+      int quorum, long firstMillis, long retryMillis, long responseMillis) {
+    Run run = new Run("last-writer-wins", Map.of("writeQuorum", "" + quorum));
+    var network = sites.world.network();
+    var peers = run.peers.stream().map(sites::machine).toList();
+    network.between(peers.getFirst(), peers.getLast(), link(quorum == 1 ? 450 : 1));
+    run.start("distance").run();
+    ProgramClient gateway = sites.clientOf(run.node);
+    reconnect(gateway);
+    write(gateway, DELETE);
+    write(run.other, DELETE);
+    Runnable put = () -> run.other.submit(run.put(KEY, 4), _ -> {});
+    after(firstMillis, () -> gateway.submit(numbered(DELETE, FIRST), _ -> {}));
+    after(retryMillis, () -> run.other.submit(numbered(DELETE, RETRY), _ -> put.run()));
+    sites.world.runFor(SECOND * 6 / 10);
+    peers.forEach(peer -> network.profile(peer, sites.machine(run.node), link(responseMillis)));
+    run.assertLaterWriteRemains();
+  }
+
+  private void after(long millis, Runnable action) {
+    sites.world.after(millis * 1_000_000, action);
+  }
+
+  private static LinkProfile link(long millis) {
+    return new LinkProfile(millis * 1_000_000, 0, 1L << 30, 1L << 26);
+  }
+
   private static void write(ProgramClient client, Call call) {
     Reply.Written reply = expect(Reply.Written.class, client, call);
     assertNotNull(reply.outcome().written(), reply::toString);

@@ -25,6 +25,9 @@ import java.util.function.Consumer;
 /// may also have rejected an earlier one, so the write proceeds if all of them rule it out.
 record OvertakenAttempts(
     ReplicaHost host, ReplicaMoveTask.Shared replica, RemoteLookups lookups, PartitionPolls polls) {
+  /// The time for which the lookup of a retry waits for a reachable node.
+  private static final long VALID_NANOS_MIN = 1_000_000_000L;
+
   /// Starts a check, or returns false if the call needs none. The check either ends the call or
   /// passes it to `proceed`.
   boolean check(NodeCall call, Consumer<NodeCall> proceed) {
@@ -50,11 +53,15 @@ record OvertakenAttempts(
   /// majority must rule it out. Without a write quorum, the delete is rejected anyway.
   private boolean needsQuorum(NodeCall call) {
     int quorum = replica.paxos().terms().writeQuorum(call);
-    return call.request().operation() instanceof Operation.Delete
-        && !replica.machine().rules().keepsSiblings()
+    return deletesByTime(call)
         && replica.core().quorumsOverlap(quorum)
         && replica.paxos().rounds().canWrite(quorum)
         && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+  }
+
+  private boolean deletesByTime(NodeCall call) {
+    return call.request().operation() instanceof Operation.Delete
+        && !replica.machine().rules().keepsSiblings();
   }
 
   private boolean hasMajorityWithout(List<NodeId> missing) {
@@ -84,6 +91,7 @@ record OvertakenAttempts(
     private final List<NodeId> nodes;
     private final boolean needsQuorum;
     private final Consumer<NodeCall> proceed;
+    private final long startNanos = host.monotonicNanos();
     private boolean mayBeApplied;
 
     Check(
@@ -109,7 +117,8 @@ record OvertakenAttempts(
     public void accept(LeaderlessMessage response) {
       mayBeApplied |=
           response instanceof RetryLookupResponse lookup
-              && lookup.kind() != RetryLookupResponse.Kind.NEVER_CAME;
+              && lookup.kind() != RetryLookupResponse.Kind.NEVER_CAME
+              && (lookup.kind() != RetryLookupResponse.Kind.CONTESTED || isFirstDelete());
     }
 
     @Override
@@ -122,11 +131,24 @@ record OvertakenAttempts(
     /// A rejection leaves the outcome to the gateway's other attempts, which may still be running.
     @Override
     public void finish(boolean isComplete) {
-      if (!isComplete || mayBeApplied || mayHaveBeenResent()) {
+      if (!isComplete || mayBeApplied || mayHaveBeenResent() || (isFirstDelete() && isObsolete())) {
         call.answer(Result.Refused.LOOKUP_BLOCKED, null);
       } else {
         proceed.accept(call);
       }
+    }
+
+    /// Returns whether the delete holds no lease, and replaces all that precedes its execution.
+    private boolean isFirstDelete() {
+      return deletesByTime(call) && !WriteAttempts.mayBeRetry(call);
+    }
+
+    /// Returns whether a node may have executed a retry since the responses were sent.
+    private boolean isObsolete() {
+      WriteName name = WriteName.of(call.request().envelope().operation());
+      long validNanos = Math.max(VALID_NANOS_MIN, host.withRoundTrips(Request.SENT_AGAIN_NANOS, 2));
+      return host.monotonicNanos() - startNanos >= validNanos
+          || !nodes.containsAll(lookups.requesters(name));
     }
 
     /// After the rejection, the gateway sends an attempt that it does not overtake.

@@ -65,10 +65,14 @@ record UndatedWrites(
 
   /// Responds to the check of another node, or to its [RetryCommitWait].
   void respond(NodeId to, RetryLookupRequest request) {
-    RetryLookupResponse.Kind kind =
-        mayBeApplied(request.encodedKey(), request.name())
-            ? RetryLookupResponse.Kind.UNDER_WAY
-            : RetryLookupResponse.Kind.NEVER_CAME;
+    RetryLookupResponse.Kind kind = RetryLookupResponse.Kind.NEVER_CAME;
+    if (mayBeApplied(request.encodedKey(), request.name())) {
+      kind = RetryLookupResponse.Kind.UNDER_WAY;
+    } else if (core.isLookingUpDelete(request.name())
+        && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      // This node may execute it before the response arrives; see OvertakenAttempts.
+      kind = RetryLookupResponse.Kind.CONTESTED;
+    }
     Version known = core.known(request.encodedKey(), request.name());
     polls.send(
         to, new RetryLookupResponse(request.id(), kind, known == null ? Version.NONE : known));
