@@ -24,7 +24,9 @@ public record FindFormerWrite(
     UNUSED,
     USED,
     /// A fault has made the client's numbers unavailable.
-    UNKNOWN
+    UNKNOWN,
+    /// The number of a first attempt may be used, but is too low to be tracked exactly.
+    UNTRACKED
   }
 
   void writeTo(ByteWriter out) {

@@ -83,6 +83,12 @@ final class ReceivedSequences {
     }
   }
 
+  /// Returns whether a table has received a write that has no definite outcome.
+  boolean hasPending(TableId table) {
+    return Stream.concat(inDoubt.stream(), recent.values().stream())
+        .anyMatch(writes -> writes.pending > 0 && writes.writer.table().equals(table));
+  }
+
   /// Lists the numbers that were used in a table. A client can occur more than once.
   void list(TableId table, BiConsumer<Long, SequenceWindow> each) {
     Stream.concat(inDoubt.stream(), recent.values().stream())

@@ -6,7 +6,9 @@ import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.NameSafety;
 import dev.gamut.model.SequenceWindow;
+import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.catalog.FormerWrites;
@@ -56,6 +58,12 @@ final class SequenceReports {
 
     /// Whether all replicas had applied the logs of the previous process when they were read.
     boolean isComplete;
+
+    /// Whether writes were in flight. A table that was not locked can still apply them, so its
+    /// replicas are read once more before the last page.
+    boolean hasPendingWrites;
+
+    boolean isRepeated;
   }
 
   /// @param replicas a live view of this node's replicas
@@ -154,9 +162,20 @@ final class SequenceReports {
     }
     if (!report.isComplete && (!isServing || !replicasOf(departure.table()).isEmpty())) {
       collect(departure);
+    } else if (needsRepeat(departure, report)) {
+      report.isRepeated = true;
+      collect(departure, report);
     } else {
       send(departure, report);
     }
+  }
+
+  private boolean needsRepeat(NameDeparture departure, Report report) {
+    Table table = node.catalog().get().table(departure.table());
+    return report.hasPendingWrites
+        && !report.isRepeated
+        && table != null
+        && !NameSafety.isLockable(table.spec());
   }
 
   private List<RegisteredReplica> replicasOf(TableId table) {
@@ -166,8 +185,12 @@ final class SequenceReports {
   private void collect(NameDeparture departure) {
     Report report = new Report();
     report.isComplete = isServing;
-    report.waitingLoops = received.size();
     reports.put(departure.number(), report);
+    collect(departure, report);
+  }
+
+  private void collect(NameDeparture departure, Report report) {
+    report.waitingLoops = received.size();
     for (Shard shard : node.shards().all()) {
       Map<PartitionId, RegisteredReplica> ofLoop = new TreeMap<>();
       replicasOf(departure.table()).forEach(each -> ofLoop.put(each.descriptor.id(), each));
@@ -184,6 +207,7 @@ final class SequenceReports {
   private Report read(Shard shard, TableId table, Map<PartitionId, RegisteredReplica> ofLoop) {
     Report part = new Report();
     part.isComplete = true;
+    part.hasPendingWrites = received.get(shard.index()).hasPending(table);
     BiConsumer<Long, SequenceWindow> add =
         (client, used) -> part.clients.merge(client, used, SequenceWindow::union);
     received
@@ -206,6 +230,7 @@ final class SequenceReports {
     part.clients.forEach(
         (client, used) -> report.clients.merge(client, used, SequenceWindow::union));
     report.isComplete &= part.isComplete;
+    report.hasPendingWrites |= part.hasPendingWrites;
     if (--report.waitingLoops == 0 && report.isComplete) {
       send(departure, report);
     }
@@ -224,11 +249,12 @@ final class SequenceReports {
     }
     ReportSequences.Page last =
         report.isComplete ? ReportSequences.Page.LAST : ReportSequences.Page.LOST;
+    boolean hasMore = page.size() < report.clients.size() || needsRepeat(departure, report);
     proposals.make(
         new ReportSequences(
             departure.number(),
             node.settings().self(),
-            page.size() < report.clients.size() ? ReportSequences.Page.MORE : last,
+            hasMore ? ReportSequences.Page.MORE : last,
             page));
   }
 

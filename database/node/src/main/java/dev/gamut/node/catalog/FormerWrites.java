@@ -101,6 +101,9 @@ public final class FormerWrites {
     if (former.stream().anyMatch(isUsed)) {
       return Verdict.USED;
     }
+    if (former.stream().anyMatch(each -> each.mayHaveApplied(id))) {
+      return Verdict.UNTRACKED;
+    }
     boolean isPending = false;
     boolean isLater = true;
     for (NameDeparture each : former) {

@@ -44,6 +44,11 @@ public record NameDeparture(
         && applied.contains(id.sequence());
   }
 
+  /// Like [#hasApplied], but includes the lower numbers that are not known to be unused.
+  boolean mayHaveApplied(OperationId id) {
+    return window(clients, id.client()).contains(id.sequence());
+  }
+
   private static SequenceWindow window(Map<Long, SequenceWindow> windows, long key) {
     return windows.getOrDefault(key, SequenceWindow.EMPTY);
   }

@@ -20,6 +20,7 @@ import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,52 @@ final class FirstAttemptsAfterNameChangeTest {
         send(write, 2, FIRST));
     assertNull(cluster.read("t", "k"));
     assertApplied(send(put("earlier", ALWAYS), 1, FIRST));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"leaderless", "consensus"})
+  void aWriteFarBelowTheHighestNumberIsNotRepeated(String strategy) {
+    create(strategy);
+    assertApplied(send(put("k", ALWAYS), 2, AttemptAge.repeated(SECOND)));
+    assertApplied(send(put("later", ALWAYS), 5_000, FIRST));
+    replace(strategy, true);
+
+    assertEquals(
+        new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null),
+        send(put("k", ALWAYS), 2, FIRST));
+    assertNull(cluster.read("t", "k"));
+    assertApplied(send(put("skipped", ALWAYS), 3, FIRST));
+  }
+
+  /// A sloppy table is not locked, so it completes writes after its nodes have applied the rename.
+  @Test
+  void aWriteInFlightDuringTheChangeIsNotRepeated() {
+    cluster.create(
+        TableOptions.create(
+            "t",
+            Map.of(
+                "strategy", "leaderless", "partitions", "4", "replicas", "3", "sloppy", "true")));
+    cluster.world.runFor(5 * SECOND);
+    assertApplied(cluster.call(put("k", ALWAYS)));
+    cluster.copier.submit(
+        new Call.Change(new CatalogChange.RenameTable("t", "u"), TIMEOUT_NANOS), _ -> {});
+    Map<Integer, Reply> replies = new TreeMap<>();
+    for (int i = 1; i <= 250; i++) {
+      int number = i;
+      cluster.client.submit(
+          numbered(put("k" + i, ALWAYS), i, AttemptAge.repeated(SECOND)),
+          reply -> replies.put(number, reply));
+      cluster.world.runFor(SECOND / 3_000);
+    }
+    cluster.world.runFor(TIMEOUT_NANOS);
+    create("leaderless");
+
+    assertTrue(replies.values().removeIf(reply -> !NodeClient.isApplied(reply)));
+    assertFalse(replies.isEmpty());
+    for (int number : replies.keySet()) {
+      assertFalse(NodeClient.isApplied(send(put("k" + number, ALWAYS), number, FIRST)));
+    }
+    assertApplied(send(put("new", ALWAYS), 251, AttemptAge.UNKNOWN));
   }
 
   @Test
@@ -103,8 +150,12 @@ final class FirstAttemptsAfterNameChangeTest {
   }
 
   private Reply send(Call write, long number, AttemptAge age) {
+    return cluster.call(numbered(write, number, age));
+  }
+
+  private Call numbered(Call write, long number, AttemptAge age) {
     OperationId id = new OperationId(client.client(), number, 1, client.expires());
-    return cluster.call(new Call.Named(write, id, age));
+    return new Call.Named(write, id, age);
   }
 
   private static Call.Put put(String key, Condition condition) {

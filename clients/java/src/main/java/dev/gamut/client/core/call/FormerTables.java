@@ -138,13 +138,16 @@ final class FormerTables {
         reply -> {
           Verdict verdict =
               reply instanceof Reply.Changed(long ordinal)
-                  ? Verdict.values()[Math.clamp(ordinal, 0, Verdict.UNKNOWN.ordinal())]
+                  ? Verdict.values()[Math.clamp(ordinal, 0, Verdict.UNTRACKED.ordinal())]
                   : Verdict.UNKNOWN;
           if (verdict == Verdict.LATER) {
             remember(writer, id.sequence());
           }
           if (verdict == Verdict.USED) {
             asked.answer(RepeatedWrite.UNKNOWN);
+          } else if (verdict == Verdict.UNTRACKED) {
+            // The client's next numbers may be as low, so it needs another ID.
+            asked.answer(EXPIRED);
           } else if (verdict == Verdict.UNKNOWN && needsVerdict) {
             asked.answer(reply instanceof Reply.Changed ? EXPIRED : reply);
           } else if (verdict == Verdict.UNKNOWN
