@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -17,6 +18,7 @@ import dev.gamut.client.core.SessionMarks;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableSpec;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A migration suspends neither fencing nor the availability of sessions.
+/// A migration suspends neither fencing nor the availability of sessions and retries.
 final class MigrationGuaranteesTest {
   private static final Condition ALWAYS = new Condition.Always();
   private static final TableSpec CONSENSUS =
@@ -64,6 +66,28 @@ final class MigrationGuaranteesTest {
         Failure.Reason.FENCED,
         expect(Reply.Failed.class, sites.client, fencedPut(6)).failure().reason());
     write(sites.client, fencedPut(7));
+  }
+
+  static Stream<TableSpec> withoutPlainPuts() {
+    return Stream.of(
+        LEADERLESS.with(LEADERLESS.quorums().onlyConditional()), LEADERLESS.counters());
+  }
+
+  @ParameterizedTest
+  @MethodSource("withoutPlainPuts")
+  void aRetryFollowsTheRulesOfTheNewTable(TableSpec source) {
+    sites.create(source);
+    sites.convert(CONSENSUS);
+    sites.world.runFor(5 * SECOND);
+    Reply.Granted grant =
+        expect(Reply.Granted.class, sites.client, new Call.GrantClient(60_000, TIMEOUT_NANOS));
+    OperationId id = new OperationId(grant.client(), 1, 1, grant.expires());
+    Call put = ConvertingCluster.put("t", "k", "v", ALWAYS);
+    Call first = new Call.Named(put, id, AttemptAge.first(0));
+    Call retry = new Call.Named(put, id, AttemptAge.repeated(SECOND));
+    assertEquals(
+        expect(Reply.Written.class, sites.client, first).outcome(),
+        expect(Reply.Written.class, sites.client, retry).outcome());
   }
 
   static Stream<TableSpec> independentOfCatalog() {

@@ -169,11 +169,9 @@ final class RepeatedWrite {
               .spec(there.encodedKey(), there, write.terms().inRequest(), asked.deadlineNanos())
               .named(named.operation(), age),
           reply -> {
-            // What that table refuses, as a plain put of a counter, it never took.
+            // The replaced table cannot have applied a write that it does not support.
             boolean isNew =
-                OperationDispatcher.TABLE_GONE.equals(reply)
-                    || (reply instanceof Reply.Failed(Failure why)
-                        && why.reason() == Failure.Reason.BAD_REQUEST);
+                OperationDispatcher.TABLE_GONE.equals(reply) || ClientCore.isRejectedByTable(reply);
             if (isNew) {
               dispatcher.steps().run(asked.done(), otherwise);
             } else {
