@@ -58,9 +58,11 @@ final class DegradationRules {
     }
     int readers = table.replicas() + 1 - table.writeQuorum();
     if (mutation.guard() != Request.Guard.NONE && mutation.guard() != Request.Guard.CONTEXT) {
-      // Trade-off 3: it can also proceed without the past of its session.
+      // Trade-off 3: it can also proceed without the past of its session. A retry carries the
+      // token even if it is not one of that session's calls.
       return isUndisturbed(call)
-          || (call.session() == 0 && Math.max(readers, table.writeQuorum()) <= table.majority());
+          || (write.session() == null
+              && Math.max(readers, table.writeQuorum()) <= table.majority());
     }
     int copies = write.quorum() > 0 ? write.quorum() : table.writeQuorum();
     return mutation.action() == Request.Action.DELETE

@@ -6,6 +6,7 @@ import dev.gamut.contract.driver.Status;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class DegradationRulesTest {
@@ -19,6 +20,15 @@ class DegradationRulesTest {
     script.delete();
     script.quorum = 0;
     script.assertViolatedBy(Guarantee.HONEST_SUCCESS, script::delete);
+  }
+
+  @Test
+  void aSessionTokenExplainsTheWeakReceiptOfAConditionalWrite() {
+    Script script = simulated("strategy=leaderless");
+    script.restart();
+    script.use("n1", "eventual");
+    putIfAbsent(script, "a", "token");
+    script.assertViolatedBy(Guarantee.HONEST_SUCCESS, () -> putIfAbsent(script, "b", null));
   }
 
   @Test
@@ -42,6 +52,15 @@ class DegradationRulesTest {
     script.status = Status.REJECTED;
     script.assertViolatedBy(
         Guarantee.AVAILABILITY, () -> script.command(Request.Verb.DROP, Map.of()));
+  }
+
+  private static void putIfAbsent(Script script, String key, @Nullable String session) {
+    script.key = key;
+    var put = new Request.Mutation(key, Request.Action.PUT, key, Request.Guard.ABSENT, "", 0);
+    script.add(
+        new Request.Write("t", Request.Form.SINGLE, List.of(put), 0, session, null),
+        Result.ok(List.of(script.item("")), ""),
+        null);
   }
 
   private static void putAndFailRetry(Script script, long sequence, long ageMillis) {
