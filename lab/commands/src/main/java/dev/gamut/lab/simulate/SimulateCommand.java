@@ -9,6 +9,7 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.OutputWriter;
 import dev.gamut.lab.simulate.CampaignCheckpoint.FailedSeed;
 import dev.gamut.lab.simulate.SimulationFormatter.CampaignTexts;
+import dev.gamut.simulation.cluster.BranchCoverage;
 import dev.gamut.simulation.cluster.Campaign;
 import dev.gamut.simulation.cluster.LinearizabilityFailure;
 import dev.gamut.simulation.cluster.RunOptions;
@@ -123,7 +124,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--branches",
       description =
-          "After a campaign, list how often each defensive branch was taken, and the buggify"
+          "List how often each defensive branch was taken and, after a campaign, the buggify"
               + " points that never fired.")
   private boolean withBranches;
 
@@ -240,6 +241,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private int runOne(long one) throws IOException, InterruptedException {
     RunOptions options = selection.toOptions();
     FailureRecorder recorder = recorder();
+    BranchCoverage coverage = new BranchCoverage();
     Simulation run = options.newRun(one);
     RunReport report;
     Path file = trace;
@@ -262,7 +264,14 @@ public final class SimulateCommand implements Callable<Integer> {
       output.progress(
           "no timeline written: this is not a cluster run that violates linearizability");
     }
-    output.say(SimulationFormatter.one(report), SimulationFormatter.fields(report));
+    String text = SimulationFormatter.one(report);
+    Map<String, Object> fields = new LinkedHashMap<>(SimulationFormatter.fields(report));
+    if (withBranches) {
+      BranchReport branches = new BranchReport(coverage.counts());
+      text += branches.text(true);
+      branches.addTo(fields);
+    }
+    output.say(text, fields);
     return Experiment.code(report.passed());
   }
 
