@@ -1,5 +1,6 @@
 package dev.gamut.protocol.leaderless;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.WriteName;
 import dev.gamut.protocol.leaderless.message.Confinement;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a retry like a first attempt if every node that may have coordinated an earlier attempt
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /// A counter write runs only on the site's first replica, to which the others promise not to
 /// execute it. Like a first attempt, it remains subject to that replica's own [RetryPromises].
 final class ConfinedRetries {
-  private static final int LOOKUPS_MAX = 256;
+  private static final Limit LOOKUPS_MAX = new Limit("leaderless.confined-lookups", 256, 0, 2);
 
   private final LeaderlessState state;
   private final RecentWrites recentWrites;
@@ -26,6 +28,9 @@ final class ConfinedRetries {
 
   /// The nodes that have recently looked up applications' writes here.
   private final LinkedHashMap<WriteName, Set<NodeId>> lookups = new LinkedHashMap<>();
+
+  /// The size of [#lookups] after the last eviction. The next one considers only those entries.
+  private int retainedCount;
 
   /// The coordinators of a lookup that started before this time may be outdated.
   private long reconfiguredNanos = Long.MIN_VALUE;
@@ -42,11 +47,20 @@ final class ConfinedRetries {
   }
 
   /// Records another node's lookup of a write.
-  void requested(NodeId from, WriteName name) {
+  ///
+  /// @param pending the writes that this node is looking up. They are not evicted, because their
+  ///   [Confinement] reflects only the lookups that preceded them
+  void requested(NodeId from, WriteName name, Supplier<Set<WriteName>> pending) {
     if (name.isOfCaller()) {
       lookups.computeIfAbsent(name, _ -> new TreeSet<>()).add(from);
-      if (lookups.size() > LOOKUPS_MAX) {
-        lookups.pollFirstEntry();
+      if (LOOKUPS_MAX.isExceededBy(lookups.size() - retainedCount)) {
+        Set<WriteName> needed = pending.get();
+        lookups.keySet().stream()
+            .limit(retainedCount)
+            .filter(it -> !needed.contains(it))
+            .toList()
+            .forEach(lookups::remove);
+        retainedCount = lookups.size();
       }
     }
   }

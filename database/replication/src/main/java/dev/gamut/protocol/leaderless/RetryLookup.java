@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -155,6 +156,10 @@ final class RetryLookup {
             .anyMatch(one -> one.of.name().equals(name) && one.of.value().isTombstone());
   }
 
+  private Set<WriteName> pendingNames() {
+    return pending.values().stream().map(one -> one.of.name()).collect(Collectors.toSet());
+  }
+
   private void number(Pending one) {
     one.answers.values().removeIf(leases::expires);
     one.id = state.nextId();
@@ -215,7 +220,7 @@ final class RetryLookup {
   /// promises, if it does not know the name, that it will not carry out that write by itself.
   RetryLookupResponse answer(NodeId from, RetryLookupRequest question, Frontier seen) {
     RetryLookupResponse answer = answer(question, seen);
-    misses.confined().requested(from, question.name());
+    misses.confined().requested(from, question.name(), this::pendingNames);
     RivalLookups others = rivals.get(question.name());
     if (others != null) {
       others.requested(from, replicaSet.self(), state.nowNanos(), config.resendNanos());
@@ -486,9 +491,7 @@ final class RetryLookup {
       }
       next = Math.min(next, Math.min(one.resendNanos, one.of.deadlineNanos()));
     }
-    rivals
-        .keySet()
-        .retainAll(pending.values().stream().map(one -> one.of.name()).collect(Collectors.toSet()));
+    rivals.keySet().retainAll(pendingNames());
     if (next != Long.MAX_VALUE) {
       state.ensure(LeaderlessTimer.RECALLS, next);
     }
