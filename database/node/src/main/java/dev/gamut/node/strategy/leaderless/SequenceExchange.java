@@ -10,6 +10,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
+import dev.gamut.node.strategy.leaderless.state.RetriedClients;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
@@ -40,6 +41,10 @@ final class SequenceExchange {
   private static final Limit NOTICE_INTERVAL_NANOS =
       new Limit("leaderless.retry-notice-nanos", 10_000_000, 100_000, 5_000_000);
 
+  /// Limits the rate of the notices that list all unacknowledged clients, because too many have
+  /// retried to be tracked individually.
+  private static final long BACKLOG_NANOS_PER_CLIENT = 100_000;
+
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
   private final ClientSequences sequences;
@@ -52,6 +57,7 @@ final class SequenceExchange {
   private static final class Notices {
     private long change;
     private long dueNanos;
+    private long backlogDueNanos = Long.MIN_VALUE;
 
     boolean tryAcquire(long lastRetry, long nowNanos) {
       if (change == lastRetry && nowNanos < dueNanos) {
@@ -180,7 +186,13 @@ final class SequenceExchange {
             || message instanceof LeaderlessMessage.ItemResponse;
     Notices notices = isResponse ? peer.beforeResponses : peer.beforeRequests;
     if (notices.tryAcquire(lastRetry, host.monotonicNanos())) {
-      sendPage(node, URGENT, sequences.retriedAfter(peer.acknowledged));
+      Map<Long, UsedNumbers> page = new TreeMap<>(sequences.retriedAfter(peer.acknowledged));
+      long now = host.monotonicNanos();
+      if (RetriedClients.mayBeTruncated(page.size()) && now >= notices.backlogDueNanos) {
+        long _ = sequences.changedAfter(peer.acknowledged, false, replica.pageBytesMax() / 2, page);
+        notices.backlogDueNanos = now + page.size() * BACKLOG_NANOS_PER_CLIENT;
+      }
+      sendPage(node, URGENT, page);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.model.WriteName;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -7,13 +8,20 @@ import java.util.List;
 
 /// The latest clients whose retries this replica has applied, each with that change of
 /// [ClientSequences].
-final class RetriedClients {
+public final class RetriedClients {
   private static final int EXPECTED_MAX = 1_024;
-  private static final int CLIENTS_MAX = 64;
+  private static final Limit CLIENTS_MAX = new Limit("leaderless.retried-clients", 64, 1, 2);
 
   private final LinkedHashSet<WriteName> expected = new LinkedHashSet<>();
   private final LinkedHashMap<Long, Long> changes = new LinkedHashMap<>();
   private long lastChange = Long.MIN_VALUE;
+
+  RetriedClients() {}
+
+  /// Returns whether a list of so many clients may omit earlier ones.
+  public static boolean mayBeTruncated(int count) {
+    return CLIENTS_MAX.isReachedBy(count);
+  }
 
   /// Records a retry that may be applied soon.
   void expect(WriteName name) {
@@ -32,7 +40,7 @@ final class RetriedClients {
   void add(long client, long change) {
     lastChange = Math.max(lastChange, change);
     changes.putLast(client, change);
-    if (changes.size() > CLIENTS_MAX) {
+    if (CLIENTS_MAX.isExceededBy(changes.size())) {
       changes.pollFirstEntry();
     }
   }
