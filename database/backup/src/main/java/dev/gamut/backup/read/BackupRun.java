@@ -66,7 +66,7 @@ public final class BackupRun {
   private static final int READER_BYTES = 20 << 20;
 
   /// The partitions that are read at a time: few, to leave the cluster's capacity to its clients.
-  private static final int AT_A_TIME = 3;
+  private static final Limit AT_A_TIME = new Limit("backup.readers", 3, 1, 2);
 
   private static final Limit ATTEMPTS_MAX = new Limit("backup.attempts", 10, 1, 5);
   private static final RarePath VIEW_LOST = new RarePath("backup.view-lost");
@@ -198,7 +198,8 @@ public final class BackupRun {
       throws IOException, InterruptedException {
     Platform platform = client.platform();
     ExecutorService readers =
-        platform.newThreads("backup-reader", platform.fittingHeap(READER_BYTES, AT_A_TIME));
+        platform.newThreads(
+            "backup-reader", platform.fittingHeap(READER_BYTES, AT_A_TIME.getInt()));
     Map<Table, List<Future<SavedPart>>> parts = new LinkedHashMap<>();
     Map<Table, Tracking> trackings = new HashMap<>();
     long openedMillis = clock.getAsLong();

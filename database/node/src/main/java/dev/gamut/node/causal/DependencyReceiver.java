@@ -1,9 +1,11 @@
 package dev.gamut.node.causal;
 
+import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -13,10 +15,17 @@ import java.util.function.LongSupplier;
 /// Receives the dependencies of one peer. It holds back a frame until this node has all that
 /// preceded it, and fetches the missing ones. Not thread-safe.
 final class DependencyReceiver {
-  private static final long HELD_BYTES_MAX = 16 << 20;
-  private static final long HELD_NANOS_MAX = 5_000_000_000L;
+  private static final Limit HELD_BYTES_MAX = new Limit("causal.held-bytes", 16 << 20, 0, 500);
+  private static final Limit HELD_NANOS_MAX =
+      new Limit(
+          "causal.held-nanos", Duration.ofSeconds(5), Duration.ofMillis(1), Duration.ofMillis(200));
   private static final long RETRY_NANOS_MIN = 100_000_000;
-  private static final long RETRY_NANOS_MAX = 1_000_000_000;
+  private static final Limit RETRY_NANOS_MAX =
+      new Limit(
+          "causal.fetch-retry-nanos",
+          Duration.ofSeconds(1),
+          Duration.ofMillis(5),
+          Duration.ofMillis(150));
 
   private final NodeId peer;
   private final DependencyNetwork network;
@@ -78,7 +87,7 @@ final class DependencyReceiver {
       admitted = Bytes.wrap(tail.toByteArray());
       return true;
     }
-    if (heldBytes <= HELD_BYTES_MAX) {
+    if (!HELD_BYTES_MAX.isExceededBy(heldBytes)) {
       held.add(new Held(redeliver, frameBytes, nanos.getAsLong()));
       heldBytes += frameBytes;
     }
@@ -117,7 +126,8 @@ final class DependencyReceiver {
   }
 
   void runMaintenance() {
-    while (!held.isEmpty() && nanos.getAsLong() - held.getFirst().sinceNanos() > HELD_NANOS_MAX) {
+    while (!held.isEmpty()
+        && HELD_NANOS_MAX.isExceededBy(nanos.getAsLong() - held.getFirst().sinceNanos())) {
       heldBytes -= held.removeFirst().bytes();
     }
     fetchIfDue();
@@ -129,8 +139,7 @@ final class DependencyReceiver {
         || (isRetry && nanos.getAsLong() - progress.fetchedNanos < progress.retryNanos)) {
       return;
     }
-    progress.retryNanos =
-        isRetry ? Math.min(2 * progress.retryNanos, RETRY_NANOS_MAX) : RETRY_NANOS_MIN;
+    progress.retryNanos = RETRY_NANOS_MAX.cap(isRetry ? 2 * progress.retryNanos : RETRY_NANOS_MIN);
     progress.fetchedPosition = progress.position;
     progress.fetchedNanos = nanos.getAsLong();
     send(DependencyNetwork.FETCH, progress.position);

@@ -51,7 +51,8 @@ final class RecentWrites {
   private static final int FOUND_COUNT_MAX = 1_000;
 
   /// The number of ranges of operation IDs in one generation of [#replaced].
-  private static final int REPLACED_RANGES_MAX = 1_024;
+  private static final Limit REPLACED_RANGES_MAX =
+      new Limit("leaderless.replaced-ranges", 1_024, 1, 8);
 
   /// Names of a partition: 2 MiB.
   static final Limit CAPACITY_MAX = new Limit("leaderless.recent-ids", 32_768, 32, 128);
@@ -153,7 +154,7 @@ final class RecentWrites {
 
   void noteReplaced(Marker.Replaced puts, long nowNanos) {
     replaced = replaced.join(puts.names());
-    if (replaced.originCount() + replaced.gapCount() > REPLACED_RANGES_MAX) {
+    if (REPLACED_RANGES_MAX.isExceededBy(replaced.originCount() + replaced.gapCount())) {
       completeSinceNanos = Math.max(completeSinceNanos, replacedSinceNanos);
       previouslyReplaced = replaced;
       replaced = Frontier.EMPTY;

@@ -35,7 +35,12 @@ final class PartitionPolls {
   private static final long OPTIONAL_WAIT_NANOS_MAX = 3_000_000_000L;
 
   /// Leaves a sloppy put time for further attempts. Its retry lookup waits as long.
-  private static final long FIRST_WAIT_NANOS = 1_000_000_000L;
+  private static final Limit FIRST_WAIT_NANOS =
+      new Limit(
+          "leaderless.poll-first-wait",
+          Duration.ofSeconds(1),
+          Duration.ofMillis(200),
+          Duration.ofMillis(800));
 
   /// Short enough for both polls of a put to end before it counts as delayed.
   private static final long REPEATED_WAIT_NANOS = Request.SENT_AGAIN_NANOS / 3;
@@ -88,7 +93,7 @@ final class PartitionPolls {
     long remaining = call.deadlineNanos() - now;
     long optionalNanos = OPTIONAL_WAIT_NANOS_MAX;
     if (mustBePrompt.test(call)) {
-      optionalNanos = timedOut.contains(name(call)) ? REPEATED_WAIT_NANOS : FIRST_WAIT_NANOS;
+      optionalNanos = timedOut.contains(name(call)) ? REPEATED_WAIT_NANOS : FIRST_WAIT_NANOS.get();
     }
     long waitNanos =
         isRequired
