@@ -65,6 +65,11 @@ public record SequenceWindow(long highest, BigInteger used, List<Gap> gaps) {
         : new SequenceWindow(sequence - 1, BigInteger.valueOf(-1), List.of());
   }
 
+  /// Returns the window of all numbers up to the highest.
+  public SequenceWindow filled() {
+    return highest == 0 ? EMPTY : new SequenceWindow(highest, BigInteger.valueOf(-1), List.of());
+  }
+
   public boolean contains(long sequence) {
     long behind = highest - sequence;
     return behind >= SIZE

@@ -25,7 +25,7 @@ public record FindFormerWrite(
     USED,
     /// A fault has made the client's numbers unavailable.
     UNKNOWN,
-    /// The number of a first attempt may be used, but is too low to be tracked exactly.
+    /// The number may be used, but is no longer tracked exactly.
     UNTRACKED
   }
 

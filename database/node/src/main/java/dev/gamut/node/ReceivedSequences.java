@@ -38,6 +38,9 @@ final class ReceivedSequences {
     final Writer writer;
     SequenceWindow used = SequenceWindow.EMPTY;
 
+    /// The numbers received since all calls last had a definite outcome.
+    SequenceWindow unsettled = SequenceWindow.EMPTY;
+
     /// The number of calls without a definite outcome.
     long pending;
 
@@ -67,7 +70,9 @@ final class ReceivedSequences {
     OperationId id = call.request().envelope().operation();
     Writer writer = new Writer(id.client(), id.expires().millis(), table);
     Writes writes = recent.computeIfAbsent(writer, Writes::new);
-    writes.used = writes.used.union(SequenceWindow.of(id.sequence()));
+    SequenceWindow number = SequenceWindow.of(id.sequence());
+    writes.used = writes.used.union(number);
+    writes.unsettled = writes.pending == 0 ? number : writes.unsettled.union(number);
     writes.pending++;
     if (WRITERS_MAX.isExceededBy(recent.size())) {
       evict(recent.pollFirstEntry().getValue());
@@ -83,10 +88,11 @@ final class ReceivedSequences {
     }
   }
 
-  /// Returns whether a table has received a write that has no definite outcome.
-  boolean hasPending(TableId table) {
-    return Stream.concat(inDoubt.stream(), recent.values().stream())
-        .anyMatch(writes -> writes.pending > 0 && writes.writer.table().equals(table));
+  /// Lists numbers that include those of a table's writes without a definite outcome.
+  void listPending(TableId table, BiConsumer<Long, SequenceWindow> each) {
+    Stream.concat(inDoubt.stream(), recent.values().stream())
+        .filter(writes -> writes.pending > 0 && writes.writer.table().equals(table))
+        .forEach(writes -> each.accept(writes.writer.client(), writes.unsettled));
   }
 
   /// Lists the numbers that were used in a table. A client can occur more than once.

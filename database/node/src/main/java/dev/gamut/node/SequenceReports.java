@@ -59,9 +59,9 @@ final class SequenceReports {
     /// Whether all replicas had applied the logs of the previous process when they were read.
     boolean isComplete;
 
-    /// Whether writes were in flight. A table that was not locked can still apply them, so its
-    /// replicas are read once more before the last page.
-    boolean hasPendingWrites;
+    /// The writes that were in flight. A table that was not locked can still apply them, so its
+    /// replicas are read once more before the last page. Those still in flight count as applied.
+    final SortedMap<Long, SequenceWindow> pending = new TreeMap<>();
 
     boolean isRepeated;
   }
@@ -172,7 +172,7 @@ final class SequenceReports {
 
   private boolean needsRepeat(NameDeparture departure, Report report) {
     Table table = node.catalog().get().table(departure.table());
-    return report.hasPendingWrites
+    return !report.pending.isEmpty()
         && !report.isRepeated
         && table != null
         && !NameSafety.isLockable(table.spec());
@@ -207,9 +207,8 @@ final class SequenceReports {
   private Report read(Shard shard, TableId table, Map<PartitionId, RegisteredReplica> ofLoop) {
     Report part = new Report();
     part.isComplete = true;
-    part.hasPendingWrites = received.get(shard.index()).hasPending(table);
-    BiConsumer<Long, SequenceWindow> add =
-        (client, used) -> part.clients.merge(client, used, SequenceWindow::union);
+    received.get(shard.index()).listPending(table, addingTo(part.pending));
+    BiConsumer<Long, SequenceWindow> add = addingTo(part.clients);
     received
         .get(shard.index())
         .list(table, (client, used) -> add.accept(EarlierWrites.ATTEMPTED + client, used));
@@ -226,11 +225,14 @@ final class SequenceReports {
     return part;
   }
 
+  private static BiConsumer<Long, SequenceWindow> addingTo(Map<Long, SequenceWindow> clients) {
+    return (client, used) -> clients.merge(client, used, SequenceWindow::union);
+  }
+
   private void collected(NameDeparture departure, Report report, Report part) {
-    part.clients.forEach(
-        (client, used) -> report.clients.merge(client, used, SequenceWindow::union));
+    part.clients.forEach(addingTo(report.clients));
     report.isComplete &= part.isComplete;
-    report.hasPendingWrites |= part.hasPendingWrites;
+    part.pending.forEach(addingTo(report.isRepeated ? report.clients : report.pending));
     if (--report.waitingLoops == 0 && report.isComplete) {
       send(departure, report);
     }

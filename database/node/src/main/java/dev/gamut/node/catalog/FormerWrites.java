@@ -9,6 +9,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FormerNames;
+import dev.gamut.model.NameSafety;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// membership changes, and any node can respond alone. It is not part of the [Catalog], which every
 /// client downloads. A departure is retained for as long as a client id can be valid.
 public final class FormerWrites {
-  /// Beyond this size of all departures, the oldest lose the numbers of earlier IDs.
+  /// Beyond this size of all departures, the oldest summarize the numbers of earlier IDs.
   private static final Limit BYTES_MAX = new Limit("catalog.departure-bytes", 2 << 20, 20, 200);
 
   /// Beyond this size of the numbers that then remain, the oldest departures lose those too.
@@ -98,7 +99,7 @@ public final class FormerWrites {
         write.isFirst()
             ? each -> each.hasApplied(id)
             : each -> each.usedBy(id.client()).contains(id.sequence());
-    if (former.stream().anyMatch(isUsed)) {
+    if (former.stream().filter(each -> !each.isSummarized(id)).anyMatch(isUsed)) {
       return Verdict.USED;
     }
     if (former.stream().anyMatch(each -> each.mayHaveApplied(id))) {
@@ -160,6 +161,9 @@ public final class FormerWrites {
             name,
             table.id(),
             false,
+            NameSafety.isLockable(table.spec())
+                ? Math.min(2, table.partitions().getFirst().replicas().size())
+                : 1,
             new ArrayList<>(nodes),
             new TreeMap<>()));
   }
@@ -175,8 +179,9 @@ public final class FormerWrites {
     if (report.part() != ReportSequences.Page.MORE) {
       departure.pending().remove(report.node());
     }
-    boolean isLost = departure.isLost() || report.part() == ReportSequences.Page.LOST;
-    put(isLost ? departure.lost(instance) : departure);
+    NameDeparture next =
+        report.part() == ReportSequences.Page.LOST ? departure.withLostReport() : departure;
+    put(next.isLost() ? next.lost(instance) : next);
   }
 
   private void put(NameDeparture departure) {

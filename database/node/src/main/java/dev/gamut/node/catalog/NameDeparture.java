@@ -20,6 +20,7 @@ import java.util.TreeMap;
 ///
 /// @param version the catalog version in which the table lost the name
 /// @param isLost whether the numbers of IDs granted before `millis` will never be complete
+/// @param copies how many nodes have the number of each applied write, less the lost reports
 /// @param pending the nodes that have yet to report their numbers
 public record NameDeparture(
     long number,
@@ -28,6 +29,7 @@ public record NameDeparture(
     String name,
     TableId table,
     boolean isLost,
+    int copies,
     List<NodeId> pending,
     SortedMap<Long, SequenceWindow> clients) {
   private static final int FORMAT = 1;
@@ -44,9 +46,23 @@ public record NameDeparture(
         && applied.contains(id.sequence());
   }
 
-  /// Like [#hasApplied], but includes the lower numbers that are not known to be unused.
+  /// Like [#hasApplied], but includes the numbers that were summarized or discarded.
   boolean mayHaveApplied(OperationId id) {
-    return window(clients, id.client()).contains(id.sequence());
+    return window(clients, id.client()).contains(id.sequence())
+        || (follows(id) && (copies == 0 || isEvicted(id)));
+  }
+
+  /// Returns whether only the highest applied number of a client ID may remain.
+  boolean isSummarized(OperationId id) {
+    return isLost && follows(id);
+  }
+
+  private boolean follows(OperationId id) {
+    return millis > OperationId.grantedMillis(id.expires());
+  }
+
+  private boolean isEvicted(OperationId id) {
+    return usedBy(EarlierWrites.EVICTED_IDS).contains(id.expires().millis());
   }
 
   private static SequenceWindow window(Map<Long, SequenceWindow> windows, long key) {
@@ -59,8 +75,7 @@ public record NameDeparture(
 
   /// Returns whether the numbers of a client ID may be incomplete.
   boolean mayLack(OperationId id) {
-    return (isLost && millis > OperationId.grantedMillis(id.expires()))
-        || usedBy(EarlierWrites.EVICTED_IDS).contains(id.expires().millis());
+    return isSummarized(id) || isEvicted(id);
   }
 
   int sizeBytes() {
@@ -70,7 +85,11 @@ public record NameDeparture(
   /// Removes the entries of a report that would add nothing, or would not be retained.
   public void retainNew(Map<Long, SequenceWindow> report, long instance) {
     long firstClient = isLost ? ClientGrants.clientId(instance, 0, millis) : 0;
-    report.keySet().removeIf(key -> clientOf(key) < firstClient || isRedundant(report, key));
+    report.keySet().removeIf(key -> isDiscarded(key, firstClient) || isRedundant(report, key));
+  }
+
+  private static boolean isDiscarded(long key, long firstClient) {
+    return key >= EarlierWrites.ATTEMPTED && clientOf(key) < firstClient;
   }
 
   private boolean isRedundant(Map<Long, SequenceWindow> report, long key) {
@@ -80,23 +99,30 @@ public record NameDeparture(
         || (key != client && usedBy(client).union(window(report, client)).containsAll(reported));
   }
 
-  /// Discards the numbers of the IDs that the catalog granted before the change. Later IDs remain
-  /// valid, so their numbers are still needed. The random IDs of nodes sort after them.
+  /// Retains only the highest applied number of each ID that the catalog granted before the change.
+  /// Later IDs retain all their numbers. The random IDs of nodes sort after them.
   NameDeparture lost(long instance) {
-    SortedMap<Long, SequenceWindow> later = new TreeMap<>(clients);
-    later.keySet().removeIf(key -> clientOf(key) < ClientGrants.clientId(instance, 0, millis));
-    return new NameDeparture(number, version, millis, name, table, true, pending, later);
+    long firstClient = ClientGrants.clientId(instance, 0, millis);
+    SortedMap<Long, SequenceWindow> retained = new TreeMap<>(clients);
+    retained.keySet().removeIf(key -> isDiscarded(key, firstClient));
+    retained.headMap(firstClient).replaceAll((_, used) -> used.filled());
+    return new NameDeparture(number, version, millis, name, table, true, copies, pending, retained);
+  }
+
+  NameDeparture withLostReport() {
+    return new NameDeparture(
+        number, version, millis, name, table, true, Math.max(0, copies - 1), pending, clients);
   }
 
   /// Discards all numbers, which expires the IDs that were granted before the given time.
   NameDeparture clearedAt(long nowMillis) {
     return new NameDeparture(
-        number, version, nowMillis, name, table, true, List.of(), new TreeMap<>());
+        number, version, nowMillis, name, table, true, 0, List.of(), new TreeMap<>());
   }
 
   Bytes encode() {
     ByteWriter out = new ByteWriter().u8(FORMAT).varint(number).varint(version).varint(millis);
-    out.text(name).varint(table.value()).bool(isLost);
+    out.text(name).varint(table.value()).bool(isLost).varint(copies);
     SequenceWindow.write(clients, out.list(pending, node -> out.varint(node.value())));
     return out.take();
   }
@@ -114,6 +140,7 @@ public record NameDeparture(
         in.text(),
         new TableId(in.natural()),
         in.bool(),
+        in.natural(),
         new ArrayList<>(in.list(1, from -> new NodeId(from.natural()))),
         SequenceWindow.read(in));
   }

@@ -22,9 +22,10 @@ final class NameDepartureTest {
             "t",
             new TableId(6),
             false,
+            2,
             List.of(new NodeId(7)),
             new TreeMap<>(Map.of(5L, SequenceWindow.of(9))));
-    assertEquals("010203040174060001070105090101", departure.encode().toHex());
+    assertEquals("01020304017406000201070105090101", departure.encode().toHex());
     assertEquals(departure, NameDeparture.decode(departure.encode()));
   }
 }

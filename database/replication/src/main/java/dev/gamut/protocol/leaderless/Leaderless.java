@@ -341,8 +341,8 @@ public final class Leaderless {
     return deduplication.isOfAnotherKey(encodedKey, name);
   }
 
-  public boolean isLookingUpDelete(WriteName name) {
-    return deduplication.lookups().isDeletePending(name);
+  public boolean grantCheck(NodeId coordinator, WriteName name, long untilNanos) {
+    return deduplication.grantCheck(coordinator, name, untilNanos);
   }
 
   private void received(NodeId from, LeaderlessMessage message) {

@@ -7,6 +7,7 @@ import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRespon
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupResponse.Kind;
 import dev.gamut.protocol.leaderless.state.LeaderlessState;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,9 @@ final class LookupLeases {
   private final LeaderlessState state;
   private final LongSupplier durationNanos;
   private final LinkedHashMap<WriteName, Grants> writes = new LinkedHashMap<>();
+
+  /// For each first attempt of a delete, until when its coordinators rely on their checks.
+  private final LinkedHashMap<WriteName, Map<NodeId, Long>> checks = new LinkedHashMap<>();
 
   private record Lease(NodeId holder, long requestId, long untilNanos) {}
 
@@ -48,12 +52,22 @@ final class LookupLeases {
     }
     Lease lease = new Lease(to, known.id(), state.nowNanos() + durationNanos.getAsLong());
     Grants grants = recordLookup(name, lease);
-    if (state.isUpgraded() && !grants.first().holder().equals(to)) {
+    if (state.isUpgraded() && isContested(name, List.of(to))) {
       return new RetryLookupResponse(known.id(), Kind.CONTESTED, Version.NONE);
     }
     // The holder measures its lease from the first request with an ID.
     grants.held().merge(to, lease, (old, next) -> old.requestId() == known.id() ? old : next);
     return known;
+  }
+
+  /// Contests other nodes' lookups while a coordinator may execute a first attempt. They then need
+  /// its response, which makes it reject that attempt.
+  void recordCheck(WriteName name, NodeId coordinator, long untilNanos) {
+    while (!checks.isEmpty()
+        && Collections.max(checks.firstEntry().getValue().values()) <= state.nowNanos()) {
+      checks.pollFirstEntry();
+    }
+    checks.computeIfAbsent(name, _ -> new TreeMap<>()).merge(coordinator, untilNanos, Math::max);
   }
 
   private Grants recordLookup(WriteName name, Lease requested) {
@@ -91,11 +105,15 @@ final class LookupLeases {
     }
   }
 
-  /// Returns whether the first lookup is still valid, and came from none of the given nodes. Unlike
+  /// Returns whether a valid check or first lookup came from none of the given nodes. Unlike
   /// [RivalLookups], this orders the lookups of nodes that cannot reach each other.
   boolean isContested(WriteName name, Collection<NodeId> known) {
     Grants grants = writes.get(name);
-    return grants != null && isValid(grants.first()) && !known.contains(grants.first().holder());
+    Map<NodeId, Long> checkers = checks.get(name);
+    return (grants != null && isValid(grants.first()) && !known.contains(grants.first().holder()))
+        || (checkers != null
+            && checkers.entrySet().stream()
+                .anyMatch(it -> state.nowNanos() < it.getValue() && !known.contains(it.getKey())));
   }
 
   /// Returns whether any but the given nodes holds a lease from this process.

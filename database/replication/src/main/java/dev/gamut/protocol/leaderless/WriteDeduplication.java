@@ -121,11 +121,11 @@ final class WriteDeduplication {
     return promises == null && recentWrites.mayHaveForgotten(name) && numbers.get().mayBeUsed(name);
   }
 
-  /// Returns whether a write's number is used, and its ID may have left the memory. The age of an
+  /// Returns whether a number may be used, and its ID may have left the memory. The age of an
   /// attempt cannot rule that out, because it omits any delay before the gateway.
   private boolean isForgotten(WriteName name) {
     return name.isOfCaller()
-        && numbers.get().isUsed(name)
+        && (numbers.get().isUsed(name) || numbers.get().isUntracked(name))
         && (recentWrites.mayHaveForgotten(name) || numbers.get().mayHaveForgotten(name));
   }
 
@@ -137,6 +137,17 @@ final class WriteDeduplication {
 
   List<CallerWrites> ofCallers(Frontier seen, int countMax) {
     return recentWrites.ofCallers(seen, countMax);
+  }
+
+  /// Records a coordinator's check of the first attempt of a delete, or returns false if a lookup
+  /// allows another node to execute a retry.
+  boolean grantCheck(NodeId coordinator, WriteName name, long untilNanos) {
+    if (retryLookup.isDeletePending(name)
+        || retryLookup.leases.isHeld(name, List.of(coordinator))) {
+      return false;
+    }
+    retryLookup.leases.recordCheck(name, coordinator, untilNanos);
+    return true;
   }
 
   /// The lookups of callers' retries.

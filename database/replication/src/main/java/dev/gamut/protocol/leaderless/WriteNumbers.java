@@ -17,6 +17,11 @@ public interface WriteNumbers {
     return false;
   }
 
+  /// Returns whether a number is too low to be tracked exactly, and not known to be unused.
+  default boolean isUntracked(WriteName name) {
+    return false;
+  }
+
   /// Returns whether the ID of a used number may never have been in this process's memory.
   default boolean mayHaveForgotten(WriteName name) {
     return false;

@@ -71,12 +71,26 @@ final class DelayedNameChangeTest {
   }
 
   @Test
-  void aCatalogIdThatIsReportedAfterTheSizeLimitIsRecognized() {
-    var _ = writeDuringChange(false);
+  void catalogIdsAreRecognizedAfterTheSizeLimit() {
     Reply.Granted id = grant();
+    var _ = writeDuringChange(false);
+    report(Page.MORE, Map.of(id.client(), SequenceWindow.of(2)));
     reportTooManyClients(1);
-    report(Page.LAST, Map.of(id.client(), SequenceWindow.of(1)));
-    assertEquals(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), put(id, 1, AttemptAge.UNKNOWN));
+    assertEquals(new Outcome.Unknown(Outcome.Cause.EXPIRED), put(id, 2, AttemptAge.first(0)));
+    assertInstanceOf(Outcome.Applied.class, put(id, 3, AttemptAge.first(0)));
+
+    Reply.Granted later = grant();
+    report(Page.LAST, Map.of(later.client(), SequenceWindow.of(1)));
+    assertEquals(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), put(later, 1, AttemptAge.UNKNOWN));
+  }
+
+  @Test
+  void firstAttemptsNeedANewIdIfTheOnlyCopyOfANumberMayBeLost() {
+    Reply.Granted id = grant();
+    var _ = writeDuringChange(false);
+    report(Page.LOST, Map.of());
+    assertEquals(new Outcome.Unknown(Outcome.Cause.EXPIRED), put(id, 1, AttemptAge.first(0)));
+    assertInstanceOf(Outcome.Applied.class, put(grant(), 1, AttemptAge.first(0)));
   }
 
   @ParameterizedTest

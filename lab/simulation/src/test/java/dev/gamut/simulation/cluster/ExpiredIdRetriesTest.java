@@ -52,6 +52,7 @@ final class ExpiredIdRetriesTest {
     }
 
     assertRetriesAreUnknown(WRITES, hasAge);
+    assertInstanceOf(Outcome.Unknown.class, send(PUT, client, 1, AttemptAge.first(0)));
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +105,34 @@ final class FirstAttemptsAfterNameChangeTest {
       assertFalse(NodeClient.isApplied(send(put("k" + number, ALWAYS), number, FIRST)));
     }
     assertApplied(send(put("new", ALWAYS), 251, AttemptAge.UNKNOWN));
+  }
+
+  @Test
+  void aWriteThatOutlastsTheReportsIsNotRepeated() {
+    cluster.create(
+        TableOptions.create(
+            "t",
+            Map.of(
+                "strategy", "leaderless", "partitions", "1", "replicas", "3", "writeQuorum", "1")));
+    cluster.world.runFor(5 * SECOND);
+    assertApplied(cluster.call(put("earlier", ALWAYS)));
+    var slow = cluster.machine(new NodeId(3));
+    LinkProfile link = new LinkProfile(SECOND, 0, 1L << 30, 1L << 26);
+    for (int peer = 1; peer <= 2; peer++) {
+      cluster.world.network().profile(slow, cluster.machine(new NodeId(peer)), link);
+    }
+    cluster.client.submit(numbered(put("k", ALWAYS), 1, AttemptAge.repeated(SECOND)), _ -> {});
+    cluster.world.runFor(SECOND / 10);
+    cluster.copier.submit(
+        new Call.Change(new CatalogChange.RenameTable("t", "u"), TIMEOUT_NANOS), _ -> {});
+    cluster.world.runFor(3 * SECOND / 2);
+    cluster.setRoundTrip(200_000);
+    cluster.world.runFor(TIMEOUT_NANOS);
+    create("leaderless");
+
+    assertNotNull(cluster.read("u", "k"));
+    assertFalse(NodeClient.isApplied(send(put("k", ALWAYS), 1, FIRST)));
+    assertApplied(send(put("new", ALWAYS), 2, FIRST));
   }
 
   @Test

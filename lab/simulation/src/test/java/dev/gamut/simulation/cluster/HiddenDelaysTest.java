@@ -70,6 +70,35 @@ final class HiddenDelaysTest {
     run.assertLaterWriteRemains();
   }
 
+  @ParameterizedTest
+  @CsvSource({"counter, false, true", "siblings, false, false", "last-writer-wins, true, true"})
+  void aWriteFarBelowTheHighestNumberIsNotRepeated(
+      String policy, boolean deletes, boolean isFirst) {
+    Run run = new Run(policy, Map.of());
+    Call overtaken = deletes ? DELETE : run.put(KEY, 1);
+    write(run.other, numbered(overtaken, RETRY));
+    write(run.other, numbered(run.put(Key.of("highest"), 1), 5_000, FIRST));
+    write(run.other, DELETE);
+    write(run.other, run.put(KEY, 4));
+    run.forgetIds(true);
+    Reply _ = run.other.await(numbered(overtaken, isFirst ? FIRST : RETRY));
+    run.assertLaterWriteRemains();
+    write(run.other, numbered(run.put(Key.of("skipped"), 1), 2, FIRST));
+  }
+
+  /// The numbers leave more gaps than a replica tracks, and number 1 is in the shortest.
+  @ParameterizedTest
+  @CsvSource({"counter", "siblings", "last-writer-wins"})
+  void aNewWriteFarBelowTheHighestNumberSucceeds(String policy) {
+    Run run = new Run(policy, Map.of());
+    for (int i = 0; i < 80; i++) {
+      write(run.other, numbered(run.put(Key.of("k" + i), 1), 3 + i * 1_000L, FIRST));
+    }
+    write(run.other, numbered(DELETE, 1, FIRST));
+    write(run.other, numbered(run.put(KEY, 4), 2, FIRST));
+    run.assertLaterWriteRemains();
+  }
+
   @Test
   void aDelayAfterTheGatewayDoesNotDateAWriteWithoutAnAge() {
     Run run = new Run("siblings", Map.of());
@@ -136,7 +165,7 @@ final class HiddenDelaysTest {
     machine.disk().stall(sites.world.fault(FaultKind.DISK_STALLED));
     List<Reply> replies = new ArrayList<>();
     run.other.submit(numbered(DELETE, RETRY), replies::add);
-    sites.world.runFor(SECOND / 10);
+    sites.world.runFor(SECOND);
     if (replies.isEmpty()) {
       machine.releaseDisk();
     }
@@ -146,17 +175,18 @@ final class HiddenDelaysTest {
     sites.restart(run.node);
     machine.releaseDisk();
     sites.world.runFor(11 * SECOND);
-    reconnect(run.gateway);
-    write(run.gateway, run.put(KEY, 4));
-    Reply _ = run.gateway.await(numbered(DELETE, FIRST));
+    ProgramClient gateway = sites.clientOf(run.node);
+    reconnect(gateway);
+    write(gateway, run.put(KEY, 4));
+    Reply _ = gateway.await(numbered(DELETE, FIRST));
     sites.heal(cut);
     run.assertLaterWriteRemains();
   }
 
   @ParameterizedTest
-  @CsvSource({"siblings", "last-writer-wins"})
-  void aRetryOnASloppyTableSucceedsWhileADiskHangs(String policy) {
-    Run run = new Run(policy, Map.of("sloppy", "true", "writeQuorum", "1", "readQuorum", "1"));
+  @CsvSource({"siblings, true", "last-writer-wins, false", "last-writer-wins, true"})
+  void aRetryWithMajorityQuorumsSucceedsWhileADiskHangs(String policy, String sloppy) {
+    Run run = new Run(policy, Map.of("sloppy", sloppy));
     var machine = sites.machine(run.node);
     machine.disk().stall(sites.world.fault(FaultKind.DISK_STALLED));
     write(run.other, numbered(DELETE, RETRY));
@@ -195,11 +225,17 @@ final class HiddenDelaysTest {
   }
 
   /// The first check is rejected as slow. The peers respond to the second one 625 ms after the
-  /// first attempt, and then execute the retry. With W = 1, its lookup has preceded both checks.
+  /// first attempt, and then execute the retry. With W = 1, its lookup has preceded both checks. A
+  /// short timeout ends the retry's wait for the coordinator of the first attempt.
   @ParameterizedTest
-  @CsvSource({"2, 0, 350, 200", "2, 0, 630, 1100", "1, 220, 0, 200"})
+  @CsvSource({
+    "2, 0, 350, 200, 5000",
+    "2, 0, 630, 1100, 5000",
+    "1, 220, 0, 200, 5000",
+    "2, 0, 630, 750, 400"
+  })
   void aRetryDuringTheCheckOfADeleteKeepsALaterWrite(
-      int quorum, long firstMillis, long retryMillis, long responseMillis) {
+      int quorum, long firstMillis, long retryMillis, long responseMillis, long timeoutMillis) {
     Run run = new Run("last-writer-wins", Map.of("writeQuorum", "" + quorum));
     var network = sites.world.network();
     var peers = run.peers.stream().map(sites::machine).toList();
@@ -211,10 +247,23 @@ final class HiddenDelaysTest {
     write(run.other, DELETE);
     Runnable put = () -> run.other.submit(run.put(KEY, 4), _ -> {});
     after(firstMillis, () -> gateway.submit(numbered(DELETE, FIRST), _ -> {}));
-    after(retryMillis, () -> run.other.submit(numbered(DELETE, RETRY), _ -> put.run()));
+    Call retry = numbered(new Call.Delete("t", KEY, ALWAYS, timeoutMillis * 1_000_000), RETRY);
+    after(retryMillis, () -> retryUntilApplied(run.other, retry, put));
     sites.world.runFor(SECOND * 6 / 10);
     peers.forEach(peer -> network.profile(peer, sites.machine(run.node), link(responseMillis)));
     run.assertLaterWriteRemains();
+  }
+
+  private static void retryUntilApplied(ProgramClient client, Call write, Runnable next) {
+    client.submit(
+        write,
+        reply -> {
+          if (NodeClient.isApplied(reply)) {
+            next.run();
+          } else {
+            retryUntilApplied(client, write, next);
+          }
+        });
   }
 
   private void after(long millis, Runnable action) {
@@ -235,7 +284,11 @@ final class HiddenDelaysTest {
   }
 
   private static Call numbered(Call write, AttemptAge age) {
-    return new Call.Named(write, new OperationId(7, 1, 1, HybridTime.ofMillis(1L << 44)), age);
+    return numbered(write, 1, age);
+  }
+
+  private static Call numbered(Call write, long number, AttemptAge age) {
+    return new Call.Named(write, new OperationId(7, number, 1, HybridTime.ofMillis(1L << 44)), age);
   }
 
   /// A leaderless table, a gateway that reaches only `node`, and one of another replica.

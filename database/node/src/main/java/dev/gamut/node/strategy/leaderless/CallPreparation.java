@@ -4,6 +4,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Move;
+import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionNeed;
@@ -119,8 +120,7 @@ final class CallPreparation {
     if (call.request().envelope().attempts().ageNanos() > 0) {
       lookups.recordRetry(WriteName.of(call.request().envelope().operation()));
     }
-    if (WriteAttempts.isUndated(call)
-        && machine.sequences().hasExpired(call.request().envelope().operation())) {
+    if (isOfEvictedClient(call)) {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED)), null);
       return true;
     }
@@ -131,6 +131,15 @@ final class CallPreparation {
         && ((!call.equals(compared) && reused.check(call, () -> resumeCompared(call)))
             || undated.check(call, replica.terms(), finding -> checked(call, finding))
             || pastReads.start(call));
+  }
+
+  /// A write with an age must also be expired by the present clock, so that an eviction during a
+  /// clock jump does not block new clients.
+  private boolean isOfEvictedClient(NodeCall call) {
+    OperationId id = call.request().envelope().operation();
+    return WriteName.of(id).isOfCaller()
+        && machine.sequences().hasExpired(id)
+        && (WriteAttempts.isUndated(call) || id.expires().millis() < host.wallMillis());
   }
 
   /// Rejects a write that this replica may have promised not to execute, or returns false.

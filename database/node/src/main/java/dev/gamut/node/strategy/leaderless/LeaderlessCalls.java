@@ -181,7 +181,7 @@ final class LeaderlessCalls {
     WriteName name = WriteName.of(envelope.operation());
     boolean isLate = WriteAttempts.isLate(call, machine, core);
     if (!open
-        || (envelope.attempts().ageNanos() == 0 && !isKnown && !isLate)
+        || !(isKnown || isLate || WriteAttempts.needsLookup(call, machine))
         || name.isNone()
         || !(call.request().operation() instanceof Operation.Write write)) {
       return null;

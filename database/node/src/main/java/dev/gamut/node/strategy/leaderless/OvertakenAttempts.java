@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 /// may also have rejected an earlier one, so the write proceeds if all of them rule it out.
 record OvertakenAttempts(
     ReplicaHost host, ReplicaMoveTask.Shared replica, RemoteLookups lookups, PartitionPolls polls) {
-  /// The time for which the lookup of a retry waits for a reachable node.
+  /// The minimum time for which a response to a delete's check contests the lookups of retries.
   private static final long VALID_NANOS_MIN = 1_000_000_000L;
 
   /// Starts a check, or returns false if the call needs none. The check either ends the call or
@@ -92,6 +92,8 @@ record OvertakenAttempts(
     private final boolean needsQuorum;
     private final Consumer<NodeCall> proceed;
     private final long startNanos = host.monotonicNanos();
+    private final long validNanos =
+        Math.max(VALID_NANOS_MIN, host.withRoundTrips(Request.SENT_AGAIN_NANOS, 2));
     private boolean mayBeApplied;
 
     Check(
@@ -110,15 +112,15 @@ record OvertakenAttempts(
     @Override
     public LeaderlessMessage request(long id) {
       WriteName name = WriteName.of(call.request().envelope().operation());
-      return new LeaderlessMessage.RetryLookupRequest(id, key, name, 1);
+      return new LeaderlessMessage.RetryLookupRequest(
+          id, key, name, isFirstDelete() ? validNanos : 1);
     }
 
     @Override
     public void accept(LeaderlessMessage response) {
       mayBeApplied |=
           response instanceof RetryLookupResponse lookup
-              && lookup.kind() != RetryLookupResponse.Kind.NEVER_CAME
-              && (lookup.kind() != RetryLookupResponse.Kind.CONTESTED || isFirstDelete());
+              && lookup.kind() != RetryLookupResponse.Kind.NEVER_CAME;
     }
 
     @Override
@@ -146,9 +148,9 @@ record OvertakenAttempts(
     /// Returns whether a node may have executed a retry since the responses were sent.
     private boolean isObsolete() {
       WriteName name = WriteName.of(call.request().envelope().operation());
-      long validNanos = Math.max(VALID_NANOS_MIN, host.withRoundTrips(Request.SENT_AGAIN_NANOS, 2));
       return host.monotonicNanos() - startNanos >= validNanos
-          || !nodes.containsAll(lookups.requesters(name));
+          || !nodes.containsAll(lookups.requesters(name))
+          || !replica.core().grantCheck(host.self(), name, startNanos);
     }
 
     /// After the rejection, the gateway sends an attempt that it does not overtake.

@@ -22,8 +22,8 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
   private static final long LOG_WAIT_NANOS = 400_000_000;
 
   /// Returns whether a lookup must be logged first, and if so, runs `redeliver` afterwards. If the
-  /// disk hangs, or is full and the journal's reserve exhausted, only lookups that end no
-  /// confinement receive a response.
+  /// disk hangs, or is full and the journal's reserve exhausted, a lookup that [#mustBeDurable]
+  /// receives no response. Others are recorded in memory.
   boolean defers(NodeId from, RetryLookupRequest request, Runnable redeliver) {
     WriteName name = request.name();
     recordRetry(name);
@@ -36,19 +36,28 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     Bytes record = sequences.recordOf(page);
     if (record != null && host.mayAppend(record.length()) && !host.backpressure().isBacklogFull()) {
       replica.log().append(record, HybridTime.ZERO, _ -> redeliver.run());
-      if (!isOfOtherSite) {
+      if (!mustBeDurable(from)) {
         long dueNanos = host.monotonicNanos() + LOG_WAIT_NANOS;
         var _ = host.loop().schedule(dueNanos, () -> stopWaiting(page, redeliver));
       }
       return true;
     }
-    if (record != null && isOfOtherSite) {
+    if (record != null && mustBeDurable(from)) {
       return true;
     }
+    page.forEach(sequences::addRemote);
     if (sequences.wasLookedUp(name) && replica.paxos().terms().table().strategy().isOfSites()) {
       share(name, isOfOtherSite ? site() : List.of(from));
     }
     return false;
+  }
+
+  /// Returns whether this node could later form a write quorum with nodes that missed the retry.
+  private boolean mustBeDurable(NodeId from) {
+    LeaderlessCapabilities terms = replica.paxos().terms();
+    return endsConfinement(from)
+        || !terms.descriptor().peers().fallbacks().isEmpty()
+        || terms.table().quorums().write() < terms.majority();
   }
 
   /// Records a lookup in memory if its log record is still pending.

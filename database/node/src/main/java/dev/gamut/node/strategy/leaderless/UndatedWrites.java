@@ -68,9 +68,9 @@ record UndatedWrites(
     RetryLookupResponse.Kind kind = RetryLookupResponse.Kind.NEVER_CAME;
     if (mayBeApplied(request.encodedKey(), request.name())) {
       kind = RetryLookupResponse.Kind.UNDER_WAY;
-    } else if (core.isLookingUpDelete(request.name())
-        && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
-      // This node may execute it before the response arrives; see OvertakenAttempts.
+    } else if (request.ageNanos() > 1
+        && !core.grantCheck(to, request.name(), host.monotonicNanos() + request.ageNanos())) {
+      // A retry may be executed before the response arrives; see OvertakenAttempts.
       kind = RetryLookupResponse.Kind.CONTESTED;
     }
     Version known = core.known(request.encodedKey(), request.name());

@@ -74,6 +74,16 @@ final class WriteAttempts {
         && !mayBeApplied(call, core);
   }
 
+  /// Returns whether a write is a retry, or its number cannot show that no retry has overtaken it.
+  static boolean needsLookup(NodeCall call, LeaderlessStateMachine machine) {
+    Envelope envelope = call.request().envelope();
+    return envelope.attempts().ageNanos() > 0
+        || (machine.sequences().isUntracked(WriteName.of(envelope.operation()))
+            && call.request().operation().isUnconditionalWrite()
+            && !isUndated(call)
+            && !machine.rules().counts());
+  }
+
   /// Returns whether a first attempt was in transit for longer than this replica remembers retries.
   /// A retry that is confined to this site counts as a first attempt from its arrival.
   static boolean isForgotten(NodeCall call, Leaderless core) {

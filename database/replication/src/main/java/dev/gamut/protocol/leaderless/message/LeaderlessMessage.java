@@ -63,7 +63,8 @@ public sealed interface LeaderlessMessage {
 
   /// Did this write come to you?
   ///
-  /// @param ageNanos since it was first sent to anybody
+  /// @param ageNanos since it was first sent to anybody. A poll sends 1, or the time for which the
+  ///   first attempt of a delete relies on the response
   record RetryLookupRequest(long id, Bytes encodedKey, WriteName name, long ageNanos)
       implements LeaderlessMessage {}
 

@@ -135,6 +135,11 @@ public final class ClientSequences implements WriteNumbers {
         && numbers.all.contains(name.sequence());
   }
 
+  @Override
+  public boolean isUntracked(WriteName name) {
+    return name.isOfCaller() && mayBeUsed(name) && !isUsed(name);
+  }
+
   /// Returns whether another site may have looked up an application's write in this site.
   public boolean wasLookedUp(WriteName name) {
     return name.isOfCaller()
@@ -340,7 +345,7 @@ public final class ClientSequences implements WriteNumbers {
   public void recordRetry(WriteName name) {
     retried.expect(name);
     Numbers numbers = clients.get(name.client());
-    if (numbers != null && isUsed(name)) {
+    if (numbers != null && mayBeUsed(name)) {
       retried.applied(name, numbers.change);
     }
   }
