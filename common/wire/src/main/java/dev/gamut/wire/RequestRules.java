@@ -361,6 +361,11 @@ public final class RequestRules {
           "this table stores counters, which support add and delete but not put: specify an"
               + " amount, as in `gamut update TABLE KEY --add 1`");
     }
+    if (shape.guard() == Guard.CONTEXT) {
+      return Rejection.of(
+          guarded(Guard.CONTEXT),
+          "a replicated counter does not accept the context of a read: omit the context");
+    }
     if (shape.guard() != Guard.NONE) {
       return Rejection.of(
           guarded(shape.guard()),
