@@ -21,10 +21,12 @@ import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SessionToken;
+import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +90,38 @@ final class MigrationGuaranteesTest {
     assertEquals(
         expect(Reply.Written.class, sites.client, first).outcome(),
         expect(Reply.Written.class, sites.client, retry).outcome());
+  }
+
+  @Test
+  void aRetryAboveTheSizeLimitOfTheReplacedTableIsNotAppliedAgain() {
+    sites.create(LEADERLESS.lastWriterWins());
+    sites.world.runFor(5 * SECOND);
+    Reply.Granted grant =
+        expect(Reply.Granted.class, sites.client, new Call.GrantClient(600_000, TIMEOUT_NANOS));
+    OperationId id = new OperationId(grant.client(), 1, 1, grant.expires());
+    Call put = ConvertingCluster.put("t", "k", "v".repeat(1_100), ALWAYS);
+    long startNanos = sites.world.nowNanos();
+    write(sites.client, new Call.Named(put, id, AttemptAge.first(0)));
+    write(sites.client, ConvertingCluster.put("t", "k", "later", ALWAYS));
+    // A new replica learns only the numbers of old writes, not their outcomes.
+    sites.world.runFor(90 * SECOND);
+    NodeId from = partition().replicas().getFirst();
+    NodeId to = new NodeId(from.value() % 3 + 1);
+    sites.change(new CatalogChange.MoveReplica(partition().id(), from, to, false));
+    assertTrue(sites.holdsWithin(() -> partition().participants().equals(List.of(to)), 30));
+    limitValueSize("1024");
+    sites.convert(CONSENSUS);
+    limitValueSize("2048");
+    sites.world.runFor(5 * SECOND);
+
+    AttemptAge age = AttemptAge.repeated(sites.world.nowNanos() - startNanos);
+    var _ = expect(Reply.Written.class, sites.client, new Call.Named(put, id, age));
+    assertEquals("later", sites.read("t", "k"));
+  }
+
+  private void limitValueSize(String bytes) {
+    sites.change(
+        new CatalogChange.AlterTable("t", TableAlteration.parse(Map.of("maxValueSize", bytes))));
   }
 
   static Stream<TableSpec> independentOfCatalog() {

@@ -169,7 +169,8 @@ final class RepeatedWrite {
               .spec(there.encodedKey(), there, write.terms().inRequest(), asked.deadlineNanos())
               .named(named.operation(), age),
           reply -> {
-            // The replaced table cannot have applied a write that it does not support.
+            // The replaced table cannot have applied a write that it does not support. Its size
+            // limit may have been higher, but the new table has inherited the used write numbers.
             boolean isNew =
                 OperationDispatcher.TABLE_GONE.equals(reply) || ClientCore.isRejectedByTable(reply);
             if (isNew) {
