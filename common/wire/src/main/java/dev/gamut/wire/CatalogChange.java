@@ -317,7 +317,8 @@ public sealed interface CatalogChange extends Operation
     /// place of the attempt, here milliseconds, and apply only to a table with a
     /// [dev.gamut.model.Cutover].
     LIMIT_BUDGET,
-    /// Raises the cutover budget to at least the argument, in milliseconds, up to the limit.
+    /// Raises the cutover budget to at least the argument, in milliseconds, up to the limit. With
+    /// 0, it changes nothing, and serves as the heartbeat of a worker during an attempt.
     EXTEND_BUDGET,
     /// Records the ordinal of the step at which the last attempt stopped.
     REPORT_FAILURE,

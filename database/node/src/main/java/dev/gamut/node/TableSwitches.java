@@ -44,6 +44,15 @@ final class TableSwitches {
   /// The round trips that the default limit of a cutover must allow.
   private static final int LIMIT_ROUND_TRIPS = 30;
 
+  /// With [#LEASE_ROUND_TRIPS], how long an attempt lasts without heartbeats. A request that waits
+  /// for it must still succeed within five seconds and 20 round trips (guarantee 30).
+  private static final long LEASE_NANOS = 3_500_000_000L;
+
+  private static final int LEASE_ROUND_TRIPS = 12;
+
+  /// How long an attempt lasts after a heartbeat of its worker, without network latency.
+  private static final long RENEWAL_NANOS = 1_500_000_000;
+
   /// A node that failed this long before an attempt may still have passed its preparation.
   private static final long RECENT_FAILURE_NANOS = 5_000_000_000L;
 
@@ -67,6 +76,9 @@ final class TableSwitches {
   /// When this node first saw each attempt, and each lock for a change of a table's name.
   private final Map<Long, Long> lockSeenNanos = new HashMap<>();
 
+  /// When the last heartbeat of each attempt arrived.
+  private final Map<Long, Long> heartbeatNanos = new HashMap<>();
+
   private Catalog catalog;
 
   TableSwitches(Shard first, CatalogProposals proposals, Catalog catalog) {
@@ -89,14 +101,7 @@ final class TableSwitches {
       if (switching != 0 && isInterrupted(table, switching)) {
         giveUp(table, switching);
       } else if (switching != 0 && seen.add(switching)) {
-        var _ =
-            first
-                .loop()
-                .schedule(
-                    Math.max(
-                        first.monotonicNanos(),
-                        startOf(switching) + Cutover.budgetNanos(table.spec())),
-                    () -> giveUp(table, switching));
+        expireAttempt(table, switching);
       }
       if (unlocking != 0 && !left.containsKey(unlocking)) {
         Set<PartitionId> partitions = new HashSet<>();
@@ -121,6 +126,41 @@ final class TableSwitches {
     emptied.retainAll(latest.tables().values().stream().map(Table::id).toList());
     seen.retainAll(there);
     left.keySet().retainAll(there);
+  }
+
+  /// Aborts an attempt at its deadline, which heartbeats may postpone meanwhile.
+  private void expireAttempt(Table table, long attempt) {
+    Runnable check =
+        () -> {
+          if (!proposals.isLeader() || !lockSeenNanos.containsKey(attempt)) {
+            seen.remove(attempt);
+          } else if (first.monotonicNanos() < deadlineOf(table, attempt)) {
+            expireAttempt(table, attempt);
+          } else {
+            giveUp(table, attempt);
+          }
+        };
+    long dueNanos = Math.max(first.monotonicNanos(), deadlineOf(table, attempt));
+    var _ = first.loop().schedule(dueNanos, check);
+  }
+
+  /// The budget alone applies if the operator has chosen its limit, or if the worker may run a
+  /// release that sends no heartbeats.
+  private long deadlineOf(Table table, long attempt) {
+    long startNanos = startOf(attempt);
+    long budgetEndNanos = startNanos + Cutover.budgetNanos(table.spec());
+    Cutover cutover = Cutover.of(table.spec());
+    if (cutover == null
+        || cutover.isLimitChosen()
+        || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return budgetEndNanos;
+    }
+    long renewedNanos = heartbeatNanos.getOrDefault(attempt, startNanos);
+    long leaseEndNanos =
+        Math.max(
+            first.time().withRoundTrips(startNanos + LEASE_NANOS, LEASE_ROUND_TRIPS),
+            first.time().withRoundTrips(renewedNanos + RENEWAL_NANOS, 2));
+    return Math.min(budgetEndNanos, leaseEndNanos);
   }
 
   private long startOf(long lock) {
@@ -174,6 +214,7 @@ final class TableSwitches {
       }
     }
     lockSeenNanos.keySet().retainAll(locks);
+    heartbeatNanos.keySet().retainAll(locks);
     locks.forEach(lock -> lockSeenNanos.putIfAbsent(lock, first.monotonicNanos()));
   }
 
@@ -233,8 +274,16 @@ final class TableSwitches {
   }
 
   /// Drops the replaced tables that would make the catalog reject a change of a node's state. The
-  /// leader calls this just before it proposes the change, so the drops precede it in the log.
+  /// leader calls this just before it proposes the change, so the drops precede it in the log. Also
+  /// records the heartbeats of cutovers.
   void prepareFor(CatalogChange change, Catalog latest) {
+    if (change instanceof CatalogChange.ProceedCopy(TableId id, CopyStep step, _)
+        && step == CopyStep.EXTEND_BUDGET) {
+      Table source = latest.table(id);
+      if (source != null) {
+        heartbeatNanos.put(TableCopy.switching(source.spec()), first.monotonicNanos());
+      }
+    }
     if (change instanceof CatalogChange.SetMemberState(NodeId node, Member.State state)) {
       for (Table table : ReplacedTables.blocking(latest, node, state)) {
         first.event(

@@ -53,6 +53,12 @@ final class CutRun {
   /// request, so a home that does not respond leaves the others time for the remaining steps.
   private static final long STEP_NANOS = 1_200_000_000;
 
+  /// With [#STEP_ROUND_TRIPS], the initial limit of that timeout, however slow the probe was. An
+  /// abandoned hold then expires early enough for the writes that it delays (guarantee 30).
+  private static final long STEP_LIMIT_NANOS = 2_400_000_000L;
+
+  private static final int STEP_ROUND_TRIPS = 8;
+
   private static final long PROBE_NANOS_MAX = 10_000_000_000L;
   private static final long STATUS_NANOS_MAX = 5_000_000_000L;
 
@@ -75,6 +81,9 @@ final class CutRun {
 
   /// Whether homes in other tables are waited for. They matter only if a transaction is in doubt.
   private boolean awaitsHomes;
+
+  /// Whether an attempt failed with a timeout below what its probe suggested, as under overload.
+  private boolean needsLongSteps;
 
   private CutRun(
       OperationDispatcher dispatcher,
@@ -139,6 +148,10 @@ final class CutRun {
     return steps.await(answer -> answer.accept(dispatcher.now()));
   }
 
+  private long withRoundTrips(long nanos, int count) {
+    return steps.await(answer -> answer.accept(dispatcher.channels().withRoundTrips(nanos, count)));
+  }
+
   private long timeLeft() {
     return Math.max(1, deadlineNanos - now());
   }
@@ -157,6 +170,8 @@ final class CutRun {
 
     /// The time that the slowest leader took to respond to the probe.
     private long probeNanos;
+
+    private long stepLimitNanos = Long.MAX_VALUE;
 
     /// The first failure of each partition.
     private final Map<PartitionId, String> failures = new TreeMap<>();
@@ -203,7 +218,11 @@ final class CutRun {
       if (rejection != null || (mayImprove && !isLast)) {
         return rejection;
       }
+      if (!isLast && !needsLongSteps) {
+        stepLimitNanos = withRoundTrips(STEP_LIMIT_NANOS, STEP_ROUND_TRIPS);
+      }
       openHeld(viewed);
+      needsLongSteps |= stepLimitNanos < stepNanos() && !failures.isEmpty();
       Catalog after =
           ask(new Call.GetCatalog(Math.max(timeLeft(), stepNanos())))
                   instanceof Reply.CatalogIs(Catalog newest)
@@ -237,8 +256,7 @@ final class CutRun {
 
     /// Returns whether the needed leaders respond promptly. Other homes that do not are not held.
     private boolean areNeededLed() {
-      long nanos =
-          steps.await(answer -> answer.accept(dispatcher.channels().withRoundTrips(STEP_NANOS, 3)));
+      long nanos = withRoundTrips(STEP_NANOS, 3);
       List<Partition> all = plan.all();
       List<Reply> replies = sendProbes(all, nanos);
       Set<PartitionId> needed = new TreeSet<>(ids(needed()));
@@ -300,7 +318,7 @@ final class CutRun {
 
     /// Sends a step. It can outlast the call's deadline, because aborting would waste the hold.
     private List<Reply> send(List<Partition> partitions, Function<Partition, Operation> step) {
-      long deadline = now() + stepNanos();
+      long deadline = now() + Math.min(stepNanos(), stepLimitNanos);
       return steps.awaitAll(
           partitions, (each, answer) -> submit(each, step.apply(each), deadline, answer));
     }
