@@ -3,6 +3,7 @@ package dev.gamut.node.strategy;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.MalformedException;
 import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
+import dev.gamut.node.strategy.leaderless.RetryNotices;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.paxos.PaxosCodec;
@@ -33,7 +34,7 @@ public enum MessageKind {
 
   /// @param message as [ReplicaHost#send] was given it
   public static MessageKind ofLeaderless(ByteReader message) throws MalformedException {
-    return switch (message.u8()) {
+    return switch (RetryNotices.readChannel(message)) {
       case LeaderlessReplica.PLAIN ->
           switch (LeaderlessCodec.read(message)) {
             case LeaderlessMessage.WriteRequest _ -> WRITE;
@@ -42,7 +43,7 @@ public enum MessageKind {
           };
       case LeaderlessReplica.PAXOS ->
           PaxosCodec.read(message) instanceof PaxosMessage.Commit ? DECISION : OTHER;
-      case LeaderlessReplica.MOVING -> TRANSFER;
+      case LeaderlessReplica.MOVING, LeaderlessReplica.NOTICES -> TRANSFER;
       default -> OTHER;
     };
   }

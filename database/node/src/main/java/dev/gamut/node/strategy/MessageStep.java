@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
+import dev.gamut.node.strategy.leaderless.RetryNotices;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.paxos.PaxosCodec;
 import dev.gamut.protocol.raft.log.Entry;
@@ -43,9 +44,10 @@ public sealed interface MessageStep {
 
   /// Decodes a message of a leaderless or multi-leader partition.
   static MessageStep ofLeaderless(ByteReader in) throws MalformedException {
-    return switch (in.u8()) {
+    return switch (RetryNotices.readChannel(in)) {
       case LeaderlessReplica.PLAIN -> named("Leaderless.", LeaderlessCodec.read(in));
       case LeaderlessReplica.PAXOS -> named("Paxos.", PaxosCodec.read(in));
+      case LeaderlessReplica.NOTICES -> new Named("Leaderless.RetryNotice");
       case LeaderlessReplica.HANDOVER -> new Named("Move.handover");
       default -> new Named("Move.message" + in.u8());
     };

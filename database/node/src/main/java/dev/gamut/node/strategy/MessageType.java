@@ -3,6 +3,7 @@ package dev.gamut.node.strategy;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.MalformedException;
 import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
+import dev.gamut.node.strategy.leaderless.RetryNotices;
 import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import dev.gamut.protocol.paxos.PaxosCodec;
@@ -19,9 +20,10 @@ public record MessageType(String name, boolean carriesData) {
   }
 
   public static MessageType ofLeaderless(ByteReader message) throws MalformedException {
-    return switch (message.u8()) {
+    return switch (RetryNotices.readChannel(message)) {
       case LeaderlessReplica.PLAIN -> of(LeaderlessCodec.read(message));
       case LeaderlessReplica.PAXOS -> of(PaxosCodec.read(message));
+      case LeaderlessReplica.NOTICES -> new MessageType("RetryNotice", false);
       case LeaderlessReplica.HANDOVER -> new MessageType("Handover", false);
       default -> new MessageType("Move" + message.u8(), false);
     };

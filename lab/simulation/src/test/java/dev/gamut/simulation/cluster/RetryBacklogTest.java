@@ -17,20 +17,24 @@ import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.world.MessageFormat;
 import dev.gamut.simulation.world.NetworkPartition;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/// A replica misses the retries of more clients than its peers track individually.
+/// A replica misses a retry, and then receives its number late.
 final class RetryBacklogTest {
   private static final Condition ALWAYS = new Condition.Always();
   private static final AttemptAge RETRY = AttemptAge.repeated(SECOND);
   private static final long TIMEOUT_NANOS = 5 * SECOND;
 
-  @Test
-  void aDelayedAttemptOfTheEarliestClientKeepsALaterWrite() {
+  @ParameterizedTest
+  @CsvSource({"0, false, true", "300, true, false"})
+  void aDelayedAttemptKeepsALaterWrite(
+      int otherClients, boolean writesAgain, boolean losesNotices) {
     ThreeSites sites = new ThreeSites();
     var options =
         Map.of(
@@ -45,10 +49,23 @@ final class RetryBacklogTest {
     NetworkPartition cut = sites.cutFromPeers(nodes.getLast());
     ThreeSites.write(other, numbered(7, "k", RETRY));
     ThreeSites.write(other, delete);
-    for (int i = 0; i < 70; i++) {
+    for (int i = 0; i < otherClients; i++) {
       ThreeSites.write(other, numbered(100 + i, "k" + i, RETRY));
     }
+    if (writesAgain) {
+      // Moves the client to the last page of the backlog.
+      var next = new OperationId(7, 2, 1, HybridTime.ofMillis(1L << 44));
+      ThreeSites.write(other, new Call.Named(put("next", "1"), next, AttemptAge.first(0)));
+    }
     sites.world.network().mend(cut);
+    if (losesNotices) {
+      loseNotices(sites);
+      for (int i = 0; i < 100; i++) {
+        Call put = put("other" + i, "1");
+        sites.world.after(i * SECOND / 250, () -> gateway.submit(put, _ -> {}));
+      }
+      sites.world.runFor(SECOND / 5 + SECOND / 500);
+    }
     ThreeSites.write(gateway, put("k", "4"));
     Reply _ = gateway.await(numbered(7, "k", AttemptAge.first(0)));
     sites.world.runFor(10 * SECOND);
@@ -59,6 +76,16 @@ final class RetryBacklogTest {
     assertEquals(
         List.of("4"),
         item == null ? List.of() : item.live().stream().map(it -> it.value().asText()).toList());
+  }
+
+  private static void loseNotices(ThreeSites sites) {
+    WireFormat format = new WireFormat(_ -> true);
+    var network = sites.world.network();
+    network.dropFrames(
+        frame ->
+            format.split(MessageFormat.Traffic.PEER, frame).stream()
+                .anyMatch(message -> message.type().matches("RetryNotice|Move5")));
+    sites.world.after(SECOND, () -> network.dropFrames(_ -> false));
   }
 
   private static Call put(String key, String value) {

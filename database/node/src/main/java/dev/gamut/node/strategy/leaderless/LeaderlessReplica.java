@@ -53,6 +53,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   public static final int MOVING = 2;
   static final int SYNC = 3;
   public static final int HANDOVER = 4;
+  public static final int NOTICES = 5;
 
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
@@ -327,13 +328,14 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
           paxos.receive(from, message);
         }
       }
+      case NOTICES -> moveTask.sequences.notices.receive(from, message, this);
       case HANDOVER -> handover.requested(descriptor);
       case MOVING -> moveTask.receive(from, message);
       default -> throw new MalformedException("a message of neither protocol");
     }
   }
 
-  private void receivePlain(NodeId from, int bytes, LeaderlessMessage message) {
+  void receivePlain(NodeId from, int bytes, LeaderlessMessage message) {
     long epoch = epoch();
     Runnable deliver = () -> accept(from, epoch, message);
     if (message.isTransferPage()) {
@@ -370,10 +372,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private void execute(LeaderlessEffect effect) {
     switch (effect) {
       case LeaderlessEffect.Log(LogRecord record, Continuation purpose) -> log(record, purpose);
-      case LeaderlessEffect.Send(NodeId to, LeaderlessMessage message) -> {
-        moveTask.sequences.sendRetriesBefore(to, message);
-        host.send(to, out -> LeaderlessCodec.write(out.u8(PLAIN), message));
-      }
+      case LeaderlessEffect.Send(NodeId to, LeaderlessMessage message) ->
+          moveTask.sequences.sendAfterRetries(to, message);
       case LeaderlessEffect.ReadItem(Bytes encodedKey, Continuation purpose) ->
           transferReader.item(
               encodedKey, item -> step(new LeaderlessEvent.ItemRead(purpose, item)));

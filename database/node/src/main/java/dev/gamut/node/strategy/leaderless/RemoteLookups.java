@@ -69,10 +69,10 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     }
   }
 
-  /// Makes a write's number precede later messages; see [SequenceExchange#sendRetriesBefore].
+  /// Makes a write's number precede later messages; see [RetryNotices].
   void recordRetry(WriteName name) {
     if (isRecorded(name)) {
-      replica.machine().sequences().recordRetry(name);
+      replica.machine().sequences().recordRetry(name, host.wallMillis());
     }
   }
 

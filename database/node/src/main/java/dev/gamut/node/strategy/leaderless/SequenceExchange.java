@@ -10,9 +10,9 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
-import dev.gamut.node.strategy.leaderless.state.RetriedClients;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
 import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
 import java.time.Duration;
 import java.util.Map;
@@ -38,13 +38,7 @@ final class SequenceExchange {
           Duration.ofMillis(1),
           Duration.ofMillis(200));
 
-  private static final Limit NOTICE_INTERVAL_NANOS =
-      new Limit("leaderless.retry-notice-nanos", 10_000_000, 100_000, 5_000_000);
-
-  /// Limits the rate of the notices that list all unacknowledged clients, because too many have
-  /// retried to be tracked individually.
-  private static final long BACKLOG_NANOS_PER_CLIENT = 100_000;
-
+  final RetryNotices notices;
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
   private final ClientSequences sequences;
@@ -53,29 +47,12 @@ final class SequenceExchange {
   /// The changes that this node must deliver before it leaves; -1 while it still applies writes.
   private long lastOwnChange = -1;
 
-  /// Limits the rate at which the same retries are sent to a node.
-  private static final class Notices {
-    private long change;
-    private long dueNanos;
-    private long backlogDueNanos = Long.MIN_VALUE;
-
-    boolean tryAcquire(long lastRetry, long nowNanos) {
-      if (change == lastRetry && nowNanos < dueNanos) {
-        return false;
-      }
-      change = lastRetry;
-      dueNanos = nowNanos + NOTICE_INTERVAL_NANOS.get();
-      return true;
-    }
-  }
-
   private static final class Peer {
-    final Notices beforeRequests = new Notices();
-
-    /// Separate, because requests are also sent, and lost, until the moment a node reconnects.
-    final Notices beforeResponses = new Notices();
-
     long acknowledged;
+
+    /// The acknowledged end of a last page. Earlier pages omit the clients that changed again.
+    long complete;
+
     long sent;
     long id;
     long dueNanos = Long.MIN_VALUE;
@@ -95,6 +72,7 @@ final class SequenceExchange {
     this.host = host;
     this.replica = replica;
     this.sequences = replica.machine().sequences();
+    this.notices = new RetryNotices(host, replica);
   }
 
   /// Starts again, because any node of the new epoch may have a new replica.
@@ -109,6 +87,7 @@ final class SequenceExchange {
                 sequences.addRemote(client, UsedNumbers.grantedBy(used, host.wallMillis())));
     lastOwnChange = -1;
     peers.clear();
+    notices.restart();
     boolean hasAll = next.replicas().contains(host.self()) && !next.isRebuilding(host.self());
     for (NodeId node : next.participants()) {
       peers.put(node, new Peer(hasAll && next.peers().fallbacks().contains(node)));
@@ -163,36 +142,22 @@ final class SequenceExchange {
       // A resent page retains its id, so that a slow acknowledgment still counts.
       peer.id = host.seed() >>> 8;
       peer.sent = last;
-      peer.hasMore = last < sequences.lastChange();
+      peer.hasMore = false;
     }
+    peer.hasMore |= last < sequences.lastChange();
     peer.dueNanos = host.monotonicNanos() + host.withRoundTrips(INTERVAL_NANOS.get(), 1);
-    sendPage(node, peer.id, page);
-  }
-
-  private void sendPage(NodeId node, long id, Map<Long, UsedNumbers> page) {
+    long id = peer.id;
     host.send(node, out -> UsedNumbers.write(page, out.u8(replica.channel()).u8(PAGE).varint(id)));
   }
 
-  /// Sends the unacknowledged numbers of retries ahead of a message. A node that missed a retry
-  /// would otherwise learn of a later write first, and let a delayed attempt replace it.
-  void sendRetriesBefore(NodeId node, LeaderlessMessage message) {
+  /// Sends a message, through [RetryNotices] if the node may have missed a retry.
+  void sendAfterRetries(NodeId node, LeaderlessMessage message) {
     long lastRetry = sequences.lastRetry();
     Peer peer = lastRetry > 0 ? peers.get(node) : null;
-    if (peer == null || peer.acknowledged >= lastRetry || !maySend()) {
-      return;
-    }
-    boolean isResponse =
-        message instanceof LeaderlessMessage.WriteResponse
-            || message instanceof LeaderlessMessage.ItemResponse;
-    Notices notices = isResponse ? peer.beforeResponses : peer.beforeRequests;
-    if (notices.tryAcquire(lastRetry, host.monotonicNanos())) {
-      Map<Long, UsedNumbers> page = new TreeMap<>(sequences.retriedAfter(peer.acknowledged));
-      long now = host.monotonicNanos();
-      if (RetriedClients.mayBeTruncated(page.size()) && now >= notices.backlogDueNanos) {
-        long _ = sequences.changedAfter(peer.acknowledged, false, replica.pageBytesMax() / 2, page);
-        notices.backlogDueNanos = now + page.size() * BACKLOG_NANOS_PER_CLIENT;
-      }
-      sendPage(node, URGENT, page);
+    if (peer == null || peer.complete >= lastRetry || !maySend()) {
+      host.send(node, out -> LeaderlessCodec.write(out.u8(LeaderlessReplica.PLAIN), message));
+    } else {
+      notices.send(node, Math.max(0, peer.acknowledged), message);
     }
   }
 
@@ -206,7 +171,7 @@ final class SequenceExchange {
       page.forEach(sequences::addRemote);
     }
     if (record == null) {
-      acknowledge.run();
+      notices.onceLogged(acknowledge);
     } else {
       replica.log().append(record, HybridTime.ZERO, _ -> acknowledge.run());
     }
@@ -218,6 +183,8 @@ final class SequenceExchange {
       peer.acknowledged = peer.sent;
       if (peer.hasMore) {
         send(from);
+      } else {
+        peer.complete = peer.sent;
       }
     }
   }

@@ -111,7 +111,7 @@ public final class ClientSequences implements WriteNumbers {
     // Any write of the previous process may have been a retry.
     clients.entrySet().stream()
         .filter(each -> isShared(each.getKey()))
-        .forEach(each -> retried.add(each.getKey(), each.getValue().change));
+        .forEach(each -> retried.add(each.getValue().change));
   }
 
   @Override
@@ -341,9 +341,9 @@ public final class ClientSequences implements WriteNumbers {
     return lastChange;
   }
 
-  /// Records that an application's write may have several attempts; see [#retriedAfter].
-  public void recordRetry(WriteName name) {
-    retried.expect(name);
+  /// Records that an application's write may have several attempts; see [#lastRetry].
+  public void recordRetry(WriteName name, long nowMillis) {
+    retried.expect(name, nowMillis);
     Numbers numbers = clients.get(name.client());
     if (numbers != null && mayBeUsed(name)) {
       retried.applied(name, numbers.change);
@@ -353,18 +353,6 @@ public final class ClientSequences implements WriteNumbers {
   /// Returns the last change that applied a retry, or [Long#MIN_VALUE].
   public long lastRetry() {
     return retried.lastChange();
-  }
-
-  /// Returns the numbers of the latest clients that had a retry applied after `change`.
-  public Map<Long, UsedNumbers> retriedAfter(long change) {
-    Map<Long, UsedNumbers> page = new TreeMap<>();
-    for (long client : retried.after(change)) {
-      Numbers numbers = clients.get(client);
-      if (numbers != null) {
-        page.put(client, new UsedNumbers(numbers.all, numbers.millis));
-      }
-    }
-    return page;
   }
 
   /// Returns the log record that adds another node's numbers, or null if none of them is new.
