@@ -527,8 +527,10 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-classfile,-serial,-this-escape</arg>
+            <arg>-Xlint:all,-path,-processing,-classfile,-serial,-this-escape</arg>
             <arg>-Werror</arg>
+            <!-- See tools/launcher/SharedPluginLoader.java. -->
+            <arg>-XDprocloader=SharedPluginLoader</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>

@@ -19,7 +19,12 @@ static_checks() {
   : >"$out/checked.new" # older than all that changes from here on
   rm -f "$out/checked"
   forget_old_jars "$home/lab/commands/target"
-  maven -Pbrowser,ecosystem -T 2 verify -DskipTests 2>&1 | tee "$out/compile.log" | show_build
+  "$jdk/bin/javac" -d "$out/loader" "$home/tools/launcher/SharedPluginLoader.java" || return 1
+  # The path is relative because Maven splits its options at spaces. Only javac's legacy API
+  # supports -XDprocloader.
+  MAVEN_OPTS="-Xbootclasspath/a:target/gamut/loader ${MAVEN_OPTS:-}" \
+    maven -Pbrowser,ecosystem -T 2 verify -DskipTests -Dmaven.compiler.forceLegacyJavacApi 2>&1 \
+    | tee "$out/compile.log" | show_build
   grep -q '^\[INFO\] BUILD SUCCESS' "$out/compile.log" || return 1
   mv "$out/checked.new" "$out/checked"
 }
