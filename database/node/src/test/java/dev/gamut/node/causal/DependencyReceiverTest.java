@@ -10,9 +10,11 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.Key;
 import dev.gamut.model.SessionMark;
 import dev.gamut.node.causal.Dependency.Scope;
+import dev.gamut.testing.Cases;
 import dev.gamut.world.Network;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class DependencyReceiverTest {
@@ -55,10 +57,12 @@ final class DependencyReceiverTest {
   }
 
   @Test
+  @Tag("randomized")
   void aFrameWaitsForTheReplacementsOfItsDependencies() {
+    int keys = Cases.count(200_000); // The sample still spans three ranges.
     write(200, 1);
     deliver(DependencyRange.tail(1, sent));
-    write(200_000, 2);
+    write(keys, 2);
     write(1, 3);
     for (long position = 0; position < sent.end(); ) {
       assertEquals(0, delivered);
@@ -68,7 +72,7 @@ final class DependencyReceiverTest {
     }
     assertEquals(1, delivered);
     assertEquals(SessionMark.of(5, 3), received.of(Scope.of(3, Key.of("k1"))));
-    assertEquals(200_000, received.byPosition().size());
+    assertEquals(keys, received.byPosition().size());
   }
 
   @Test

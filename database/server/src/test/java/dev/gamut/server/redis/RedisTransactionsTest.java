@@ -12,6 +12,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.testing.Cases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -259,13 +261,14 @@ final class RedisTransactionsTest {
   /// Another interface moves an item between two keys, which many other reads separate.
   @ParameterizedTest
   @CsvSource({"redis, 0", "carts, 2"})
+  @Tag("randomized")
   void aReadOnlyTransactionFindsAMovingItem(String table, int database) throws IOException {
     String others = IntStream.range(0, 130).mapToObj(i -> " gap" + i).collect(joining());
     List<String> exec = List.of("multi", "exists end0" + others + " end1", "exec");
     try (RespClient client = node.connect()) {
       client.pipeline(List.of("select " + database, "set end0 1"));
       CompletableFuture<?> moves = CompletableFuture.completedFuture(null);
-      for (int i = 0; i < 1_500; i++) {
+      for (int i = 0; i < Cases.count(1_500); i++) {
         Call move = move(table, Key.of("end" + i % 2), Key.of("end" + (i + 1) % 2));
         moves = moves.thenCompose(_ -> node.gamut().send(move));
       }

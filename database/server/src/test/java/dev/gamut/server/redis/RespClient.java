@@ -75,10 +75,15 @@ final class RespClient implements AutoCloseable {
 
   private static String shown(byte[] bytes) {
     StringBuilder text = new StringBuilder("\"");
-    for (byte each : bytes) {
-      text.append(each < ' ' ? "\\x" + HexFormat.of().toHexDigits(each) : Character.toString(each));
+    String raw = new String(bytes, StandardCharsets.ISO_8859_1);
+    int start = 0;
+    for (int i = 0; i < bytes.length; i++) {
+      if (bytes[i] < ' ') {
+        text.append(raw, start, i).append("\\x").append(HexFormat.of().toHexDigits(bytes[i]));
+        start = i + 1;
+      }
     }
-    return text + "\"";
+    return text + raw.substring(start) + "\"";
   }
 
   @Override
