@@ -10,10 +10,14 @@ part_command() { # NAME
   awk -v name="$1" 'found { print; exit } /^[a-z]/ && $1 == name { found = 1 }' "$home/tests/parts.txt"
 }
 
+part_schedule() { # NAME
+  awk -v name="$1" '/^[a-z]/ && $1 == name { print $2 }' "$home/tests/parts.txt"
+}
+
 # A checksum of the names and contents of all source files.
 fingerprint() {
-  (cd "$home" && find . \( -name target -o -name .git -o -name .gamut -o -name .cache -o -name .idea \) \
-    -prune -o -type f -exec cksum {} +) | LC_ALL=C sort | cksum | tr ' ' -
+  (cd "$home" && find . \( -name target -o -name .git -o -name .gamut -o -name .cache -o -name .idea \
+    -o -name node_modules \) -prune -o -type f -exec cksum {} +) | LC_ALL=C sort | cksum | tr ' ' -
 }
 
 # Succeeds and sets `seconds` if the part has passed on the current sources.
@@ -25,6 +29,7 @@ has_passed() { # NAME
 run_part() { # NAME
   rm -f "$state/$1.passed" "$state/$1.status"
   : >"$out/test.results"
+  : >"$state/$1.results"
   began=$(date +%s)
   {
     cd "$home" || exit
@@ -44,17 +49,61 @@ run_part() { # NAME
   fi
 }
 
+run_or_resume() { # NAME
+  if [ -n "$full" ] && has_passed "$1"; then
+    outcome=resumed
+  else
+    printf '\n==== %s\n' "$1"
+    run_part "$1"
+  fi
+  echo "$1 $outcome $seconds" >>"$state/summary"
+}
+
+# JUnit tests and the parts that do not always run may depend on an idle machine.
+tolerates_load() { # NAME
+  case $(part_command "$1") in *junit*) return 1 ;; esac
+  [ "$(part_schedule "$1")" = always ]
+}
+
+# Runs the first part at the lowest priority while the others run in order, and prints its output
+# last. This is a pipeline because a job started with & would ignore Ctrl-C.
+run_overlapped() { # BACKGROUND_NAME NAME…
+  background=$1
+  shift
+  {
+    sh -c 'renice -n 19 -p $PPID' >/dev/null 2>&1 || :
+    run_or_resume "$background" >"$state/background.log"
+  } | for each in "$@"; do run_or_resume "$each"; done
+  cat "$state/background.log"
+}
+
+run_in_order() { # NAME…
+  while [ $# != 0 ]; do
+    first=$1
+    shift
+    others=
+    while [ $# != 0 ] && [ "$(part_schedule "$first")" = background ] && tolerates_load "$1"; do
+      others="$others $1"
+      shift
+    done
+    # shellcheck disable=SC2086 # a list of names
+    if [ -n "$others" ]; then run_overlapped "$first" $others; else run_or_resume "$first"; fi
+  done
+}
+
 # Prints the table of parts, and the JSON result if it was requested.
 report_parts() { # SUMMARY: lines of name, outcome and seconds
   printf '\n%-12s %-15s %10s\n' PART RESULT TIME
-  total=0
+  total=$(($(date +%s) - parts_began))
   json=
   : >"$state/all.results"
   while read -r name outcome seconds; do
     label=$outcome
-    if [ "$outcome" = resumed ]; then label='passed earlier'; fi
+    if [ "$outcome" = resumed ]; then
+      label='passed earlier'
+      total=$((total + seconds))
+    fi
     printf '%-12s %-15s %10s\n' "$name" "$label" "$(duration "$seconds")"
-    total=$((total + seconds))
     json="$json,{\"name\":\"$name\",\"result\":\"$outcome\",\"seconds\":$seconds}"
     cat "$state/$name.results" >>"$state/all.results"
   done <"$1"
@@ -79,17 +128,15 @@ run_parts() {
   if [ -n "$restart" ] || { [ -n "$full" ] && [ -e "$state/complete" ]; }; then rm -rf "$state"; fi
   mkdir -p "$state"
   : >"$state/summary"
+  parts_began=$(date +%s)
+  # shellcheck disable=SC2086 # a list of names
+  run_in_order $parts
   passed=true
+  # A background part that was killed has no line.
   for name in $parts; do
-    if [ -n "$full" ] && has_passed "$name"; then
-      outcome=resumed
-    else
-      printf '\n==== %s\n' "$name"
-      run_part "$name"
-    fi
-    if [ "$outcome" = failed ]; then passed=false; fi
-    echo "$name $outcome $seconds" >>"$state/summary"
+    grep -q "^$name " "$state/summary" || echo "$name failed 0" >>"$state/summary"
   done
+  if grep -q ' failed ' "$state/summary"; then passed=false; fi
   if [ "$(fingerprint)" != "$sources" ] && [ "$passed" = true ] && [ -n "$full" ]; then
     say "the sources changed during the run, so its result applies to neither version"
     passed=false

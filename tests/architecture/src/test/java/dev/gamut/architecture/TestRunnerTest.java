@@ -92,6 +92,22 @@ final class TestRunnerTest {
   }
 
   @Test
+  void aBackgroundPartOverlapsOnlyPartsThatAlwaysRunAndCanFailTheRun() throws Exception {
+    String background =
+        """
+        checks background 1 -
+            for i in 1 2 3 4 5 6 7 8 9; do test -s target/ran || sleep 1; done; \
+        echo checks >>target/ran; echo a finding; false
+        """;
+    write("tests/parts.txt", background + PARTS);
+    assertEquals("checks,first\n", run(List.of(".ci/select")).output());
+    Result result = test("--part", "checks,first,second");
+    assertEquals(1, result.code(), result.output());
+    assertTrue(result.output().contains("==== checks\na finding"), result.output());
+    assertEquals("first checks second", takeRan());
+  }
+
+  @Test
   void theOutputOfATestIsNotReadAsPartOfTheReport() throws Exception {
     String output = "<![CDATA[text\n    <failure/>\n]]]]><![CDATA[>\n</testsuite>\n]]>";
     String test = "<testcase name=\"reads\">\n    <system-out>" + output + "</system-out>\n  ";
