@@ -26,6 +26,7 @@ import dev.gamut.model.WriteName;
 import dev.gamut.simulation.world.MessageFormat;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,14 +105,7 @@ final class AbandonedAttemptTest {
     create(new Quorums(3, 1, true, ConflictPolicy.ADD_WINS));
     sites.world.runFor(tenths * SECOND / 10);
     ProgramClient abandoning = sites.warmClientsOf(nodes.subList(3, 4), put("x", "")).getFirst();
-    WireFormat format = new WireFormat(_ -> true);
-    sites
-        .world
-        .network()
-        .dropFrames(
-            frame ->
-                format.split(MessageFormat.Traffic.PEER, frame).stream()
-                    .anyMatch(message -> message.type().equals("ItemResponse")));
+    dropItemResponses(Long.MAX_VALUE);
     Call call = new Call.Put("t", Key.of("k"), Value.text("repeated"), ALWAYS, 10 * SECOND);
 
     abandoning.submit(new Call.Named(call, ID, AttemptAge.first(0)), _ -> {});
@@ -128,6 +122,32 @@ final class AbandonedAttemptTest {
       Item item = requireNonNull(ThreeSites.expect(Reply.Read.class, client, get).item());
       assertEquals("later", item.single().value().asText());
     }
+  }
+
+  @Test
+  void aSlowFirstDeleteThatSeesALaterPutReceivesAResponse() {
+    create(new Quorums(2, 2, false, ConflictPolicy.SIBLINGS));
+    dropItemResponses(sites.world.nowNanos() + SECOND / 4);
+    List<Reply> replies = new ArrayList<>();
+
+    clients.getFirst().submit(DELETE, replies::add);
+    sites.world.runFor(SECOND / 50);
+    write(clients.get(1), put("k", "later"));
+    sites.world.runFor(SECOND * 11 / 20);
+
+    assertEquals(1, replies.size());
+  }
+
+  private void dropItemResponses(long untilNanos) {
+    WireFormat format = new WireFormat(_ -> true);
+    sites
+        .world
+        .network()
+        .dropFrames(
+            frame ->
+                sites.world.nowNanos() < untilNanos
+                    && format.split(MessageFormat.Traffic.PEER, frame).stream()
+                        .anyMatch(message -> message.type().equals("ItemResponse")));
   }
 
   private void create(Quorums quorums) {

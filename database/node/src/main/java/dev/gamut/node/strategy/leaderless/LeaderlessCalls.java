@@ -181,7 +181,7 @@ final class LeaderlessCalls {
     WriteName name = WriteName.of(envelope.operation());
     boolean isLate = WriteAttempts.isLate(call, machine, core);
     if (!open
-        || !(isKnown || isLate || WriteAttempts.needsLookup(call, machine))
+        || !(isKnown || isLate || WriteAttempts.needsLookup(attempt, machine))
         || name.isNone()
         || !(call.request().operation() instanceof Operation.Write write)) {
       return null;
