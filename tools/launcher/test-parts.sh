@@ -65,13 +65,13 @@ tolerates_load() { # NAME
   [ "$(part_schedule "$1")" = always ]
 }
 
-# Runs the first part at the lowest priority while the others run in order, and prints its output
+# Runs the first part at a lower priority while the others run in order, and prints its output
 # last. This is a pipeline because a job started with & would ignore Ctrl-C.
 run_overlapped() { # BACKGROUND_NAME NAME…
   background=$1
   shift
   {
-    sh -c 'renice -n 19 -p $PPID' >/dev/null 2>&1 || :
+    sh -c 'renice -n 5 -p $PPID' >/dev/null 2>&1 || :
     run_or_resume "$background" >"$state/background.log"
   } | for each in "$@"; do run_or_resume "$each"; done
   cat "$state/background.log"
