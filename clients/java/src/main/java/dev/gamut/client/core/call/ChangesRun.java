@@ -297,11 +297,14 @@ final class ChangesRun {
     CatalogView view = dispatcher.catalog().view();
     TableView now = view == null ? null : view.table(table.table().name());
     PartitionDescriptor found = now == null ? null : partition(now.table(), partition.id());
-    if (found != null) {
-      partition = found;
-      others.addAll(found.replicas());
-      others.removeAll(found.peers().rebuilding());
+    if (found == null) {
+      // After a migration, the reader repeats the search under the replaced table's new name.
+      answered(OperationDispatcher.TABLE_GONE);
+      return;
     }
+    partition = found;
+    others.addAll(found.replicas());
+    others.removeAll(found.peers().rebuilding());
     askOthers(oldest);
   }
 

@@ -1,6 +1,7 @@
 package dev.gamut.client.core.call;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.Bytes;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Changes of a table whose replicas each have their own.
 final class ChangesRunTest {
@@ -52,6 +55,37 @@ final class ChangesRunTest {
             }
           };
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "false, 2", "true, 1", "true, 2"})
+  void aTableThatIsReplacedDuringTheSearchHasNotLostChanges(boolean isFromStart, int replacedAt) {
+    int[] reads = {0};
+    for (int i = 1; i <= 3; i++) {
+      var serve = Objects.requireNonNull(cluster.node(i).script);
+      cluster.node(i).script =
+          received -> {
+            if (received.operation() instanceof ReadChanges && ++reads[0] == replacedAt) {
+              cluster.addLeaderless("baskets", 2 * ORIGIN);
+            }
+            if (received.operation() instanceof ReadChanges && reads[0] > replacedAt) {
+              received.answer(ToyCluster.refused(Result.Reason.STALE_EPOCH));
+            } else {
+              serve.accept(received);
+            }
+          };
+    }
+    Bytes after =
+        isFromStart
+            ? ReadChanges.FROM_START
+            : new PartitionPosition(1, 0, ORIGIN, Frontier.EMPTY).encode();
+    cluster.submit(
+        new Call.ReadChanges(
+            "baskets", new PartitionId(ORIGIN), after, 1 << 20, 0, 2 * ToyCluster.SECOND));
+    cluster.world.runMillis(2_001);
+
+    Reply.Failed failed = assertInstanceOf(Reply.Failed.class, cluster.onlyReply());
+    assertFalse(TableSearch.isTransient(failed), "the reader must look up the table again");
   }
 
   @Test
