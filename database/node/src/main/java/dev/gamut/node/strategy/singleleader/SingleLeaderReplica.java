@@ -23,6 +23,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.WrappedReplica;
 import dev.gamut.protocol.raft.FollowerStatus;
+import dev.gamut.storage.Store;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
@@ -84,7 +85,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   /// Noted as lost since people were told last.
   private int untoldLosses;
 
-  private record WaitingRead(long index, NodeCall call) {}
+  private record WaitingRead(long index, NodeCall call, Runnable serve) {}
 
   /// What this replica sees of the other one.
   public interface LogView {
@@ -168,14 +169,28 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
           // What ends one waits for no replicas: others wait for it.
           write(call);
       case Operation.Get _ when isEventual(call) -> log.handle(call);
-      case Operation.Read _
-          when view.leadingTerm() == acknowledgedTerm
-              && machine.writtenIndex() < acknowledgedIndex -> {
-        reads.add(new WaitingRead(acknowledgedIndex, call));
-        view.announceRead();
-      }
+      case Operation.Read _ when mustDeferReads() -> defer(call, () -> log.handle(call));
       default -> log.handle(call);
     }
+  }
+
+  /// Waits like a read, because a restore would undo an acknowledged delete that is not reported.
+  @Override
+  public void readLostWrites(NodeCall call, Store store) {
+    if (mustDeferReads()) {
+      defer(call, () -> super.readLostWrites(call, store));
+    } else {
+      super.readLostWrites(call, store);
+    }
+  }
+
+  private boolean mustDeferReads() {
+    return view.leadingTerm() == acknowledgedTerm && machine.writtenIndex() < acknowledgedIndex;
+  }
+
+  private void defer(NodeCall call, Runnable serve) {
+    reads.add(new WaitingRead(acknowledgedIndex, call, serve));
+    view.announceRead();
   }
 
   /// Stepping down does not end the risk. An entry of a later term does: once it is applied, each
@@ -296,7 +311,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   private void written() {
     long index = machine.writtenIndex();
     while (!reads.isEmpty() && reads.getFirst().index() <= index) {
-      log.handle(reads.remove().call());
+      reads.remove().serve().run();
     }
   }
 
@@ -359,7 +374,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
               new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED)), null);
     }
     while (!reads.isEmpty()) {
-      log.handle(reads.remove().call());
+      reads.remove().serve().run();
     }
   }
 

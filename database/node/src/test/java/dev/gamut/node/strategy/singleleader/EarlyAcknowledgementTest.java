@@ -28,6 +28,7 @@ import dev.gamut.node.statemachine.TableStateMachine;
 import dev.gamut.node.strategy.Asked;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.storage.MemoryStore;
+import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.world.StepLoop;
@@ -126,6 +127,38 @@ final class EarlyAcknowledgementTest {
     log.follow();
     log.apply();
     assertFalse(replica.hasWritesAtRisk());
+  }
+
+  @Test
+  void lossLookupsWaitUntilAcknowledgedWritesAreApplied() {
+    assertLossLookupsWaitFor(log::apply);
+  }
+
+  @Test
+  void lossLookupsStopWaitingWhenTheLeaderStepsDown() {
+    assertLossLookupsWaitFor(log::stepDown);
+  }
+
+  private void assertLossLookupsWaitFor(Runnable event) {
+    lead();
+    assertTrue(isApplied(write(id(9, 1))));
+    Bytes key = Key.of("key").place(PartitionBy.RANGE);
+    List<Operation> lookups =
+        List.of(
+            new FindLatestWrite(DESCRIPTOR.id(), key),
+            new Operation.GetConflicts(DESCRIPTOR.id(), key, Long.MAX_VALUE, 1, 1_000));
+    List<Result> responses = new ArrayList<>();
+    for (Operation lookup : lookups) {
+      replica.readLostWrites(
+          new Asked(Requests.to(DESCRIPTOR.id()).asks(lookup), responses), store);
+    }
+    loop.settle();
+    assertEquals(List.of(), responses);
+
+    event.run();
+    replica.endTurn();
+    loop.settle();
+    assertEquals(lookups.size(), responses.size());
   }
 
   @Test
