@@ -295,6 +295,7 @@ final class GroupCommit {
 
   private void join(LoopAppender appender) {
     appenders.add(appender);
+    upkeep.reportPinsAgain();
     if (room != DiskSpace.OPEN) {
       notices.add(new JournalEvent.RoomChanged(room, fault));
     }

@@ -130,6 +130,11 @@ final class SegmentRecycler {
     return tail.hasUnstatedOldest() && supply.count() < supply.target();
   }
 
+  /// Repeats the request to release the oldest segment, for a listener that registered after it.
+  void reportPinsAgain() {
+    pinsToldOf = 0;
+  }
+
   /// A group lost a record; what says so must not be lost with it.
   void damaged(GroupLog log, String what) {
     if (!log.damaged) {

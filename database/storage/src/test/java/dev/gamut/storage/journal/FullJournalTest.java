@@ -93,6 +93,16 @@ final class FullJournalTest {
     assertEquals(1, listener.pinnedCount);
   }
 
+  @Test
+  void aListenerThatRegistersLateIsAskedForTheOldestSegment() {
+    FailingWritesTest.Patient late = new FailingWritesTest.Patient();
+
+    var _ = journal.appender(world.loop(), late);
+    world.settle(1_000_000_000);
+
+    assertEquals(1, late.pinnedCount);
+  }
+
   private void letGoBelow(long index) {
     appender.start(GROUP, index);
     appender.commit(() -> {});
