@@ -161,7 +161,7 @@ public final class FormerWrites {
             name,
             table.id(),
             false,
-            NameSafety.isLockable(table.spec())
+            table.isCut() && NameSafety.isLockable(table.spec())
                 ? Math.min(2, table.partitions().getFirst().replicas().size())
                 : 1,
             new ArrayList<>(nodes),

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -269,6 +270,16 @@ final class CatalogStateMachineTest {
     assertRefused(
         Result.Reason.NOT_FOUND,
         apply(new CatalogChange.PreSplitTable(new TableId(id.value() + 1), points)));
+  }
+
+  @Test
+  void aTableWithoutPartitionsCanBeRenamedAndDropped() {
+    apply(new CatalogChange.RaiseClusterVersion(1, ClusterVersion.V0_6));
+    apply(new CatalogChange.CreateTable(spec("r", 3, 3).byRange()));
+    assertEquals(List.of(), table("r").partitions());
+
+    assertInstanceOf(Result.Changed.class, apply(new CatalogChange.RenameTable("r", "s")));
+    assertInstanceOf(Result.Changed.class, apply(new CatalogChange.DropTable("s")));
   }
 
   @Test
