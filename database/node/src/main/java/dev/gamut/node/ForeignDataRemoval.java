@@ -15,18 +15,18 @@ import dev.gamut.node.shard.Shards;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ReplicaDataRemoval;
 import dev.gamut.storage.Store;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Deletes from a shard's store the partitions that belong to other shards or to dropped tables.
 /// After the number of loops was increased, the stores are clones of each other. A crash can lose
 /// the deletion of a dropped table, whose replicas never start again.
 ///
 /// No replica reads this data, so its removal only reclaims space. Foreign partitions are found by
-/// their metadata records, which are deleted in the same batch as their data. If a crash loses the
-/// batch, the next start therefore repeats it. Runs on the shard's loop.
+/// the keys that contain their IDs, which are deleted in one batch with their items. If a crash
+/// loses the batch, the next start therefore repeats it. Runs on the shard's loop.
 final class ForeignDataRemoval {
   private static final Limit PAGE_ENTRIES = new Limit("shard.foreign-page-entries", 1024, 1, 4);
   private static final int PAGE_BYTES = 256 << 10;
@@ -40,6 +40,8 @@ final class ForeignDataRemoval {
   private final Map<PartitionId, PartitionDescriptor> known;
   private final Set<PartitionId> foreign = new TreeSet<>();
   private final Store.Batch batch = new Store.Batch();
+  private @Nullable Bytes nextSeek;
+  private boolean isSeeking;
 
   private ForeignDataRemoval(Shards shards, Shard shard, Catalog catalog) {
     this.shards = shards;
@@ -61,21 +63,60 @@ final class ForeignDataRemoval {
 
   private void scanned(Store.Page page) {
     for (Store.Entry entry : page.entries()) {
-      PartitionId partition =
-          new PartitionId(ByteBuffer.wrap(entry.key().toByteArray()).getLong(METADATA.length()));
-      boolean isDropped =
-          !known.containsKey(partition) && partition.value() < catalog.counters().partition();
-      if (isDropped || shards.of(partition) != shard) {
-        foreign.add(partition);
+      if (addIfForeign(entry.key())) {
         batch.delete(entry.key().copy());
       }
     }
     Bytes next = page.next();
     if (next != null) {
       scan(next);
+    } else {
+      seek(firstKey(TableId.CATALOG.value() + 1));
+    }
+  }
+
+  /// Reads one record per partition and key space. A replica that has applied no entry has no
+  /// metadata, but can have other records, such as the progress of an index build.
+  private void seek(Bytes from) {
+    nextSeek = from;
+    if (isSeeking) {
+      // The store responded synchronously, and recursion could overflow the stack.
+      return;
+    }
+    isSeeking = true;
+    while (nextSeek != null) {
+      Store.Range range = new Store.Range(nextSeek, firstKey(Integer.MAX_VALUE), 1, PAGE_BYTES);
+      nextSeek = null;
+      shard.store().scan(range, this::found);
+    }
+    isSeeking = false;
+  }
+
+  private void found(Store.Page page) {
+    Bytes next = page.next();
+    for (Store.Entry entry : page.entries()) {
+      addIfForeign(entry.key());
+      next = StoreKeys.sectionEnd(entry.key());
+    }
+    if (next != null) {
+      seek(next);
     } else if (!foreign.isEmpty()) {
       remove();
     }
+  }
+
+  private boolean addIfForeign(Bytes key) {
+    PartitionId partition = StoreKeys.partitionOf(key);
+    if (partition == null) {
+      return false;
+    }
+    boolean isDropped =
+        !known.containsKey(partition) && partition.value() < catalog.counters().partition();
+    boolean isForeign = isDropped || shards.of(partition) != shard;
+    if (isForeign) {
+      foreign.add(partition);
+    }
+    return isForeign;
   }
 
   private void remove() {

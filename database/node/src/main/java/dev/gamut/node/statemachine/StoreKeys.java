@@ -9,6 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /// Where things lie in the store, whatever the strategy:
 ///
@@ -205,6 +206,19 @@ public final class StoreKeys {
 
   static long indexOfProgress(Bytes key) {
     return readU64(key, DERIVED_PREFIX_SIZE);
+  }
+
+  /// Returns the partition whose ID is part of a key, or null for an item.
+  public static @Nullable PartitionId partitionOf(Bytes key) {
+    int space = key.get(ITEM_PREFIX_SIZE - 1);
+    return space == PROTOCOL || space == META || space == DERIVED
+        ? new PartitionId(readU64(key, ITEM_PREFIX_SIZE))
+        : null;
+  }
+
+  /// Returns the end of the keys with the same table, key space and [#partitionOf] as a key.
+  public static Bytes sectionEnd(Bytes key) {
+    return behind(key.slice(0, partitionOf(key) == null ? ITEM_PREFIX_SIZE : OUTCOMES_PREFIX_SIZE));
   }
 
   public static Bytes position(PartitionId partition) {

@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -12,6 +13,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
+import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
@@ -24,11 +26,13 @@ import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.invariant.OrphanedRecords;
 import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes restart with more event loops than their stores were written with.
 final class AddedLoopsTest {
@@ -91,6 +96,35 @@ final class AddedLoopsTest {
       count += own.size();
     }
     assertEquals(KEYS, count);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theIndexOfAReplicaWithoutAnAppliedPositionIsTrimmed(boolean isDropped) {
+    SimulatedWorld world = new SimulatedWorld(1, FaultMix.quiet());
+    SimulatedCluster cluster = new SimulatedCluster(world, shape(3, 1), (_, _, _) -> {});
+    SimulatedMachine node = cluster.machines().getLast();
+    cluster.start();
+    NodeClient client = new NodeClient(world, cluster.machines().getFirst(), cluster.addresses());
+    TableSpec spec = TableSpec.leaderless("t").withReplicas(3).withPartitions(2);
+    client.await(new Call.CreateTable(spec, SECOND), reply -> reply instanceof Reply.Changed);
+    CatalogChange index = new CatalogChange.CreateIndex("t", IndexSpec.local("i", "a"));
+    client.await(new Call.Change(index, SECOND), reply -> reply instanceof Reply.Changed);
+    world.runFor(SECOND);
+    requireNonNull(node.store(0)).flush();
+    requireNonNull(node.store(0)).completeFlush();
+
+    node.multiplyLoops(2);
+    node.crash();
+    if (isDropped) {
+      client.await(new Call.DropTable("t", 10 * SECOND), reply -> reply instanceof Reply.Changed);
+      world.runFor(10 * SECOND);
+    }
+    node.restart();
+    world.runFor(10 * SECOND);
+
+    var catalog = requireNonNull(cluster.node(requireNonNull(node.id()))).catalog();
+    assertNull(new OrphanedRecords(cluster.replicas).find(catalog, _ -> true));
   }
 
   private static void fill(NodeClient client, String table) {
