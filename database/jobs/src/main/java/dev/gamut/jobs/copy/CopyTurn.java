@@ -10,8 +10,6 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
-import dev.gamut.client.core.index.IndexRows;
-import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.copy.PartRequests.Answer;
 import dev.gamut.jobs.turn.Backfill;
 import dev.gamut.jobs.turn.BuildProgress;
@@ -36,7 +34,6 @@ import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CopyRequest.LossSummary;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.RequestRules;
-import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +79,7 @@ final class CopyTurn implements Backfill.Target {
   final TableReader reader;
   final CopyWriter writer;
   private final ChangeBacklog backlog;
+  private final TargetIndexes targetIndexes;
   private final LeftOverValues leftOver;
   private final ItemConversion conversion;
 
@@ -117,6 +115,7 @@ final class CopyTurn implements Backfill.Target {
     this.reader =
         new TableReader(turn, worker.only(worker.original), worker.original, this::restart);
     this.backlog = new ChangeBacklog(turn, reader);
+    this.targetIndexes = new TargetIndexes(worker, turn);
     this.writer = new CopyWriter(turn);
     this.leftOver = new LeftOverValues(turn, writer, worker.leftOver);
     this.conversion = new ItemConversion(worker.original.spec(), worker.copy.spec());
@@ -372,10 +371,14 @@ final class CopyTurn implements Backfill.Target {
   }
 
   private void switchIfReady(Catalog catalog, Table table) {
-    if (maySwitch(table) && TableCopy.unlocking(table.spec()) == 0) {
-      whenIndexed(new ArrayDeque<>(catalog.indexTables(worker.copy)), () -> attempt(table));
-    } else {
+    if (!maySwitch(table) || TableCopy.unlocking(table.spec()) != 0) {
       later(RETRY_NANOS);
+    } else if (transferred == null) {
+      targetIndexes.check(
+          catalog.indexTables(worker.copy), () -> attempt(table), () -> later(RETRY_NANOS));
+    } else {
+      // Waiting for the indexes again would discard every slow preparation.
+      attempt(table);
     }
   }
 
@@ -455,30 +458,6 @@ final class CopyTurn implements Backfill.Target {
     transferred = null;
     notBeforeNanos = turn.surroundings().nowNanos() + pauseNanos;
     note(progress, this::follow);
-  }
-
-  /// Continues once the global indexes of the copy are built.
-  private void whenIndexed(ArrayDeque<Table> indexes, Runnable then) {
-    Table next = indexes.poll();
-    if (next == null) {
-      then.run();
-      return;
-    }
-    turn.ask(
-        worker.only(next),
-        new Call.Get(next.name(), IndexRows.STATE, ReadTerms.within(Turn.TIMEOUT_NANOS)),
-        reply -> {
-          try {
-            IndexState state = IndexState.of(reply instanceof Reply.Read read ? read.item() : null);
-            if (state.position() == null) {
-              later(RETRY_NANOS);
-            } else {
-              whenIndexed(indexes, then);
-            }
-          } catch (MalformedException _) {
-            turn.end();
-          }
-        });
   }
 
   /// An attempt to switch has failed: the table has its place still.
