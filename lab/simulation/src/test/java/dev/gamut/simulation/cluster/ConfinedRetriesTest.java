@@ -24,6 +24,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
 import java.util.ArrayList;
@@ -128,6 +129,25 @@ final class ConfinedRetriesTest {
     assertEquals(
         ConfinedCall.REJECTED, run.gateway.await(run.confined(run.write(4), 2, run.age())));
     write(run.gateway, first);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"multi-leader", "leaderless"})
+  void aConfinedWriteRetainsItsConnectionWhileItsReplicaWaits(String strategy) {
+    Run run = new Run(new Kind(strategy, "siblings", 1));
+    var node = run.sites.machine(run.site.getFirst());
+    node.disk().stall(run.sites.world.fault(FaultKind.DISK_STALLED));
+    List<Reply> replies = new ArrayList<>();
+
+    run.gateway.submit(run.confined(run.write(1, 10 * SECOND), 1, FIRST), replies::add);
+    run.sites.world.runFor(SECOND * 7 / 2);
+    // Any further request makes the channel check how long the node has been unresponsive.
+    run.gateway.submit(new Call.GetStatus(SECOND), _ -> {});
+    run.sites.world.runFor(SECOND / 10);
+    node.releaseDisk();
+    run.sites.world.runFor(SECOND);
+
+    assertTrue(isApplied(replies.getFirst()), replies::toString);
   }
 
   /// The network splits at each step of an attempt in another site. Then an earlier one arrives.

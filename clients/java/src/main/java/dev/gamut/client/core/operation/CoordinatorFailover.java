@@ -76,9 +76,10 @@ final class CoordinatorFailover {
   }
 
   /// Returns whether no other attempt could execute the write if this one were lost. A transaction
-  /// is not resent after a cutover.
+  /// is not resent after a cutover, and a confined write may have no other replica in its scope.
   static boolean isIrreplaceable(OperationAttempt attempt) {
     return attempt.pending.hasSoleAttempt
+        || SiteConfinement.isConfined(attempt)
         || attempt.pending.operation instanceof Operation.OfTransaction
         || (isConditional(attempt) && !attempt.followsOwnAttempt);
   }

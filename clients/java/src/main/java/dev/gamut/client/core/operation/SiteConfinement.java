@@ -39,6 +39,11 @@ final class SiteConfinement {
     return site.nodes().stream().map(view(pending)::nodeOrNull).filter(Objects::nonNull).toList();
   }
 
+  /// Returns whether an attempt belongs to a write that cannot fail over to another site.
+  static boolean isConfined(OperationAttempt attempt) {
+    return attempt.route != null && replicas(attempt.pending, attempt.route) != null;
+  }
+
   /// Returns whether an attempt may go to a node. One that forwards it could choose any site.
   static boolean permits(PendingOperation pending, Route route, RequestChannel peer, long now) {
     SiteScope.Replicas site = replicas(pending, route);
