@@ -29,7 +29,6 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
-import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FeedEnd;
@@ -293,7 +292,7 @@ final class Router {
         !(call.request().operation() instanceof Operation.OfCut of && of.isScoped());
     if (needsEpoch
         && NameGeneration.partitionEpoch(envelope.epoch()) != descriptor.epoch()
-        && !servesLaterEpoch(call.request(), descriptor, shard)) {
+        && !LaterEpochs.admits(call.request(), descriptor, shard)) {
       return Result.Refused.of(
           Result.Reason.STALE_EPOCH, descriptor.id() + " is at epoch " + descriptor.epoch());
     }
@@ -313,28 +312,6 @@ final class Router {
             && OperationKind.needsDiskSpace(call.request().operation())
         ? NO_QUORUM_WITH_SPACE
         : refused;
-  }
-
-  /// An isolated site of a multi-leader table cannot learn of a move elsewhere. It serves clients
-  /// that know of the move as it serves those that do not.
-  private static boolean servesLaterEpoch(
-      Request request, PartitionDescriptor partition, Shard shard) {
-    TableSpec table = shard.specOf(partition.table());
-    boolean isOfOneSite =
-        switch (request.operation()) {
-          case Operation.ScanReplica _, Operation.ScanStored _ -> false;
-          case Operation.Write _, Operation.Get _, Operation.PagedRead _, Operation.ReadChanges _ ->
-              true;
-          default -> false;
-        };
-    ReplicaHost host = shard.hosts().get(partition.id());
-    return isOfOneSite
-        && table != null
-        && host != null
-        && table.strategy().isOfSites()
-        && NameGeneration.partitionEpoch(request.envelope().epoch()) > partition.epoch()
-        && partition.participants().stream()
-            .anyMatch(node -> !node.equals(host.self()) && host.isUnreachable(node));
   }
 
   private Result.@Nullable Refused checkOperation(NodeCall call, Replica replica, Shard shard) {

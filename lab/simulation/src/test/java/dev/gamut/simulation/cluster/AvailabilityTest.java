@@ -17,13 +17,16 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Quorums;
@@ -33,6 +36,7 @@ import dev.gamut.node.Node;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
+import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -244,6 +248,50 @@ final class AvailabilityTest {
         new Condition.Seen(new Context(Frontier.ofRange(origin, 1, 1), HybridTime.ZERO));
     write(client, new Call.Put("t", Key.of("k"), Value.text("v"), seen, LIMIT_NANOS));
     assertNotNull(expect(Reply.Read.class, client, get("t", "k")).item());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIsolatedMajorityOfReplicasServesAClientThatKnowsOfAMove(boolean isSloppy) {
+    ConvertingCluster five = new ConvertingCluster(5);
+    five.create(
+        TableSpec.leaderless("t")
+            .withPartitions(1)
+            .withReplicas(3)
+            .with(new Quorums(2, 2, isSloppy, ConflictPolicy.LAST_WRITER_WINS)));
+    five.world.runFor(SECOND);
+    var partition = five.table("t").partitions().getFirst();
+    var isolated = partition.replicas().subList(0, 2).stream().map(five::machine).toList();
+    var others = new ArrayList<>(five.cluster.machines());
+    others.removeAll(isolated);
+    NetworkPartition cut = five.world.network().partition(isolated, others);
+    five.world.runFor(10 * SECOND);
+    NodeId from = partition.replicas().getLast();
+    others.remove(five.machine(from));
+    NodeId to = requireNonNull(others.getFirst().id());
+    five.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
+    assertTrue(five.table("t").partitions().getFirst().epoch() > partition.epoch());
+
+    write(five.client, ConvertingCluster.put("t", "k", "v", new Condition.Absent()));
+    write(five.client, put("t", "plain"));
+    ReadTerms terms = new ReadTerms(Level.linearizable(), false, LIMIT_NANOS);
+    assertNotNull(
+        expect(Reply.Read.class, five.client, new Call.Get("t", Key.of("k"), terms)).item());
+    if (!isSloppy) {
+      Call scan =
+          new Call.Scan(
+              "t",
+              new ScanRange.All(),
+              new PageRequest(10, 1_000, null),
+              terms.with(Level.atomic(), LIMIT_NANOS));
+      assertEquals(2, expect(Reply.Page.class, five.client, scan).rows().size());
+    }
+
+    five.world.network().mend(cut);
+    assertTrue(
+        five.holdsWithin(
+            () -> five.table("t").partitions().getFirst().replicas().contains(to), 30));
+    assertEquals("v", five.read("t", "k"));
   }
 
   @Test
