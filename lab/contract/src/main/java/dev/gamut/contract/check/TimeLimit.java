@@ -13,8 +13,11 @@ import org.jspecify.annotations.Nullable;
 record TimeLimit(long roundTripNanos, long partitions) {
   private static final long MILLI = 1_000_000;
 
-  /// The smallest page that a driver requests.
+  /// The smallest page that a driver requests explicitly.
   private static final int PAGE_ROWS = 16;
+
+  /// The page of a simulated client's iterators, which drivers use for counts and queries.
+  private static final int ITERATOR_PAGE_ROWS = 3;
 
   /// Returns null if the round trip is not known.
   static @Nullable TimeLimit of(Timeline timeline) {
@@ -65,7 +68,8 @@ record TimeLimit(long roundTripNanos, long partitions) {
         call.reads(Request.Path.COUNT) && call.result().isOk()
             ? Long.parseLong(call.result().token())
             : call.result().items().size() + call.result().discardedRows();
-    return rows / PAGE_ROWS + partitions;
+    boolean iterates = call.reads(Request.Path.COUNT) || call.reads(Request.Path.QUERY);
+    return rows / (iterates ? ITERATOR_PAGE_ROWS : PAGE_ROWS) + partitions;
   }
 
   /// A transaction can read the key of each guard. A restore reads the item and its lost values.
