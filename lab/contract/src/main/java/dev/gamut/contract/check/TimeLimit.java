@@ -16,7 +16,7 @@ record TimeLimit(long roundTripNanos, long partitions) {
   /// The smallest page that a driver requests explicitly.
   private static final int PAGE_ROWS = 16;
 
-  /// The page of a simulated client's iterators, which drivers use for counts and queries.
+  /// The page of a simulated client's iterators.
   private static final int ITERATOR_PAGE_ROWS = 3;
 
   /// Returns null if the round trip is not known.
@@ -68,8 +68,7 @@ record TimeLimit(long roundTripNanos, long partitions) {
         call.reads(Request.Path.COUNT) && call.result().isOk()
             ? Long.parseLong(call.result().token())
             : call.result().items().size() + call.result().discardedRows();
-    boolean iterates = call.reads(Request.Path.COUNT) || call.reads(Request.Path.QUERY);
-    return rows / (iterates ? ITERATOR_PAGE_ROWS : PAGE_ROWS) + partitions;
+    return rows / (call.result().isIterated() ? ITERATOR_PAGE_ROWS : PAGE_ROWS) + partitions;
   }
 
   /// A transaction can read the key of each guard. A restore reads the item and its lost values.

@@ -11,13 +11,15 @@ import org.jspecify.annotations.Nullable;
 /// @param session the session token after the call, or null if the response has none
 /// @param token the result that [Request] describes for this call, or empty
 /// @param discardedRows the number of rows that a read received before it failed
+/// @param isIterated whether an iterator of the client chose the size of the pages
 public record Result(
     Status status,
     String message,
     List<Item> items,
     @Nullable String session,
     String token,
-    int discardedRows) {
+    int discardedRows,
+    boolean isIterated) {
   /// The result of a request that an interface cannot express.
   public static final Result UNSUPPORTED = of(Status.UNSUPPORTED, "");
 
@@ -54,7 +56,7 @@ public record Result(
   /// Creates a result without discarded rows.
   public Result(
       Status status, String message, List<Item> items, @Nullable String session, String token) {
-    this(status, message, items, session, token, 0);
+    this(status, message, items, session, token, 0, false);
   }
 
   /// Returns a result without items.
@@ -78,12 +80,17 @@ public record Result(
 
   /// Returns a copy with a session token.
   public Result inSession(@Nullable String next) {
-    return new Result(status, message, items, next, token, discardedRows);
+    return new Result(status, message, items, next, token, discardedRows, isIterated);
   }
 
   /// Returns a copy of this failure that records how many rows preceded it.
   public Result afterRows(int rows) {
-    return new Result(status, message, items, session, token, rows);
+    return new Result(status, message, items, session, token, rows, isIterated);
+  }
+
+  /// Returns a copy that records that an iterator read the rows.
+  public Result iterated() {
+    return new Result(status, message, items, session, token, discardedRows, true);
   }
 
   /// Returns a copy in which the status of the request and of every item is replaced.
@@ -100,7 +107,8 @@ public record Result(
                         item.receipt,
                         item.before))
             .toList();
-    return new Result(change.apply(status), message, changed, session, token, discardedRows);
+    return new Result(
+        change.apply(status), message, changed, session, token, discardedRows, isIterated);
   }
 
   /// Returns whether the request as a whole succeeded.

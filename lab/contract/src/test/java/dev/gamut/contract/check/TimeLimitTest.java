@@ -63,7 +63,7 @@ final class TimeLimitTest {
   @Test
   void eachRequestOfACallHasItsOwnTime() {
     assertLimit(7_000, () -> script.readAll(Request.Path.SCAN, ""));
-    assertLimit(14_000, () -> script.readAll(Request.Path.COUNT, "5"));
+    assertLimit(14_000, () -> script.readAll(Request.Path.COUNT, "20"));
     assertLimit(14_000, () -> script.readAll(Request.Path.SNAPSHOT, ""));
   }
 

@@ -102,8 +102,9 @@ public final class PublicApiDriver implements Driver {
               ? Result.UNSUPPORTED
               : JavaReads.collect(
                   rows -> readPages(table.scan(prefix(read.argument())).with(options), rows));
-      case COUNT -> JavaReads.count(collect(table.scan().with(options).stream()));
-      case QUERY -> collect(table.query(read.argument()).equalTo(1).with(options).stream());
+      case COUNT -> JavaReads.count(collect(table.scan().with(options).stream())).iterated();
+      case QUERY ->
+          collect(table.query(read.argument()).equalTo(1).with(options).stream()).iterated();
       default -> Result.UNSUPPORTED;
     };
   }
