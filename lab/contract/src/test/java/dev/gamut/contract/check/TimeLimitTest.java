@@ -76,6 +76,14 @@ final class TimeLimitTest {
   }
 
   @Test
+  void anIteratorHasTimeForItsSmallerPages() {
+    var count = new Request.Read("t", Request.Path.COUNT, List.of(), "", "", 0, null);
+    Result five = Result.ok(List.of(), "5");
+    assertLimit(7_000, () -> script.add(count, five, null));
+    assertLimit(14_000, () -> script.add(count, five.iterated().inSession(""), null));
+  }
+
+  @Test
   void aRequestedWaitIsAdded() {
     assertLimit(
         10_000,
