@@ -53,9 +53,13 @@ final class WriteQuorumChangeTest {
   }
 
   private Reply alter(int write, boolean isForced) {
+    return alter(write, isForced, TIMEOUT_NANOS);
+  }
+
+  private Reply alter(int write, boolean isForced, long timeoutNanos) {
     var quorums = TableAlteration.parse(Map.of("readQuorum", 4 - write, "writeQuorum", write));
     return cluster.call(
-        new AdminCall(new CatalogChange.AlterTable("t", quorums), isForced, TIMEOUT_NANOS));
+        new AdminCall(new CatalogChange.AlterTable("t", quorums), isForced, timeoutNanos));
   }
 
   private boolean put(String key) {
@@ -143,6 +147,21 @@ final class WriteQuorumChangeTest {
                     "t", Key.of("own"), Value.text("v"), new Condition.Always(), ownQuorum))));
     assertTrue(assertInstanceOf(Reply.Confirmed.class, alter(2, true)).isInForce());
     assertTrue(put("k"));
+  }
+
+  @Test
+  void aCommittedAlterationIsNotReportedAsFailedIfItCannotBeForced() {
+    SimulatedMachine isolated = cluster.machine(create(1, 3, false).getLast());
+    List<SimulatedMachine> others = new ArrayList<>(cluster.cluster.machines());
+    others.remove(isolated);
+    others.add(cluster.client.machine());
+    world.network().partition(List.of(isolated), others);
+    world.runFor(5 * SECOND);
+
+    // The deadline passes while the client waits for the isolated node.
+    Reply reply = alter(2, true, SECOND / 2);
+    assertFalse(assertInstanceOf(Reply.Confirmed.class, reply, reply::toString).isInForce());
+    assertTrue(assertInstanceOf(Reply.Confirmed.class, alter(2, true)).isInForce());
   }
 
   @Test

@@ -58,11 +58,18 @@ final class WriteQuorumChange extends TimedTask {
     } else if (!state.isLoweringBlocked(table, absent)) {
       poll(table, absent);
     } else if (asked.call() instanceof AdminCall admin && admin.isForced()) {
+      // The alteration is committed, so a failure of this step must not be the call's reply.
       calls.commit(
-          asked, new CatalogChange.ForceWriteQuorum(tableName, state.since()), this::confirm);
+          asked.with(reply -> asked.answer(reply instanceof Reply.Failed ? notInForce() : reply)),
+          new CatalogChange.ForceWriteQuorum(tableName, state.since()),
+          this::confirm);
     } else {
-      asked.answer(new Reply.Confirmed(altered.catalogVersion(), absent, false));
+      asked.answer(notInForce());
     }
+  }
+
+  private Reply notInForce() {
+    return new Reply.Confirmed(altered.catalogVersion(), altered.unreachable(), false);
   }
 
   private void poll(Table table, List<NodeId> absent) {
