@@ -23,6 +23,7 @@ import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Context;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;
@@ -421,6 +422,40 @@ final class SessionObservationsTest {
     assertFalse(session.dependsOn(third));
     assertFalse((isScan ? scan() : get(Level.session())) instanceof Reply.Failed);
     assertTrue(session.dependsOn(third));
+  }
+
+  @Test
+  void aLaggingReplicaServesASessionWhoseCoordinatorIsUnreachable() {
+    create(TableSpec.leaderless("t"));
+    cluster.world.network().partition(List.of(client), List.of(node(2)));
+    isolateThirdNode();
+    put("new", TERMS.in(session));
+    cluster.stop(new NodeId(1));
+    heal();
+    assertEquals("new", read(Level.regular()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SIBLINGS", "ADD_WINS"})
+  void aContextDoesNotProveThatAReplicaHasADelete(ConflictPolicy policy) {
+    create(TableSpec.leaderless("t").with(new Quorums(2, 2, false, policy)));
+    isolateThirdNode();
+    put("old", TERMS.in(session));
+    reachOnlyThirdNode();
+    WriteTerms oneCopy = new WriteTerms(true, 1, TIMEOUT_NANOS);
+    // The first delete can be lost on a connection to an unreachable node.
+    Call delete = new Call.Delete("t", KEY, ALWAYS, oneCopy.in(session));
+    assertTrue(cluster.holdsWithin(() -> write(delete) instanceof Outcome.Applied, 60));
+    put("new", oneCopy);
+    Reply found = get(Level.eventual());
+    Item item = requireNonNull(assertInstanceOf(Reply.Read.class, found).item());
+    isolateThirdNode();
+    write(new Call.Delete("t", KEY, new Condition.Seen(Context.of(item)), TERMS));
+    cluster.world.runFor(SECOND);
+    assertNamesRemedy(get(Level.regular()));
+    heal();
+    cluster.world.runFor(10 * SECOND);
+    assertNull(read(Level.regular()));
   }
 
   private void assertGetsNameRemedy() {

@@ -257,10 +257,19 @@ record SessionPastReads(
 
     private boolean covers(Dot last, List<NodeId> missing) {
       return ReplicaGaps.covers(machine.seen(), last, call)
-          || found.context().base(last.origin()) >= last.sequence()
+          || isProvenByContext(last)
           || (!isLost(last)
               && partition.participants().stream()
                   .anyMatch(node -> hasAssigned(node, last) && !missing.contains(node)));
+    }
+
+    /// A client's context can add the dot of a write to an item without its [Marker.SessionPast].
+    /// Under the policies that rely on that marker, the item can retain what the write replaced.
+    private boolean isProvenByContext(Dot last) {
+      return switch (machine.rules().conflict()) {
+        case LAST_WRITER_WINS, COUNTER -> found.context().base(last.origin()) >= last.sequence();
+        default -> false;
+      };
     }
 
     private boolean hasAssigned(NodeId node, Dot dot) {
