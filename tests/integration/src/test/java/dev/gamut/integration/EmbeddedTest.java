@@ -18,6 +18,9 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,6 +45,23 @@ final class EmbeddedTest {
       table.put("alice", "3 apples");
       assertEquals("3 apples", table.get("alice").text().orElseThrow());
       assertTrue(cluster.httpAddresses().isEmpty());
+    }
+  }
+
+  @Test
+  void aUsedPortIsReportedAsABindFailure(@TempDir Path directory) throws IOException {
+    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Files.write(
+          directory.resolve("embedded"),
+          List.of(
+              "gamut embedded 1",
+              "cluster 0123456789abcdef",
+              "n1 " + socket.getLocalPort() + " 1"));
+      var failure =
+          assertThrows(
+              UncheckedIOException.class,
+              () -> Gamut.embedded(EmbeddedConfig.onDisk(directory)).close());
+      assertTrue(failure.getCause() instanceof BindException, failure.getMessage());
     }
   }
 

@@ -23,12 +23,16 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.User;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -36,7 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What an earlier release stored is opened, and all of it found.
-@Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Timeout(value = 180, unit = TimeUnit.SECONDS)
 final class StoredDataTest {
   private static void unpack(String name, Path folder) throws IOException {
     InputStream resource = requireNonNull(StoredDataTest.class.getResourceAsStream(name));
@@ -49,6 +53,26 @@ final class StoredDataTest {
           Files.createDirectories(requireNonNull(target.getParent()));
           Files.copy(zip, target);
         }
+      }
+    }
+    for (String line : Files.readAllLines(folder.resolve("embedded"))) {
+      if (line.startsWith("n")) {
+        awaitFreePort(Integer.parseInt(line.split(" ", -1)[1]));
+      }
+    }
+  }
+
+  /// The samples store ephemeral ports, which another test's connection can hold in TIME_WAIT.
+  private static void awaitFreePort(int port) throws IOException {
+    for (int seconds = 0; ; seconds++) {
+      try {
+        new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
+        return;
+      } catch (BindException e) {
+        if (seconds == 120) {
+          throw e;
+        }
+        LockSupport.parkNanos(1_000_000_000);
       }
     }
   }

@@ -26,6 +26,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.SocketChannel;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -153,7 +154,10 @@ public final class NodeListener {
         transport, peerLimits.unacknowledgedMillisMax(), bootstrap::childOption);
     ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
-      throw new IOException("cannot listen on " + address, bound.cause());
+      // The native transport does not throw this type, by which callers recognize a used port.
+      BindException failure = new BindException("cannot listen on " + address);
+      failure.initCause(bound.cause());
+      throw failure;
     }
     return bound.channel();
   }
