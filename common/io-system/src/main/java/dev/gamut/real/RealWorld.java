@@ -295,6 +295,18 @@ public final class RealWorld implements AutoCloseable {
     }
   }
 
+  /// Closes the world after a failed start, including the files that their owners left open.
+  public void abort() {
+    close();
+    if (disk instanceof FileDisk directory) {
+      try {
+        directory.closeFiles();
+      } catch (IOException e) {
+        LOG.debug("cannot close a file after a failed start", e);
+      }
+    }
+  }
+
   private void stopNetwork() {
     loops
         .getFirst()

@@ -62,7 +62,7 @@ public record DirectoryStorage(
       NodeIdentityFile.upgrade(config);
       LoopIncrease.run(config, (source, target) -> StoreClone.create(source, target, rocks));
     } catch (IOException | RuntimeException e) {
-      world.close();
+      world.abort();
       throw e;
     }
     return world;

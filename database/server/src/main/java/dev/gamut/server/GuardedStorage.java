@@ -20,7 +20,7 @@ record GuardedStorage(DirectoryStorage storage, NodeOptions options) implements 
       AddressFile.claim(options, storage.config());
       TlsMarker.claim(options, storage.config());
     } catch (IOException | RuntimeException e) {
-      world.close();
+      world.abort();
       throw e;
     }
     return world;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Opens a node's stores. On a full disk, they get the space of the journal's free segments.
 final class NodeStores {
@@ -26,13 +27,17 @@ final class NodeStores {
   }
 
   /// @param journal has no appender yet
-  static List<Store> open(NodeSetup setup, RealWorld world, Journal journal) throws IOException {
+  /// @param onFailure receives, for each opened store, the task that closes it if the start fails
+  static List<Store> open(
+      NodeSetup setup, RealWorld world, Journal journal, Consumer<Runnable> onFailure)
+      throws IOException {
     NodeStores conditions = new NodeStores(journal);
     List<Store> stores = new ArrayList<>();
     for (int i = 0; i < setup.config().loops(); i++) {
       int loop = i;
       Store store = openMakingRoom(journal, () -> setup.storage().openStore(world, loop));
       stores.add(store);
+      onFailure.accept(() -> world.loops().get(loop).post(store::close));
       world.loops().get(loop).post(() -> store.onCondition(now -> conditions.changed(loop, now)));
     }
     return stores;

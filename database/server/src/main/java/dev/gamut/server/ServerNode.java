@@ -1,5 +1,8 @@
 package dev.gamut.server;
 
+import static dev.gamut.server.LoopCalls.ask;
+import static dev.gamut.server.LoopCalls.askSoon;
+
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.WallTime;
@@ -36,17 +39,16 @@ import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.wire.frame.Versions;
 import dev.gamut.world.Connection;
-import dev.gamut.world.Loop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +60,6 @@ import org.slf4j.LoggerFactory;
 public final class ServerNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ServerNode.class);
   private static final String SOFTWARE = "gamut";
-  private static final long ANSWER_SECONDS_MAX = 30;
 
   private final NodeConfig config;
   private final RealWorld world;
@@ -117,19 +118,23 @@ public final class ServerNode implements AutoCloseable {
     this.mayLackUsers = tls != null;
   }
 
-  /// Blocks until the node listens; it may still be recovering then.
+  /// Blocks until the node listens; it may still be recovering then. A failed start releases all
+  /// threads, files and locks.
   public static ServerNode start(NodeSetup setup) throws IOException {
     RealConfiguration configuration = realConfiguration(setup);
     RealWorld world = setup.storage().open(configuration, setup.fatal());
+    Deque<Runnable> cleanup = new ArrayDeque<>();
     try {
-      return start(setup, world, configuration.tls());
-    } catch (IOException | RuntimeException e) {
-      world.close();
+      return start(setup, world, configuration.tls(), cleanup::push);
+    } catch (IOException | RuntimeException | Error e) {
+      cleanup.forEach(Runnable::run);
+      world.abort();
       throw e;
     }
   }
 
-  private static ServerNode start(NodeSetup setup, RealWorld world, @Nullable TlsEndpoint tls)
+  private static ServerNode start(
+      NodeSetup setup, RealWorld world, @Nullable TlsEndpoint tls, Consumer<Runnable> onFailure)
       throws IOException {
     NodeConfig config = setup.config();
     RecoveredJournal recovered =
@@ -144,7 +149,7 @@ public final class ServerNode implements AutoCloseable {
             ReplicaStarter::termOf);
     EventLog events = new EventLog(LOG, config.dataDirectory());
     events.recovered(recovered.report());
-    List<Store> stores = NodeStores.open(setup, world, recovered.journal());
+    List<Store> stores = NodeStores.open(setup, world, recovered.journal(), onFailure);
     NodeSettings settings = setup.settings();
     MembershipCheck members = new MembershipCheck(setup, world);
     PeerNetwork network = network(config, world, members);
@@ -167,6 +172,7 @@ public final class ServerNode implements AutoCloseable {
             null);
     NettyLoop first = world.loops().getFirst();
     Node node = ask(first, () -> new Node(settings, dependencies));
+    onFailure.accept(() -> first.post(node::close));
     world.listen(node.peers(), node::clients, node.gateways()::roundTripNanos);
     ServerNode server =
         new ServerNode(
@@ -376,31 +382,6 @@ public final class ServerNode implements AutoCloseable {
   /// not be kept.
   public CompletableFuture<ServerMetrics> metrics() {
     return new MetricsGatherer(world, node, network, stores, journal).gather();
-  }
-
-  private static <T> CompletableFuture<T> askSoon(Loop loop, Supplier<T> question) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
-    loop.post(
-        () -> {
-          try {
-            answer.complete(question.get());
-          } catch (RuntimeException e) {
-            answer.completeExceptionally(e);
-          }
-        });
-    return answer;
-  }
-
-  private static <T> T ask(Loop loop, Supplier<T> question) throws IOException {
-    CompletableFuture<T> answer = askSoon(loop, question);
-    try {
-      return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException("interrupted while waiting for the node", e);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the node does not respond: " + e.getMessage(), e);
-    }
   }
 
   /// One attempt to let other nodes lead what this one does; whether it leads something still.

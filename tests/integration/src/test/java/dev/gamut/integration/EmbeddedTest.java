@@ -29,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clusters inside a program, as programs start them.
@@ -50,17 +51,29 @@ final class EmbeddedTest {
 
   @Test
   void aUsedPortIsReportedAsABindFailure(@TempDir Path directory) throws IOException {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      Files.write(
-          directory.resolve("embedded"),
-          List.of(
-              "gamut embedded 1",
-              "cluster 0123456789abcdef",
-              "n1 " + socket.getLocalPort() + " 1"));
-      var failure =
-          assertThrows(
-              UncheckedIOException.class,
-              () -> Gamut.embedded(EmbeddedConfig.onDisk(directory)).close());
+    EmbeddedConfig config = EmbeddedConfig.onDisk(directory).withHttp();
+    List<String> addresses;
+    try (EmbeddedCluster cluster = Gamut.embedded(config)) {
+      addresses = List.of(cluster.addresses().getFirst(), cluster.httpAddresses().getFirst());
+      cluster.client().createTable(carts(1)).put("alice", "3 apples");
+      cluster.stop(1);
+      for (String address : addresses) {
+        assertBindFailure(address, () -> cluster.start(1));
+      }
+      for (String address : addresses) {
+        assertBindFailure(address, () -> Gamut.embedded(config).close());
+      }
+    }
+    try (EmbeddedCluster cluster = Gamut.embedded(config)) {
+      assertEquals(addresses.subList(0, 1), cluster.addresses());
+      assertEquals("3 apples", cluster.client().table("carts").get("alice").text().orElseThrow());
+    }
+  }
+
+  private static void assertBindFailure(String address, Executable start) throws IOException {
+    int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      var failure = assertThrows(UncheckedIOException.class, start);
       assertTrue(failure.getCause() instanceof BindException, failure.getMessage());
     }
   }

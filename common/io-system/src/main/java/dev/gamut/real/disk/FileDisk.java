@@ -34,6 +34,7 @@ public final class FileDisk implements Disk, AutoCloseable {
   private final Path held;
   private final FileStore store;
   private final FileChannel lockChannel;
+  private final Set<FileChannel> files = ConcurrentHashMap.newKeySet();
 
   private FileDisk(Path directory, Path held, FileStore store, FileChannel lockChannel) {
     this.directory = directory;
@@ -102,6 +103,8 @@ public final class FileDisk implements Disk, AutoCloseable {
               StandardOpenOption.READ,
               StandardOpenOption.WRITE,
               LinkOption.NOFOLLOW_LINKS);
+      files.removeIf(file -> !file.isOpen());
+      files.add(channel);
       return new ChannelFile(path, channel, store);
     } catch (IOException e) {
       if (!ChannelFile.saysFull(String.valueOf(e.getMessage()))) {
@@ -145,6 +148,13 @@ public final class FileDisk implements Disk, AutoCloseable {
   @Override
   public long usableBytes() throws IOException {
     return store.getUsableSpace();
+  }
+
+  /// Closes the files that are still open, without syncing them.
+  public void closeFiles() throws IOException {
+    for (FileChannel file : files) {
+      file.close();
+    }
   }
 
   /// Lets another process have the directory. Open files stay open.

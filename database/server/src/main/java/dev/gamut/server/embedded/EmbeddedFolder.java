@@ -56,6 +56,11 @@ record EmbeddedFolder(long clusterId, List<MemberAddress> members) {
     }
   }
 
+  /// Returns the same cluster on ports that are free now.
+  EmbeddedFolder withFreePorts() throws IOException {
+    return new EmbeddedFolder(clusterId, fresh(members.size()).members());
+  }
+
   /// What the folder says; null when it holds no cluster yet.
   static @Nullable EmbeddedFolder read(Path directory, int nodeCount) throws IOException {
     Path file = directory.resolve(NAME);

@@ -89,11 +89,16 @@ final class EmbeddedNode {
             new NodeSetup(
                 config, raft(config.members().size()), COMPARING, storage, links, this::broken));
     node = started;
-    if (http) {
-      door = HttpGateway.open(started);
+    try {
+      if (http) {
+        door = HttpGateway.open(started);
+      }
+      indexes = IndexKeeper.start(started);
+      backups = BackupScheduler.start(started);
+    } catch (IOException | RuntimeException | Error e) {
+      stop(List.of(this));
+      throw e;
     }
-    indexes = IndexKeeper.start(started);
-    backups = BackupScheduler.start(started);
   }
 
   /// Nodes in one process are near each other, so a dead leader is missed, and a commit told of,

@@ -47,45 +47,45 @@ final class EmbeddedNodes implements EmbeddedCluster {
     this.client = client;
   }
 
-  /// A port that is free now may be taken a moment later: then others are tried.
   static EmbeddedNodes start(EmbeddedConfig config) {
+    Path directory = config.directory();
     try {
-      for (int attempt = 1; ; attempt++) {
-        try {
-          return startOnce(config);
-        } catch (IOException e) {
-          if (attempt == ATTEMPTS || !isBindFailure(e)) {
-            throw e;
-          }
-        }
-      }
+      EmbeddedFolder stored =
+          directory == null ? null : EmbeddedFolder.read(directory, config.nodeCount());
+      return stored == null
+          ? create(config, EmbeddedFolder.fresh(config.nodeCount()))
+          : startOnce(config, stored, false);
     } catch (IOException e) {
       throw new UncheckedIOException("the embedded cluster cannot start: " + e.getMessage(), e);
     }
   }
 
-  private static boolean isBindFailure(Throwable failure) {
-    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-      if (cause instanceof BindException) {
-        return true;
+  /// Starts a new cluster, on other ports if one was taken after it was chosen. Every attempt uses
+  /// the same cluster ID, because the first one writes it to the data directories.
+  static EmbeddedNodes create(EmbeddedConfig config, EmbeddedFolder first) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return startOnce(config, attempt == 1 ? first : first.withFreePorts(), true);
+      } catch (BindException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
       }
     }
-    return false;
   }
 
-  private static EmbeddedNodes startOnce(EmbeddedConfig config) throws IOException {
+  private static EmbeddedNodes startOnce(EmbeddedConfig config, EmbeddedFolder found, boolean isNew)
+      throws IOException {
     Path directory = config.directory();
-    EmbeddedFolder before =
-        directory == null ? null : EmbeddedFolder.read(directory, config.nodeCount());
-    EmbeddedFolder found = before == null ? EmbeddedFolder.fresh(config.nodeCount()) : before;
     EmbeddedFolder folder = found.inSites(config.sites());
     List<EmbeddedNode> nodes = new ArrayList<>();
     for (MemberAddress member : folder.members()) {
       nodes.add(node(config, folder, member.id()));
-      if (directory != null && before == null) {
+      if (directory != null && isNew) {
         BootstrapFile.allow(directory.resolve(member.id().toString()));
       }
     }
+    EmbeddedNodes cluster;
     try {
       for (EmbeddedNode node : nodes) {
         node.start();
@@ -93,14 +93,14 @@ final class EmbeddedNodes implements EmbeddedCluster {
       for (EmbeddedNode node : nodes) {
         node.awaitServing();
       }
+      if (directory != null && isNew) {
+        folder.write(directory);
+      }
+      cluster = new EmbeddedNodes(nodes, config.http(), client(folder));
     } catch (IOException | RuntimeException e) {
       EmbeddedNode.stop(nodes);
       throw e;
     }
-    if (directory != null && before == null) {
-      folder.write(directory);
-    }
-    EmbeddedNodes cluster = new EmbeddedNodes(nodes, config.http(), client(folder));
     try {
       awaitCatalog(cluster.client);
       awaitSites(cluster.client, folder.members());

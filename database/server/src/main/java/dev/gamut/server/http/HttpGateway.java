@@ -33,6 +33,7 @@ import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
+import java.net.BindException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -136,11 +137,13 @@ public final class HttpGateway implements AutoCloseable {
       gateway.server.start().join();
     } catch (RuntimeException e) {
       gateway.end();
-      throw new IOException(
-          "cannot open HTTP port "
-              + node.config().self().httpPort()
-              + ": it may be in use. Choose another with --port",
-          e);
+      BindException failure =
+          new BindException(
+              "cannot open HTTP port "
+                  + node.config().self().httpPort()
+                  + ": it may be in use. Choose another with --port");
+      failure.initCause(e);
+      throw failure;
     }
     return gateway;
   }
