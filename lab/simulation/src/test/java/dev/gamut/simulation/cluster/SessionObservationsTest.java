@@ -46,6 +46,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Whichever response shows a write to a session, no later session read returns older data.
@@ -89,6 +90,14 @@ final class SessionObservationsTest {
 
   private void reachOnlyThirdNode() {
     separate(List.of(node(3), client), List.of(node(1), node(2)));
+  }
+
+  private void loseThirdReplica() {
+    PartitionDescriptor only = cluster.table("t").partitions().getFirst();
+    NodeId third = new NodeId(3);
+    cluster.change(new CatalogChange.RebuildReplica(only.id(), third, only.originOf(third), true));
+    heal();
+    cluster.world.runFor(30 * SECOND);
   }
 
   private Outcome write(Call call) {
@@ -375,11 +384,7 @@ final class SessionObservationsTest {
     put("new", new WriteTerms(true, 1, TIMEOUT_NANOS));
     assertEquals("new", read(Level.session()));
     isolateThirdNode();
-    PartitionDescriptor only = cluster.table("t").partitions().getFirst();
-    NodeId third = new NodeId(3);
-    cluster.change(new CatalogChange.RebuildReplica(only.id(), third, only.originOf(third), true));
-    heal();
-    cluster.world.runFor(30 * SECOND);
+    loseThirdReplica();
     assertNull(read(Level.eventual()));
     assertStrongReadsFail();
     for (int down = 1; down <= 3; down++) {
@@ -436,14 +441,14 @@ final class SessionObservationsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"SIBLINGS", "ADD_WINS"})
-  void aContextDoesNotProveThatAReplicaHasADelete(ConflictPolicy policy) {
+  @CsvSource({"SIBLINGS, false", "ADD_WINS, false", "SIBLINGS, true", "ADD_WINS, true"})
+  void aContextDoesNotProveThatAReplicaHasADelete(ConflictPolicy policy, boolean isLost) {
     create(TableSpec.leaderless("t").with(new Quorums(2, 2, false, policy)));
     isolateThirdNode();
     put("old", TERMS.in(session));
     reachOnlyThirdNode();
     WriteTerms oneCopy = new WriteTerms(true, 1, TIMEOUT_NANOS);
-    // The first delete can be lost on a connection to an unreachable node.
+    // This client does not probe idle connections, so its first delete can be lost on one.
     Call delete = new Call.Delete("t", KEY, ALWAYS, oneCopy.in(session));
     assertTrue(cluster.holdsWithin(() -> write(delete) instanceof Outcome.Applied, 60));
     put("new", oneCopy);
@@ -453,9 +458,14 @@ final class SessionObservationsTest {
     write(new Call.Delete("t", KEY, new Condition.Seen(Context.of(item)), TERMS));
     cluster.world.runFor(SECOND);
     assertNamesRemedy(get(Level.regular()));
-    heal();
-    cluster.world.runFor(10 * SECOND);
-    assertNull(read(Level.regular()));
+    if (isLost) {
+      loseThirdReplica();
+      assertGetsNameRemedy();
+    } else {
+      heal();
+      cluster.world.runFor(10 * SECOND);
+      assertNull(read(Level.regular()));
+    }
   }
 
   private void assertGetsNameRemedy() {

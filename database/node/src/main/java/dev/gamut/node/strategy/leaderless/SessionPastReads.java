@@ -257,7 +257,7 @@ record SessionPastReads(
 
     private boolean covers(Dot last, List<NodeId> missing) {
       return ReplicaGaps.covers(machine.seen(), last, call)
-          || isProvenByContext(last)
+          || (contextProvesWrites() && found.context().base(last.origin()) >= last.sequence())
           || (!isLost(last)
               && partition.participants().stream()
                   .anyMatch(node -> hasAssigned(node, last) && !missing.contains(node)));
@@ -265,9 +265,9 @@ record SessionPastReads(
 
     /// A client's context can add the dot of a write to an item without its [Marker.SessionPast].
     /// Under the policies that rely on that marker, the item can retain what the write replaced.
-    private boolean isProvenByContext(Dot last) {
+    private boolean contextProvesWrites() {
       return switch (machine.rules().conflict()) {
-        case LAST_WRITER_WINS, COUNTER -> found.context().base(last.origin()) >= last.sequence();
+        case LAST_WRITER_WINS, COUNTER -> true;
         default -> false;
       };
     }
@@ -283,8 +283,12 @@ record SessionPastReads(
       boolean mayBeReverted =
           need == Need.REQUIRED
               && partition.replicas().stream().anyMatch(node -> hasAssigned(node, last));
-      return (mayBeReverted || partition.peers().former().contains(Origins.owner(origin)))
-          && Math.max(machine.applied().last(origin), found.seen().last(origin)) < last.sequence();
+      boolean isGone = partition.peers().former().contains(Origins.owner(origin));
+      // A current replica reports its writes to other keys only in the context.
+      Item proof =
+          isGone && !contextProvesWrites() ? new Item(found.siblings(), Frontier.EMPTY) : found;
+      return (mayBeReverted || isGone)
+          && Math.max(machine.applied().last(origin), proof.seen().last(origin)) < last.sequence();
     }
 
     /// Returns whether the nodes that have responded include the session's past.
