@@ -126,7 +126,8 @@ final class WriteDeduplication {
   private boolean isForgotten(WriteName name) {
     return name.isOfCaller()
         && (numbers.get().isUsed(name) || numbers.get().isUntracked(name))
-        && (recentWrites.mayHaveForgotten(name) || numbers.get().mayHaveForgotten(name));
+        && (recentWrites.mayHaveForgotten(name) || numbers.get().mayHaveForgotten(name))
+        && !Defect.TAKE_FORGOTTEN_FOR_NEW.isPlanted();
   }
 
   /// Whether an attempt that is said to be the first may be one that this replica has promised not
