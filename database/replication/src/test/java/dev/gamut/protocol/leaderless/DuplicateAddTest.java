@@ -1,8 +1,10 @@
 package dev.gamut.protocol.leaderless;
 
+import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
 import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
@@ -121,6 +123,35 @@ final class DuplicateAddTest {
     runFor(30_000);
 
     replicas.forEach(replica -> assertEquals(Map.of(), replica.items, "on " + replica.id));
+  }
+
+  @Test
+  void aDuplicateThatReplacesAnEqualAddIsDetected() {
+    assertDetected(
+        Defect.REPLACE_EQUAL_ADDS,
+        "an add remains if no delete had seen it",
+        () -> new DuplicateAddTest().assertUnseenAddSurvivesDuplicate());
+  }
+
+  private void assertUnseenAddSurvivesDuplicate() {
+    replicas.forEach(replica -> replica.writesMarkers = true);
+    replicas.forEach(replica -> replica.start(now()));
+    HomeReplica first = replicas.get(0);
+    HomeReplica second = replicas.get(1);
+    Value element = Value.text("x");
+    write(second, element, new WriteName(8, 1), Context.NOTHING);
+    List<Dot> unseen = liveDots(second);
+    WriteName add = new WriteName(7, 1);
+    write(first, element, add, Context.NOTHING);
+    write(second, element, add, Context.NOTHING);
+    write(first, Value.TOMBSTONE, new WriteName(7, 2), Context.of(first.filled(KEY)));
+
+    isFirstIsolated = false;
+    runFor(30_000);
+
+    for (HomeReplica replica : replicas) {
+      assertEquals(unseen, liveDots(replica), "an add remains if no delete had seen it");
+    }
   }
 
   private void assertDeletedAfterHealing() {

@@ -10,15 +10,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Every deliberate defect of the leaderless core is found by random schedules.
+/// Random schedules detect bugs that are injected into the leaderless core.
 class PlantedDefectsTest {
-  private static final int SCHEDULES_MAX = 1_500;
+  /// The rarest of these bugs is detected by about one seed in 120.
+  private static final int SCHEDULES_MAX = 5_000;
 
   /// What concerns all policies shows soonest with the first two.
   private static List<ConflictPolicy> policies(Defect defect) {
     return switch (defect) {
       case COUNT_AGAIN_AFTER_QUORUM, COUNT_WHAT_OTHERS_COUNTED -> List.of(ConflictPolicy.COUNTER);
-      case DELETE_UNSEEN_ADDS, REPLACE_EQUAL_ADDS -> List.of(ConflictPolicy.ADD_WINS);
+      case DELETE_UNSEEN_ADDS -> List.of(ConflictPolicy.ADD_WINS);
       default -> List.of(ConflictPolicy.SIBLINGS, ConflictPolicy.LAST_WRITER_WINS);
     };
   }
@@ -37,7 +38,6 @@ class PlantedDefectsTest {
     "COUNT_WHAT_OTHERS_COUNTED, counted more than once",
     "LOSE_WITHOUT_LEDGER, is lost and in no ledger",
     "DELETE_UNSEEN_ADDS, and was to delete",
-    "REPLACE_EQUAL_ADDS, no delete had seen it",
     "ANSWER_BEFORE_WRITE_BACK, inversion: .* was read before"
   })
   @Tag("bug-search")

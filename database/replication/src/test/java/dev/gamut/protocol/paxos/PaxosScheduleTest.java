@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PaxosScheduleTest {
   private static final Long ONLY = Long.getLong("seed");
   private static final int SEEDS = Cases.count(3_000);
-  private static final int DEFECT_SEEDS = 10_000;
+
+  /// The rarest injected bug is detected by about one seed in 2,500.
+  private static final int DEFECT_SEEDS = 100_000;
+
   private static final int STEPS = 500;
 
   private static PaxosSchedule run(long seed) {

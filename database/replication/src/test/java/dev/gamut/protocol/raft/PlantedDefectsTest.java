@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Every deliberate defect of Raft is found: by a story, or by random schedules where there is
 /// none.
 class PlantedDefectsTest {
-  private static final int SCHEDULES_MAX = 2000;
+  /// The rarest of these bugs is detected by about one seed in 120.
+  private static final int SCHEDULES_MAX = 5_000;
 
   @ParameterizedTest
   @CsvSource({

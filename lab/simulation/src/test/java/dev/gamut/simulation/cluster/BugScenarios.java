@@ -19,9 +19,9 @@ import org.junit.jupiter.api.DynamicTest;
 /// - `-DbugSeeds=20` runs that many seeds of each with and without the bug, and prints the
 ///   detection rate and the failures.
 final class BugScenarios {
-  /// Any code change gives a seed another run. A scenario that detects its bug in half of all runs
-  /// misses this many in a row once in 30 million changes.
-  private static final int SEEDS_MAX = 25;
+  /// Any code change gives a seed another run. A scenario that detects its bug in one run of six
+  /// misses this many in a row once in 80 million changes.
+  private static final int SEEDS_MAX = 100;
 
   private static final int MESSAGE_LENGTH_MAX = 260;
 

@@ -45,7 +45,7 @@ final class TableRestoreSimulationTest {
     assertDetected(
         Defect.SERVE_BY_PREVIOUS_NAME,
         "is not in a table that had the name",
-        20,
+        100,
         seed ->
             assertEquals(
                 List.of(), new RestoreScenario(seed, TableSpec.consensus("t"), false).run()));
