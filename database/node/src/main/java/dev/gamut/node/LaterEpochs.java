@@ -3,11 +3,14 @@ package dev.gamut.node;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
+import dev.gamut.wire.RequestRules;
+import dev.gamut.wire.RequestShape;
 import java.util.function.Predicate;
 
 /// Admits requests from clients that know of a move or rebuild that this node has missed.
@@ -32,14 +35,51 @@ final class LaterEpochs {
     if (partition.participants().stream().allMatch(isReachable)) {
       return false;
     }
-    // A rejection by a minority directs the client to the replicas that have the new epoch.
-    boolean hasMajority =
-        partition.replicas().stream().filter(isReachable).count() > partition.replicas().size() / 2;
     return switch (request.operation()) {
-      case Operation.ScanReplica _, Operation.ScanStored _ -> false;
+      case Operation.ScanStored _ -> false;
       case Operation.Write _, Operation.Get _, Operation.PagedRead _, Operation.ReadChanges _ ->
-          hasMajority || table.strategy().isOfSites();
+          table.strategy().isOfSites() || hasQuorum(request, table, partition, isReachable);
       default -> false;
+    };
+  }
+
+  /// Without a quorum, a rejection directs the client to the replicas that have the new epoch.
+  private static boolean hasQuorum(
+      Request request,
+      TableSpec table,
+      PartitionDescriptor partition,
+      Predicate<NodeId> isReachable) {
+    long replicas = partition.replicas().stream().filter(isReachable).count();
+    if (replicas > partition.replicas().size() / 2) {
+      return true;
+    }
+    // A client that requests forwarding may know that this replica has been discarded.
+    if (request.envelope().passOn() || RequestRules.isDecided(RequestShape.of(request), table)) {
+      return false;
+    }
+    Quorums quorums = table.quorums();
+    long handoffNodes =
+        quorums.sloppy() ? partition.hintHolders().stream().filter(isReachable).count() : 0;
+    return replicas + handoffNodes >= quorumSize(request, quorums, partition.replicas().size());
+  }
+
+  /// Estimates how many nodes a request needs. The replica enforces the exact quorum.
+  private static int quorumSize(Request request, Quorums quorums, int replicas) {
+    int requested = request.envelope().quorum();
+    if (requested != 0) {
+      return requested;
+    }
+    return switch (request.operation()) {
+      case Operation.Write _ -> quorums.write();
+      case Operation.PagedRead _ -> 1;
+      default ->
+          switch (request.envelope().level().rungs().getFirst().kind()) {
+            case EVENTUAL, SESSION -> 1;
+            case OF_TABLE -> quorums.read();
+            case REGULAR, BOUNDED, CAUSAL ->
+                Math.max(quorums.read(), replicas + 1 - quorums.write());
+            case ATOMIC, LINEARIZABLE -> replicas / 2 + 1;
+          };
     };
   }
 }
