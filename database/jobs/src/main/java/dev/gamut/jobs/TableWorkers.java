@@ -1,5 +1,6 @@
 package dev.gamut.jobs;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.jobs.copy.CopyWorker;
@@ -8,7 +9,9 @@ import dev.gamut.jobs.turn.Surroundings;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.TableRestore;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -65,7 +68,7 @@ public final class TableWorkers {
     for (Table table : catalog.tables().values()) {
       for (Table rows : catalog.indexTables(table)) {
         GlobalIndex index = GlobalIndex.of(rows.spec());
-        if (index != null) {
+        if (index != null && !isIndexedByMigration(catalog, table)) {
           keep(rows, gone, () -> worker(new IndexWorker(surroundings, table, rows, index.index())));
         }
       }
@@ -80,6 +83,13 @@ public final class TableWorkers {
         ended.close().accept(() -> {});
       }
     }
+  }
+
+  /// A migration runs the index workers of its target, unless its worker is of release 0.5.0.
+  private static boolean isIndexedByMigration(Catalog catalog, Table table) {
+    return TableCopy.isCopy(table.spec())
+        && !TableRestore.isStaged(table.spec())
+        && catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
   private static Worker worker(IndexWorker worker) {

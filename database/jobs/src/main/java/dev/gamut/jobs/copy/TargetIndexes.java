@@ -8,19 +8,22 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
+import dev.gamut.jobs.index.IndexWorker;
 import dev.gamut.jobs.turn.TableReader;
 import dev.gamut.jobs.turn.Turn;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Table;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 
-/// Decides when the global indexes of a migration's target are recent enough for a cutover.
+/// Builds the global indexes of a migration's target, and decides when they permit a cutover.
 ///
-/// A completed build does not show that. An index is often built while the target is still empty,
-/// and then receives the copied documents, however old, through the target's change feed.
+/// The builds start only when the target has caught up, because any follower with a completed build
+/// serves `eventual` queries. An index can still fall behind the target's change feed afterward.
 final class TargetIndexes {
   /// Below the 30 seconds after which every read must see a write (guarantee 10).
   private static final long LAG_NANOS_MAX = 20_000_000_000L;
@@ -34,6 +37,7 @@ final class TargetIndexes {
   private final Map<PartitionId, Long> required = new TreeMap<>();
 
   private long sampledNanos;
+  private boolean isStarted;
 
   TargetIndexes(CopyWorker worker, Turn turn) {
     this.worker = worker;
@@ -43,6 +47,10 @@ final class TargetIndexes {
 
   /// Runs one of the two continuations. The target must have caught up with the source.
   void check(List<Table> indexes, Runnable ready, Runnable behind) {
+    if (!isStarted) {
+      isStarted = true;
+      indexes.forEach(this::startWorker);
+    }
     boolean isSampleRecent =
         !required.isEmpty() && turn.surroundings().nowNanos() - sampledNanos < LAG_NANOS_MAX;
     if (indexes.isEmpty() || isSampleRecent) {
@@ -58,6 +66,13 @@ final class TargetIndexes {
             behind.run();
           }
         });
+  }
+
+  private void startWorker(Table rows) {
+    GlobalIndex index = Objects.requireNonNull(GlobalIndex.of(rows.spec()));
+    IndexWorker started = new IndexWorker(turn.surroundings(), worker.copy, rows, index.index());
+    turn.whenOver(() -> started.close(() -> {}));
+    started.start();
   }
 
   private void require(ChangePosition end) {

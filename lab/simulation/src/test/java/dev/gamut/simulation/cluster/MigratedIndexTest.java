@@ -3,8 +3,10 @@ package dev.gamut.simulation.cluster;
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.MalformedException;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;
@@ -12,10 +14,13 @@ import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.client.core.index.IndexRows;
+import dev.gamut.client.core.index.IndexState;
 import dev.gamut.model.Condition;
 import dev.gamut.model.IndexRange;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Key;
+import dev.gamut.model.Level;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -27,11 +32,14 @@ import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Migrations whose target has a global index that was built before any document was copied.
+/// Migrations whose target has a global index that lags behind the copied documents.
 final class MigratedIndexTest {
   private static final int DOCUMENTS = 6;
 
   private final ConvertingCluster cluster = new ConvertingCluster(3);
+
+  /// Delays the cutover while the migration continues to copy changes.
+  private boolean hidesCompletedBuilds;
 
   static List<TableSpec> targets() {
     return List.of(TableSpec.consensus("t"), TableSpec.singleLeader("t"));
@@ -41,7 +49,8 @@ final class MigratedIndexTest {
   @MethodSource("targets")
   void theCutoverWaitsUntilTheIndexHasTheCopiedDocuments(TableSpec target) {
     createIndexedTable();
-    failWorkerCalls(CopyCall.ScanStored.class::isInstance);
+    hidesCompletedBuilds = true;
+    failWorkerCalls(_ -> false);
     Table source = cluster.begin(withFeed(target).withPartitions(2));
     cluster.world.runFor(5 * SECOND);
 
@@ -50,10 +59,12 @@ final class MigratedIndexTest {
             call instanceof Call.ReadChanges read
                 && !read.table().equals("t")
                 && !read.after().equals(Operation.ReadChanges.FROM_NOW));
-    if (!cluster.isReplacedWithin(source, 5)) {
-      failWorkerCalls(_ -> false);
-      assertTrue(cluster.isReplacedWithin(source, 5));
-    }
+    putDocuments();
+    cluster.world.runFor(30 * SECOND);
+    hidesCompletedBuilds = false;
+    assertFalse(cluster.isReplacedWithin(source, 5));
+    failWorkerCalls(_ -> false);
+    assertTrue(cluster.isReplacedWithin(source, 5));
 
     IndexRange range = IndexRange.between("by", List.of(1), null, null);
     Call query = new Call.Query("t", range, PageRequest.first(10), ReadTerms.within(TIMEOUT_NANOS));
@@ -61,16 +72,42 @@ final class MigratedIndexTest {
         DOCUMENTS, ThreeSites.expect(Reply.Queried.class, cluster.client, query).rows().size());
   }
 
+  @ParameterizedTest
+  @MethodSource("targets")
+  void aFollowerThatMissedTheCopiedDocumentsDoesNotServeQueries(TableSpec target) {
+    createIndexedTable();
+    putDocuments();
+    cluster.world.runFor(30 * SECOND);
+    failWorkerCalls(CopyCall.ScanStored.class::isInstance);
+    Table source = cluster.begin(withFeed(target).withPartitions(1));
+    cluster.world.runFor(5 * SECOND);
+    var nodes = cluster.cluster.machines();
+    var _ = cluster.world.network().partition(nodes.subList(0, 2), nodes.subList(2, 3));
+    failWorkerCalls(_ -> false);
+    assertTrue(cluster.isReplacedWithin(source, 60));
+
+    IndexRange range = IndexRange.between("by", List.of(1), null, null);
+    ReadTerms terms = new ReadTerms(Level.eventual(), false, 5 * SECOND);
+    Call query = new Call.Query("t", range, PageRequest.first(10), terms);
+    for (int i = 0; i < 20; i++) {
+      assertEquals(
+          DOCUMENTS, ThreeSites.expect(Reply.Queried.class, cluster.client, query).rows().size());
+    }
+  }
+
   private void createIndexedTable() {
     cluster.create(withFeed(TableSpec.consensus("t")).withPartitions(1));
+    IndexSpec index = IndexSpec.local("by", "n").with(IndexSpec.Scope.GLOBAL);
+    cluster.change(new CatalogChange.CreateIndex("t", index));
+  }
+
+  private void putDocuments() {
     Value document = Value.document("{\"n\":1}");
     for (int i = 0; i < DOCUMENTS; i++) {
       ThreeSites.write(
           cluster.client,
           new Call.Put("t", Key.of("k" + i), document, new Condition.Always(), TIMEOUT_NANOS));
     }
-    IndexSpec index = IndexSpec.local("by", "n").with(IndexSpec.Scope.GLOBAL);
-    cluster.change(new CatalogChange.CreateIndex("t", index));
   }
 
   private static TableSpec withFeed(TableSpec table) {
@@ -82,6 +119,21 @@ final class MigratedIndexTest {
         (call, reply) ->
             call instanceof TableBoundCall bound && fails.test(bound.call())
                 ? Reply.Failed.of(Failure.Reason.UNAVAILABLE, "injected")
-                : reply;
+                : visibleReply(call, reply);
+  }
+
+  private Reply visibleReply(Call call, Reply reply) {
+    boolean readsState =
+        call instanceof TableBoundCall(_, Call.Get get) && get.key().equals(IndexRows.STATE);
+    try {
+      return hidesCompletedBuilds
+              && readsState
+              && reply instanceof Reply.Read read
+              && IndexState.of(read.item()).position() != null
+          ? new Reply.Read(null, null)
+          : reply;
+    } catch (MalformedException e) {
+      throw new AssertionError(e);
+    }
   }
 }
