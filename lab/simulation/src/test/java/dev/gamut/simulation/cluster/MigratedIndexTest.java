@@ -24,6 +24,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Migrations whose target has a global index that lags behind the copied documents.
 final class MigratedIndexTest {
@@ -59,7 +61,7 @@ final class MigratedIndexTest {
             call instanceof Call.ReadChanges read
                 && !read.table().equals("t")
                 && !read.after().equals(Operation.ReadChanges.FROM_NOW));
-    putDocuments();
+    putDocuments(DOCUMENTS);
     cluster.world.runFor(30 * SECOND);
     hidesCompletedBuilds = false;
     assertFalse(cluster.isReplacedWithin(source, 5));
@@ -73,22 +75,26 @@ final class MigratedIndexTest {
   }
 
   @ParameterizedTest
-  @MethodSource("targets")
-  void aFollowerThatMissedTheCopiedDocumentsDoesNotServeQueries(TableSpec target) {
+  @ValueSource(ints = {DOCUMENTS, 1_001})
+  void aFollowerThatMissedTheCopiedDocumentsDoesNotServeQueries(int documents) {
     createIndexedTable();
-    putDocuments();
+    putDocuments(documents);
     cluster.world.runFor(30 * SECOND);
     failWorkerCalls(CopyCall.ScanStored.class::isInstance);
-    Table source = cluster.begin(withFeed(target).withPartitions(1));
+    Table source = cluster.begin(withFeed(TableSpec.singleLeader("t")).withPartitions(1));
     cluster.world.runFor(5 * SECOND);
     var nodes = cluster.cluster.machines();
     var _ = cluster.world.network().partition(nodes.subList(0, 2), nodes.subList(2, 3));
     failWorkerCalls(_ -> false);
     assertTrue(cluster.isReplacedWithin(source, 60));
+    LinkProfile distant = new LinkProfile(20_000_000, 0, 1L << 30, 1L << 26);
+    for (var node : nodes.subList(0, 2)) {
+      cluster.world.network().between(cluster.client.machine(), node, distant);
+    }
 
     IndexRange range = IndexRange.between("by", List.of(1), null, null);
     ReadTerms terms = new ReadTerms(Level.eventual(), false, 5 * SECOND);
-    Call query = new Call.Query("t", range, PageRequest.first(10), terms);
+    Call query = new Call.Query("t", range, PageRequest.first(DOCUMENTS), terms);
     for (int i = 0; i < 20; i++) {
       assertEquals(
           DOCUMENTS, ThreeSites.expect(Reply.Queried.class, cluster.client, query).rows().size());
@@ -101,9 +107,9 @@ final class MigratedIndexTest {
     cluster.change(new CatalogChange.CreateIndex("t", index));
   }
 
-  private void putDocuments() {
+  private void putDocuments(int count) {
     Value document = Value.document("{\"n\":1}");
-    for (int i = 0; i < DOCUMENTS; i++) {
+    for (int i = 0; i < count; i++) {
       ThreeSites.write(
           cluster.client,
           new Call.Put("t", Key.of("k" + i), document, new Condition.Always(), TIMEOUT_NANOS));

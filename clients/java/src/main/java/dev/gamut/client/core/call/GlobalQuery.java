@@ -188,9 +188,15 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   }
 
   /// A query without a level prefers the leaders, whose results are more recent. It guarantees only
-  /// `eventual`, so it falls back to any replica.
+  /// `eventual`, so it falls back to any replica. The same applies to an `eventual` query of a
+  /// large table that has found no build, because the nearest follower may have missed it.
   private boolean hasFallback() {
-    return terms.level().equals(Level.OF_TABLE);
+    return terms.level().equals(Level.OF_TABLE)
+        || (terms.level().equals(Level.eventual()) && smallTable.isAbandoned());
+  }
+
+  private boolean readsAnyReplica() {
+    return terms.level().equals(Level.eventual()) && !hasFallback();
   }
 
   private boolean needsAllWrites() {
@@ -239,13 +245,13 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   /// Of the index's own table.
   private ReadTerms ofRows() {
-    return within(terms.level().equals(Level.eventual()) ? Level.eventual() : Level.OF_TABLE);
+    return within(readsAnyReplica() ? Level.eventual() : Level.OF_TABLE);
   }
 
   /// Reading the state in a session directs its later reads of the table to the leaders.
   private void readState() {
     SessionView session = terms.session();
-    Level level = terms.level().equals(Level.eventual()) ? Level.eventual() : Level.linearizable();
+    Level level = readsAnyReplica() ? Level.eventual() : Level.linearizable();
     boolean isInSession = session != null && session.isSession();
     ReadTerms ofState = isInSession ? within(level) : ofRows();
     ofState = isInSession && !recordsHorizon ? ofState.in(requireNonNull(session)) : ofState;

@@ -33,6 +33,10 @@ final class SmallTableScan {
     this.table = table;
   }
 
+  boolean isAbandoned() {
+    return isAbandoned;
+  }
+
   boolean isDue(long waitedNanos) {
     return !isAbandoned && DELAY_NANOS.isReachedBy(waitedNanos);
   }
