@@ -26,7 +26,6 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.Operation;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -56,11 +55,7 @@ final class MigratedIndexTest {
     Table source = cluster.begin(withFeed(target).withPartitions(2));
     cluster.world.runFor(5 * SECOND);
 
-    failWorkerCalls(
-        call ->
-            call instanceof Call.ReadChanges read
-                && !read.table().equals("t")
-                && !read.after().equals(Operation.ReadChanges.FROM_NOW));
+    failWorkerCalls(Call.Put.class::isInstance);
     putDocuments(DOCUMENTS);
     cluster.world.runFor(30 * SECOND);
     hidesCompletedBuilds = false;
