@@ -493,7 +493,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- This collector takes a tenth less processor time than the usual one. -->
-            <argLine>${surefire.compiler} -XX:ReservedCodeCacheSize=240m ${surefire.pages} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED  -Dsun.misc.unsafe.memory.access=allow</argLine>
+            <argLine>${surefire.compiler} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${surefire.pages} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED  -Dsun.misc.unsafe.memory.access=allow</argLine>
             <!-- Two classes at a time, each alone in its JVM: what one plants or clogs there, no
                  other sees. In an order that is the same everywhere. -->
             <forkCount>${forkCount}</forkCount>

@@ -12,6 +12,8 @@
 
   <properties>
     <module.name>dev.gamut.simulation</module.name>
+    <!-- Lets these tests run apart from the other modules; see tools/launcher/test.sh. -->
+    <simulation.skip>${maven.test.skip}</simulation.skip>
   </properties>
 
   <dependencies>
@@ -104,4 +106,16 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <skip>${simulation.skip}</skip>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -10,6 +10,11 @@
   <artifactId>gamut-architecture</artifactId>
   <description>Tests of the module dependencies, determinism, file sizes and the manual.</description>
 
+  <properties>
+    <!-- The imported classes would otherwise grow the heap through repeated full collections. -->
+    <surefire.argLine>-Xms2g</surefire.argLine>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gamut</groupId>

@@ -29,8 +29,8 @@ static_checks() {
   mv "$out/checked.new" "$out/checked"
 }
 
-# Compiles two modules at a time. The test run itself must take one module at a time, because each
-# already occupies two cores.
+# Compiles two modules at a time. Tests that depend on real time must run one module at a time,
+# because each module starts two JVMs.
 compile_tests() {
   stamp=$out/tests-compiled
   if is_newest "$stamp" && [ -z "$(find "$home"/*/*/src/test -newer "$stamp" | head -n 1)" ]; then
@@ -43,15 +43,35 @@ compile_tests() {
   mv "$stamp.new" "$stamp"
 }
 
+# Runs the simulator's tests, which do not depend on real time, at a low priority while the other
+# modules run in order. They use the CPU time that those leave idle. Their Maven only reads the
+# output of compile_tests. This is a pipeline because a job started with & would ignore Ctrl-C.
+maven_overlapped() { # MAVEN_ARGUMENT…
+  {
+    sh -c 'renice -n 15 -p $PPID' >/dev/null 2>&1 || :
+    maven test "$@" -pl :gamut-simulation -am -Dsimulation.skip=false \
+      -Dmaven.main.skip -Dmaven.resources.skip -Dmaven.test.skip
+  } >"$out/simulation.log" 2>&1 | maven package "$@" -Dsimulation.skip=true || :
+  echo # Maven's output ends with an escape sequence instead of a newline.
+  awk '/^\[INFO\] Building gamut-simulation|^\[ERROR\]/ { found = 1 }
+    found && !/^\[INFO\] BUILD SUCCESS/' "$out/simulation.log"
+  grep -q '^\[INFO\] BUILD SUCCESS' "$out/simulation.log" \
+    || echo "[ERROR] the simulator's tests did not finish; see $out/simulation.log"
+}
+
+maven_in_order() { maven package "$@"; }
+
 # Runs the tests that the arguments select. A failure does not stop later modules.
-maven_tests() { # MAVEN_ARGUMENT…
+maven_tests() { # maven_in_order|maven_overlapped MAVEN_ARGUMENT…
+  runner=$1
+  shift
   find_maven
   profiles='-Pfast,!format'
   case " $* " in *' -Dformat.goal='*) profiles=-Pfast ;; esac
   forget_old_jars "$home/lab/commands/target/fast"
   rm -rf "$home"/*/*/target/fast/surefire-reports
   say "testing (log: target/gamut/test.log)"
-  maven "$profiles" package -Dmaven.test.failure.ignore=true "$@" 2>&1 | tee "$out/test.log" | show_tests
+  "$runner" "$profiles" -Dmaven.test.failure.ignore=true "$@" 2>&1 | tee "$out/test.log" | show_tests
   read_reports >"$out/test.results"
   verdict=0
   if ! grep -q '^\[INFO\] BUILD SUCCESS' "$out/test.log"; then
@@ -79,15 +99,18 @@ junit() { # TAG_EXPRESSION MAVEN_ARGUMENT…
   }
   tags=$1
   shift
-  maven_tests -Dgroups="$tags" "$@"
+  case " $* " in
+    *' -Dtest='* | *' -DforkCount=1 '*) maven_tests maven_in_order -Dgroups="$tags" "$@" ;;
+    *) maven_tests maven_overlapped -Dgroups="$tags" "$@" ;;
+  esac
 }
 
 # Tests that are selected by name or tag run whatever their tier is.
 selected_tests() { # MAVEN_ARGUMENT…
   case " $* " in
     '  ') eval "$(part_command quick)" ;;
-    *' -Dtest='* | *' -Dgroups='*) maven_tests "$@" ;;
-    *) maven_tests -DexcludedGroups=slow,alone,benchmark,bug-search -Dcases.sample=true "$@" ;;
+    *' -Dtest='* | *' -Dgroups='*) maven_tests maven_in_order "$@" ;;
+    *) maven_tests maven_in_order -DexcludedGroups=slow,alone,benchmark,bug-search,large -Dcases.sample=true "$@" ;;
   esac
 }
 

@@ -13,7 +13,9 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,14 +90,22 @@ final class ImportRules {
       allowed.add("dev.gamut." + module + "..");
     }
     classes()
-        .that()
-        .resideInAPackage("dev.gamut." + floor.module() + "..")
+        .that(byPackage(resideInAPackage("dev.gamut." + floor.module() + "..")))
         .should()
         .onlyDependOnClassesThat(
-            not(resideInAPackage("dev.gamut.."))
-                .or(PROTOCOL_SETTINGS)
-                .or(resideInAnyPackage(allowed.toArray(String[]::new))))
+            byPackage(
+                    not(resideInAPackage("dev.gamut.."))
+                        .or(resideInAnyPackage(allowed.toArray(String[]::new))))
+                .or(PROTOCOL_SETTINGS))
         .check(gamut);
+  }
+
+  /// Evaluates a predicate once for each package instead of once for each dependency.
+  private static DescribedPredicate<JavaClass> byPackage(DescribedPredicate<JavaClass> predicate) {
+    Map<String, Boolean> results = new HashMap<>();
+    return DescribedPredicate.describe(
+        predicate.getDescription(),
+        type -> results.computeIfAbsent(type.getPackageName(), _ -> predicate.test(type)));
   }
 
   @Test
@@ -118,7 +128,8 @@ final class ImportRules {
         .that()
         .resideOutsideOfPackages("dev.gamut.protocol..", "dev.gamut.node.strategy..")
         .should()
-        .dependOnClassesThat(resideInAPackage("dev.gamut.protocol..").and(not(PROTOCOL_SETTINGS)))
+        .dependOnClassesThat(
+            byPackage(resideInAPackage("dev.gamut.protocol..")).and(not(PROTOCOL_SETTINGS)))
         .check(gamut);
   }
 

@@ -48,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Large collections and batches, and how they relate to the table that stores them.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("large")
 final class RedisLargeDataTest {
   private final RealRedisNode node;
   private final RespClient client;

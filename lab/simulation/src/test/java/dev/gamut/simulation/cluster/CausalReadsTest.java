@@ -38,6 +38,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -182,6 +183,7 @@ final class CausalReadsTest extends CausalScenario {
   }
 
   @Test
+  @Tag("large")
   void aPastThatExceedsTheTokenIsNotForgotten() {
     isolate(192, leaderless("effects", 1));
     author.put(ISOLATED, "causes", KEY);

@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +58,7 @@ final class DelayedNameChangeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("large")
   void theWriteIsRecognizedAfterOtherNumbersAreLost(boolean isTooLarge) {
     Reply.Granted id = writeDuringChange(false);
     Reply.Granted later = grant();
@@ -71,6 +73,7 @@ final class DelayedNameChangeTest {
   }
 
   @Test
+  @Tag("large")
   void catalogIdsAreRecognizedAfterTheSizeLimit() {
     Reply.Granted id = grant();
     var _ = writeDuringChange(false);
@@ -95,6 +98,7 @@ final class DelayedNameChangeTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("large")
   void theIdExpiresIfItsOwnNumbersAreLost(boolean isTooLarge) {
     Reply.Granted id = writeDuringChange(false);
     if (isTooLarge) {

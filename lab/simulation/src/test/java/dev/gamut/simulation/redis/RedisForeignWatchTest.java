@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -273,6 +274,7 @@ final class RedisForeignWatchTest {
   /// A client that has changed a watched key too late must come after the transaction.
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
+  @Tag("large")
   void watchedKeysBeyondOneLogEntryAreCheckedAtomically(boolean overwrites) {
     RedisScenario.run(
         it -> {
@@ -346,6 +348,7 @@ final class RedisForeignWatchTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"local", "async", "consensus", "no table"})
+  @Tag("large")
   void missingKeysBeyondOneLogEntryCanBeWatched(String kind) {
     RedisScenario.run(
         it -> {

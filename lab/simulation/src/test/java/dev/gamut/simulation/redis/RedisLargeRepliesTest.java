@@ -17,11 +17,13 @@ import dev.gamut.simulation.redis.RedisScenario.Gateway;
 import dev.gamut.simulation.redis.RedisScenario.Sent;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Large replies, which the executor must bound and store without affecting other commands.
+@Tag("large")
 final class RedisLargeRepliesTest {
   private static String job(int number) {
     return number + "x".repeat(200_000);
