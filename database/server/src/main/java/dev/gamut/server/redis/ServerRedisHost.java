@@ -78,7 +78,14 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
     this.node = node;
     this.eventLoop = eventLoop;
     this.loop = NettyLoop.sharing(eventLoop, "redis", new RealClock(0), node.fatalHandler());
-    this.steps = new ThreadSteps(loop, work -> threads.execute(() -> runUntilClosed(work)));
+    this.steps = new ThreadSteps(loop, this::startThread);
+  }
+
+  /// Runs on the event loop, whose timers and queued tasks can outlive [#close].
+  private void startThread(Runnable work) {
+    if (!isClosed) {
+      threads.execute(() -> runUntilClosed(work));
+    }
   }
 
   private void runUntilClosed(Runnable work) {
