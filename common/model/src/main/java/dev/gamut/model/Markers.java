@@ -106,8 +106,8 @@ public final class Markers {
     }
     List<Frontier> parts = new ArrayList<>();
     for (Item.Sibling sibling : item.siblings()) {
-      Marker marker = Marker.isMarker(sibling) && !isSealed(sibling) ? decoded(sibling) : null;
-      if (marker instanceof Marker.Replaced(Frontier names)) {
+      Marker marker = Marker.isMarker(sibling) ? decoded(sibling) : null;
+      if (marker instanceof Marker.Replaced(Frontier names) && !isSealed(sibling)) {
         parts.add(names);
       } else if (marker instanceof Marker.Attempt attempt
           && attempt.isSupersededIn(item)

@@ -35,11 +35,11 @@ record TinySettings(RunParameters shape, RandomLimits limits, boolean isOpen, Fa
 
   JournalConfig journal() {
     JournalConfig tiny = JournalConfig.tiny(shape.tight());
-    JournalConfig sized = shape.strategy().isOfSites() ? withRoomForMarkers(tiny) : tiny;
+    JournalConfig sized = shape.strategy().hasQuorums() ? withRoomForMarkers(tiny) : tiny;
     return shape.serverTimes() ? sized.retaining(LONG_JOURNAL_BYTES) : sized;
   }
 
-  /// A busy key collects hundreds of markers while sites are apart, and is logged as one record.
+  /// A busy key collects hundreds of markers during an outage, and is logged as one record.
   private static JournalConfig withRoomForMarkers(JournalConfig tiny) {
     int factor = 4;
     return new JournalConfig(
