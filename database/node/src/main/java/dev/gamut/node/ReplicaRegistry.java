@@ -150,7 +150,9 @@ final class ReplicaRegistry {
     begin(new RegisteredReplica(descriptor, machine, StrategyKind.CONSENSUS, entropy()));
     memory.await(
         () -> {
+          boolean isRecovering = !memory.isCurrent();
           follow(node.catalog().get());
+          shards.forEach(shard -> shard.chain().setCatalogRecovering(isRecovering));
           serveOnceStarted();
         });
   }

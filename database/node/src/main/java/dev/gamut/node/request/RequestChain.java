@@ -53,6 +53,7 @@ public final class RequestChain {
   private final Admission admission;
   private Access access;
   private Mode mode = Mode.RECOVERING;
+  private boolean isCatalogRecovering;
   private String journalFault = "";
   private long usedBytes;
   private long heldBytes;
@@ -94,6 +95,12 @@ public final class RequestChain {
 
   public void enter(Mode next) {
     mode = next;
+  }
+
+  /// Sets whether the catalog may be older than before the restart. If so, a request that it does
+  /// not authorize receives a retryable error.
+  public void setCatalogRecovering(boolean isRecovering) {
+    isCatalogRecovering = isRecovering;
   }
 
   /// Sets the I/O error that rejections report in [Mode#UNWRITABLE].
@@ -229,7 +236,8 @@ public final class RequestChain {
       return LOST;
     }
     // A node that starts does not know its users yet, or not their newest rights.
-    return arrival.mode() == Mode.RECOVERING && !(arrival.caller() instanceof Caller.Anybody)
+    boolean mayLackUsers = arrival.mode() == Mode.RECOVERING || isCatalogRecovering;
+    return mayLackUsers && !(arrival.caller() instanceof Caller.Anybody)
         ? later(Result.Reason.RECOVERING, "the node is recovering; retry shortly")
         : access.response(request, refused);
   }

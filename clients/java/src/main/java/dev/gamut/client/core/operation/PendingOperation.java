@@ -105,6 +105,9 @@ public final class PendingOperation extends CatalogWaiter {
   int backoffs;
   int hintsFollowed;
 
+  /// The number of attempts that were retried because a node did not know the user.
+  int unknownUserRetries;
+
   /// Who was named as the only one that carries this operation out, of a partition that nobody
   /// leads; null while nobody was.
   @Nullable RequestChannel leader;

@@ -63,11 +63,16 @@ final class RetryHandler {
       dispatcher.send(pending, attempt.peer, attempt.route, dispatcher.now());
       return;
     }
+    if (mayLackUser(pending, result)) {
+      pending.unknownUserRetries++;
+      tryAgain(attempt, result);
+      return;
+    }
     switch (verdict) {
       case SETTLED -> settled(attempt, answer);
       case FAILED -> {
         boolean mayBeRenamed = mayUsePreviousName(attempt, result);
-        if (isForNow(pending, result) || (mayBeRenamed && !isCurrent(attempt))) {
+        if (mayBeRenamed && !isCurrent(attempt)) {
           tryAgain(attempt, result);
         } else if (mayBeRenamed && !pending.hasVerifiedName) {
           pending.hasVerifiedName = true;
@@ -90,12 +95,12 @@ final class RetryHandler {
   }
 
   /// A node that was away may not know a new user yet: others are asked before that is believed.
-  private static boolean isForNow(PendingOperation pending, Result result) {
+  private static boolean mayLackUser(PendingOperation pending, Result result) {
     return result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN
         && refused.retryAfterMillis() > 0
         && pending.node == null
-        && pending.backoffs < FORBIDDEN_COUNT_MAX;
+        && pending.unknownUserRetries < FORBIDDEN_COUNT_MAX;
   }
 
   /// The route to a table with hidden split points has no name generation, so the node cannot tell
