@@ -36,7 +36,7 @@ public record ClientIdentity(
     return new ClientIdentity(
         cluster,
         Versions.OURS,
-        NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX,
+        NodeIdentity.NODE_PAYLOAD_SIZE_MAX,
         OUTPUT_BYTES_MAX,
         Hello.HANDSHAKE_NANOS_MAX,
         software);

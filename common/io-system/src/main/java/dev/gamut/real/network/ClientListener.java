@@ -131,7 +131,11 @@ public final class ClientListener {
   private void accept(FrameSocket socket, int sendPayloadSizeMax, Line line, int index) {
     open.add(socket);
     connections.incrementAndGet();
-    socket.open(self.payloadSizeMax(), sendPayloadSizeMax, limits.outputBytesMax());
+    boolean isRelayTarget = line.sources.isEmpty();
+    socket.open(
+        isRelayTarget ? NodeIdentity.NODE_PAYLOAD_SIZE_MAX : self.payloadSizeMax(),
+        sendPayloadSizeMax,
+        limits.outputBytesMax());
     socket.unacknowledgedMillisMax(UNACKNOWLEDGED_MILLIS_MAX);
     socket.owner(line);
     if (index == 0) {
@@ -238,10 +242,11 @@ public final class ClientListener {
     }
 
     @Override
-    public boolean mayWait(long bytes) {
+    public boolean mayWait(long bytes, long limitedBytes) {
       slow =
-          bytes > limits.outputBytesMax()
-              || (bytes > COUNTED_FROM && count(bytes) > limits.outputBytesTotalMax());
+          limitedBytes > limits.outputBytesMax()
+              || (bytes > COUNTED_FROM
+                  && count(bytes) - (bytes - limitedBytes) > limits.outputBytesTotalMax());
       return !slow;
     }
 

@@ -14,6 +14,7 @@ import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.Goodbye;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
+import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.world.Caller;
 import dev.gamut.world.Connection;
 import io.netty.buffer.ByteBuf;
@@ -69,6 +70,7 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
   private @Nullable String closeReason;
   private boolean isMoving;
   private boolean ended;
+  private int exemptBytes;
 
   FrameSocket(NettyLoop loop, SocketOwner owner, String remote) {
     this.loop = loop;
@@ -206,18 +208,33 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Connecti
     if (closeReason != null || channel == null) {
       return;
     }
-    long waiting = queuedBytes() + payload.length();
+    long waiting = limitedBytesWith(payload);
     if (payload.length() > sendPayloadSizeMax) {
       close(
           "frame of "
               + payload.length()
               + " bytes exceeds the remote limit of "
               + sendPayloadSizeMax);
-    } else if (!owner.mayWait(waiting) || waiting > outputBytesMax) {
+    } else if (!owner.mayWait(queuedBytes() + payload.length(), waiting)
+        || waiting > outputBytesMax) {
       close(Text.format("the remote end reads too slowly: %d bytes are queued", queuedBytes()));
     } else {
       gather(kind, payload);
+      if (isExempt(payload)) {
+        exemptBytes = payload.length();
+        channel.write(channel.alloc().directBuffer(0, 0)).addListener(sent -> exemptBytes = 0);
+      }
     }
+  }
+
+  /// Returns the bytes that count toward queue limits if the payload is sent. One oversized frame
+  /// at a time is exempt, because it might never fit and must not displace other frames.
+  long limitedBytesWith(Bytes payload) {
+    return queuedBytes() - exemptBytes + (isExempt(payload) ? 0 : payload.length());
+  }
+
+  private boolean isExempt(Bytes payload) {
+    return exemptBytes == 0 && payload.length() > NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX;
   }
 
   private void gather(FrameKind kind, Bytes payload) {

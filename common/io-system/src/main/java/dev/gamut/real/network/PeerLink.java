@@ -14,6 +14,7 @@ import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
+import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.world.Loop;
 import java.net.InetSocketAddress;
 import java.util.concurrent.atomic.AtomicLong;
@@ -130,7 +131,7 @@ final class PeerLink {
     FrameSocket socket = sender;
     if (socket == null
         || frame.length() > socket.sendPayloadSizeMax()
-        || socket.queuedBytes() + frame.length() > context.limits().roomFor(frame.length())) {
+        || socket.limitedBytesWith(frame) > context.limits().roomFor(frame.length())) {
       dropped.increment();
       return;
     }
@@ -139,7 +140,8 @@ final class PeerLink {
 
   /// From another loop: the frame changes over at once, and counts against the bound meanwhile.
   void sendFromElsewhere(Bytes frame) {
-    int length = frame.length();
+    // An oversized frame counts only in part, because it might never fit.
+    int length = Math.min(frame.length(), NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX);
     if (onTheWayBytes.addAndGet(length) > context.limits().roomFor(frame.length())) {
       onTheWayBytes.addAndGet(-length);
       dropped.increment();
@@ -341,7 +343,7 @@ final class PeerLink {
               peer);
     }
     this.incarnation = incarnation;
-    socket.open(context.self().payloadSizeMax(), sendPayloadSizeMax, Long.MAX_VALUE);
+    socket.open(NodeIdentity.NODE_PAYLOAD_SIZE_MAX, sendPayloadSizeMax, Long.MAX_VALUE);
     socket.owner(line);
     socket.traffic(traffic);
     failures.forget("dialling");

@@ -69,7 +69,7 @@ final class Relay implements ClientHandshake.Listener {
             0,
             0,
             hello.target(),
-            Math.min(hello.payloadSizeMax(), NodeIdentity.DEFAULT_PAYLOAD_SIZE_MAX),
+            Math.min(hello.payloadSizeMax(), NodeIdentity.NODE_PAYLOAD_SIZE_MAX),
             hello.software())
         .withInstance(hello.instance())
         .withToken(caller instanceof Caller.User ? hello.token() : "");

@@ -32,7 +32,9 @@ interface SocketOwner {
   void receive(FrameSocket socket, FrameKind kind, Bytes payload) throws MalformedException;
 
   /// Whether so many bytes, with those of the next frame, may wait for the other end to read.
-  default boolean mayWait(long bytes) {
+  ///
+  /// @param limitedBytes see [FrameSocket#limitedBytesWith]
+  default boolean mayWait(long bytes, long limitedBytes) {
     return true;
   }
 

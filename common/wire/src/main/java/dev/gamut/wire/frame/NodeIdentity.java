@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// message: each would take the other's votes and entries for its own.
 ///
 /// @param incarnation drawn at random by each start of the process, and never 0
-/// @param payloadSizeMax what this node accepts in a frame
+/// @param payloadSizeMax what this node accepts in a frame from a client
 /// @param membership which nodes it takes for those of its cluster, at the time
 /// @param instance the instance id of its cluster; 0 until the node knows it
 public record NodeIdentity(
@@ -30,6 +30,10 @@ public record NodeIdentity(
     LongSupplier instance) {
   /// Bytes of payload in a frame, unless configured otherwise.
   public static final int DEFAULT_PAYLOAD_SIZE_MAX = 4 << 20;
+
+  /// The largest payload that peers and clients accept from a node. Replicas limit siblings
+  /// independently, so a merged item can be many times larger than any request.
+  public static final int NODE_PAYLOAD_SIZE_MAX = 1 << 30;
 
   public NodeIdentity {
     Invariant.require(!cluster.equals(Hello.ANY_CLUSTER), "a node without a cluster");
@@ -66,7 +70,7 @@ public record NodeIdentity(
         node.value(),
         incarnation,
         target.value(),
-        payloadSizeMax,
+        NODE_PAYLOAD_SIZE_MAX,
         software,
         membership.get(),
         "",
@@ -112,9 +116,10 @@ public record NodeIdentity(
           Text.format("%s is this node's own id: its data directory was copied", node));
     }
     Refused otherMembers = checkMembers(hello);
+    int sizeMax = hello.role() == ConnectionRole.PEER ? NODE_PAYLOAD_SIZE_MAX : payloadSizeMax;
     return otherMembers != null
         ? otherMembers
-        : new Welcome(version, cluster, node.value(), incarnation, payloadSizeMax, software);
+        : new Welcome(version, cluster, node.value(), incarnation, sizeMax, software);
   }
 
   /// Returns a rejection if the dialer expects another cluster with the same id, or else null.

@@ -185,6 +185,11 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   @Override
+  public int entryBytesMax() {
+    return shard.journal().appender().entryBytesMax();
+  }
+
+  @Override
   public void logState(Bytes state) {
     lastState = state;
     shard.appender().state(id, state);

@@ -210,6 +210,11 @@ public final class LoneReplicaHost implements ReplicaHost {
   }
 
   @Override
+  public int entryBytesMax() {
+    return 8 << 20;
+  }
+
+  @Override
   public void logState(Bytes newState) {
     state = newState;
   }

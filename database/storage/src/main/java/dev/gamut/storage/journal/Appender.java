@@ -47,4 +47,7 @@ public interface Appender {
 
   /// Returns the most pending bytes with which the journal is still keeping up.
   long backlogBytesMax();
+
+  /// Returns the size of the largest record that [#entry] accepts.
+  int entryBytesMax();
 }

@@ -112,6 +112,11 @@ final class LoopAppender implements Appender {
   }
 
   @Override
+  public int entryBytesMax() {
+    return config.batchBytesMax() - Format.recordSize(0);
+  }
+
+  @Override
   public long pendingBytes() {
     return underWayBytes + batch.length();
   }

@@ -51,6 +51,10 @@ public final class ServerCluster {
       return usual;
     }
 
+    default JournalConfig journal() {
+      return JOURNAL;
+    }
+
     /// Returns whether the run may replace disks.
     default boolean losesDisks() {
       return false;
@@ -151,7 +155,7 @@ public final class ServerCluster {
     if (!configured.contains(member)) {
       configured.add(member);
     }
-    RecoveredJournal recovered = SimulatedCluster.openJournal(process, JOURNAL);
+    RecoveredJournal recovered = SimulatedCluster.openJournal(process, setup.journal());
     Loop loop = process.loops().getFirst();
     Node node =
         new Node(

@@ -166,7 +166,7 @@ final class LeaderlessLog {
   ///
   /// @param then called with the entry's index when it is durable and applied
   void append(LogRecord record, LongConsumer then) {
-    if (CACHE_MISS.isTaken()) {
+    if (CACHE_MISS.isTaken() || EntryFragments.mayBeNeeded(record, host.entryBytesMax())) {
       append(record.encode(), record.time(), then);
       return;
     }
@@ -183,8 +183,16 @@ final class LeaderlessLog {
 
   /// @param then called with the entry's index when it is durable and applied
   void append(Bytes record, HybridTime stamp, LongConsumer then) {
-    LogEntry entry = next(stamp, record);
-    append(entry, entry::write, then);
+    if (closed) {
+      return;
+    }
+    List<Bytes> payloads = EntryFragments.split(record, host.entryBytesMax());
+    for (Bytes payload : payloads.subList(0, payloads.size() - 1)) {
+      LogEntry fragment = next(stamp, payload);
+      host.logEntry(fragment.index(), fragment::write);
+    }
+    LogEntry last = next(stamp, payloads.getLast());
+    append(new LogEntry(last.index(), last.term(), last.time(), record), last::write, then);
   }
 
   /// Appends the record of an idempotent request and passes on its result. If the log closes first,
@@ -211,7 +219,8 @@ final class LeaderlessLog {
     if (closed) {
       return;
     }
-    long bytes = ENTRY_OVERHEAD_BYTES + (long) host.logEntry(entry.index(), record);
+    long logged = host.logEntry(entry.index(), record);
+    long bytes = ENTRY_OVERHEAD_BYTES + Math.max(logged, entry.payload().length());
     addBacklog(bytes);
     waiting.add(
         index -> {

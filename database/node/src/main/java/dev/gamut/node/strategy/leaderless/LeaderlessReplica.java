@@ -317,6 +317,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     int channel = message.u8();
     if (!calls.isOpen()
         || (gate.isBeingFilled() && (channel != MOVING || machine.rules().replica()))
+        || !EntryFragments.permitsMessage(host, message.remaining())
         || (channel == PAXOS && calls.sync.isOutdated(from))) {
       return;
     }

@@ -137,7 +137,7 @@ public final class LeaderlessStarter {
     } else if (last < first) {
       finish(first, incarnation, done);
     } else {
-      new LogReader(host, last, this::take)
+      new LogReader(host, last, new EntryFragments(last, this::take))
           .read(
               first,
               () -> finish(first, incarnation, done),

@@ -69,6 +69,9 @@ public interface ReplicaHost {
   @CanIgnoreReturnValue
   int logEntry(long index, Consumer<ByteWriter> record);
 
+  /// Returns the size of the largest entry that [#logEntry] accepts.
+  int entryBytesMax();
+
   /// Keeps a small record beside the log: the latest wins.
   void logState(Bytes state);
 
