@@ -13,9 +13,9 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Quorums;
 import dev.gamut.model.RebuildSafety;
 import dev.gamut.model.Table;
 import java.util.ArrayList;
@@ -172,14 +172,16 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
 
     @Option(
         names = "--lost",
-        description = "Declare the source node's data permanently lost, and do not wait for it.")
+        description =
+            "Declare the source node's data permanently lost, and do not wait for it. With"
+                + " --cancel, this applies to the destination of a canceled move.")
     private boolean lost;
 
     @Option(
         names = "--cancel",
         description =
-            "Cancel unfinished moves from the source to the destination. Cancel a second time to"
-                + " stop waiting for data that only the destination has.")
+            "Cancel unfinished moves from the source to the destination. The destination hands off"
+                + " the data that only it has; if it has failed, cancel again.")
     private boolean cancel;
 
     @Override
@@ -195,8 +197,10 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
                 + " replicas in place.");
       }
       List<PartitionDescriptor> chosen = chosen(table, from, to);
-      if (cancel && table.spec().quorums().sloppy()) {
-        requireNoHandoff(chosen, catalog.member(to));
+      List<PartitionDescriptor> handingOff =
+          cancel && !lost ? handingOff(table, chosen) : List.of();
+      if (!handingOff.isEmpty()) {
+        requireResponding(client, to, handingOff.getFirst());
       }
       Map<String, Object> fields = new LinkedHashMap<>();
       fields.put("table", tableName);
@@ -205,27 +209,43 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
       fields.put("cancelled", cancel);
       return each(
           chosen,
-          one -> cancel ? cancel(client, one) : move(client, one, from, to),
+          one ->
+              cancel
+                  ? handingOff.contains(one) || cancel(client, one)
+                  : move(client, one, from, to),
           fields,
           isDone -> words(chosen.size(), isDone, from, to));
     }
 
-    /// A drained handoff node starts in the stage that a cancellation ends without waiting.
-    private static void requireNoHandoff(List<PartitionDescriptor> chosen, @Nullable Member to) {
-      if (to == null || to.state() != Member.State.DRAINING) {
-        return;
+    /// Returns the partitions whose destination is withdrawing, and may have the only copy of a
+    /// write or a conflict. Another cancellation would discard it. A move reaches that stage also
+    /// if the cluster cancels it, or if a handoff node is drained.
+    private static List<PartitionDescriptor> handingOff(
+        Table table, List<PartitionDescriptor> chosen) {
+      Quorums quorums = table.spec().quorums();
+      if (table.spec().strategy().ordersWrites()
+          || !(quorums.sloppy() || quorums.conflict().hasLedger())) {
+        return List.of();
       }
-      for (PartitionDescriptor partition : chosen) {
-        Move move = partition.peers().move();
-        if (move != null && move.stage() == Move.Stage.WITHDRAWING) {
-          throw CommandException.refused(
-              Text.format(
-                  "%s is being drained and may have the only copy of writes to %s",
-                  to.id(), partition.id()),
-              Text.format(
-                  "Wait until it has delivered them, or discard them: gamut node drain %s --lost",
-                  to.id()));
-        }
+      return chosen.stream()
+          .filter(
+              partition -> {
+                Move move = partition.peers().move();
+                return move != null && move.stage() == Move.Stage.WITHDRAWING;
+              })
+          .toList();
+    }
+
+    /// A node that responds completes its handoff without another cancellation.
+    private void requireResponding(TcpClient client, NodeId node, PartitionDescriptor partition)
+        throws InterruptedException {
+      if (client.members(connection.timeoutNanos()).stream()
+          .noneMatch(each -> each.member().id().equals(node) && each.status() != null)) {
+        throw CommandException.refused(
+            Text.format(
+                "%s is unreachable and may have the only copy of writes or conflicts of %s",
+                node, partition.id()),
+            "Start the node, so that it can hand them off. To discard them, add --lost.");
       }
     }
 
