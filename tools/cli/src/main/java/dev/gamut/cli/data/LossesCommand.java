@@ -48,11 +48,11 @@ import picocli.CommandLine.Option;
     description = {
       "Show or restore acknowledged writes that were lost in a failover.",
       "",
-      "Only single-leader tables with --acknowledge async can lose writes, and a lost write was"
-          + " never visible to readers. When a former leader returns, it reports the writes that"
-          + " it had not replicated, including those that it never acknowledged. They are listed"
-          + " for 30 days. Each line shows the time of the write, the key, the value and its"
-          + " version, newest first.",
+      "A failover loses writes only in single-leader tables with --acknowledge async, and a lost"
+          + " write was never visible to readers. When a former leader returns, it reports the"
+          + " writes that it had not replicated, including those that it never acknowledged. They"
+          + " are listed for 30 days. Each line shows the time of the write, the key, the value and"
+          + " its version, newest first.",
       "",
       "--restore applies the last lost write of a key again, whether it was a put or a delete. If"
           + " the key has been written or deleted since, this requires --overwrite. The lost"

@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
       "",
       "A set is a partition key, and each element is an item with the element as its sort key. In"
           + " a table created with --strategy leaderless --conflict add-wins, the set is a CRDT:"
-          + " all nodes accept changes, even during a network partition, and a removal affects"
+          + " any node that reaches W replicas accepts changes, and a removal affects"
           + " only the additions that it has observed."
     },
     footer = {

@@ -136,7 +136,8 @@ public abstract class NodesCommand implements Callable<Integer> {
         "Kill nodes of the local cluster to simulate a crash.",
         "",
         "Sends SIGKILL (kill -9): the node flushes nothing and notifies no other node."
-            + " Acknowledged writes survive. The node stays down until `gamut start`."
+            + " Acknowledged writes survive, unless a table with --acknowledge async fails over."
+            + " The node stays down until `gamut start`."
       },
       footer = {
         "",
