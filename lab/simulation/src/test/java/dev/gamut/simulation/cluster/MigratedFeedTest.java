@@ -26,10 +26,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A feed that has caught up equals the table, also across a migration.
 final class MigratedFeedTest {
@@ -113,6 +115,35 @@ final class MigratedFeedTest {
     var _ = mirror.catchUp(near, saved);
     assertEquals(Map.of(), mirror.items);
     assertEquals(2 * 60, mirror.changeCount);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {50, 55, 60, 65})
+  void expirationsWhileAConvergentTableIsLockedReachTheReadersOfEveryReplica(int roundTripMillis) {
+    sites.setRoundTrip(SECOND / 1_000);
+    sites.machine(NEAR).setClock(-150);
+    sites.create(ONE_COPY);
+    for (int i = 0; i < 70; i++) {
+      putExpiring("k" + i, 1_000 + 100 * i);
+    }
+    sites.world.runFor(SECOND / 2);
+    Map<NodeId, ChangePosition> saved = new TreeMap<>();
+    Map<NodeId, FeedMirror> mirrors = new TreeMap<>();
+    for (NodeId node : sites.nodes()) {
+      mirrors.put(node, new FeedMirror(sites.world));
+      saved.put(node, mirrors.get(node).catchUp(sites.clientOf(node), ChangePosition.START));
+    }
+    sites.setRoundTrip(roundTripMillis * SECOND / 1_000);
+    sites.world.runFor(5 * SECOND);
+
+    sites.convert(CONSENSUS);
+    sites.world.runFor(45 * SECOND);
+
+    mirrors.forEach(
+        (node, each) -> {
+          var _ = each.catchUp(sites.clientOf(node), saved.get(node));
+          assertEquals(Set.of(), each.items.keySet(), node::toString);
+        });
   }
 
   static Stream<TableSpec> targets() {

@@ -124,10 +124,11 @@ final class TombstoneCollector {
       if (expired.isEmpty()) {
         continue;
       }
-      // An expiration without a dot could be missed by a reader that fails over.
-      Marker expiration = new Marker.SessionPast(expired, WriteName.NONE);
-      if (machine.changes().isKept() && markers.write(each.encodedKey(), expiration)) {
-        hasMarked = true;
+      // An expiration without a dot could be missed by a reader that fails over, or that continues
+      // in the target of a migration. A replica that cannot write a marker retains the value.
+      if (machine.changes().isKept() && markers.areSupported()) {
+        hasMarked |=
+            markers.write(each.encodedKey(), new Marker.SessionPast(expired, WriteName.NONE));
       } else {
         encodedKeys.add(each.encodedKey());
       }
