@@ -63,6 +63,27 @@ final class FileRoundTripTest {
   }
 
   @Test
+  void theExportOfTheLargestValueIsImportedAlthoughItsEscapesEnlargeIt() {
+    String value = "\u001b".repeat(1 << 20);
+    node.run("table", "create", "escaped", "--replicas", "1");
+    node.run("table", "create", "escaped-copy", "--replicas", "1");
+    assertTrue(node.client().table("escaped").put("k", value).isApplied());
+
+    Run imported = node.pipe(node.run("export", "escaped").out(), "import", "escaped-copy", "-");
+
+    assertEquals(0, imported.exit(), imported.err());
+    assertEquals(value, node.client().table("escaped-copy").get("k").text());
+  }
+
+  @Test
+  void anOversizedLineIsRejectedWithItsCause() {
+    String line = "{\"id\": \"k\", \"text\": \"" + "a".repeat(9 << 20) + "\"}\n";
+    Run run = node.pipe("{\"id\": \"a\"}\n" + line, "import", "files", "-", "--key", "id");
+    assertEquals(ExitCode.REFUSED.code(), run.exit());
+    assertTrue(run.err().contains("exceeds 8 MiB"), run.err());
+  }
+
+  @Test
   void textsAndBytesAreToldApartWhereTheyStandOnLines() {
     String[][] cases = {
       {"bytes", "ff", "base64:/w=="},

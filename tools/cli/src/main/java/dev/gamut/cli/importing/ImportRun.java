@@ -11,6 +11,7 @@ import dev.gamut.cli.records.FileEntry;
 import dev.gamut.cli.records.JsonDocuments;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
@@ -189,13 +190,17 @@ public final class ImportRun {
     if (wanted.key().size() > Limits.KEY_SIZE_MAX) {
       return tooLong("key", wanted.key().size(), Limits.KEY_SIZE_MAX);
     }
+    int total = 0;
     for (KeptValue kept : wanted.values()) {
       int size = kept.value().bytes().length();
+      total += size;
       if (size > Limits.VALUE_SIZE_MAX) {
         return tooLong("value", size, Limits.VALUE_SIZE_MAX);
       }
     }
-    return "";
+    return total > Item.SIBLING_BYTES_MAX
+        ? tooLong("list of siblings", total, Item.SIBLING_BYTES_MAX)
+        : "";
   }
 
   private static String tooLong(String what, int size, int sizeMax) {

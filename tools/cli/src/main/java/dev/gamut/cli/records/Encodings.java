@@ -229,7 +229,7 @@ final class Encodings {
   /// both. A line longer than any value may be is cut, so that a file without line breaks needs no
   /// more memory than others.
   static final class Lines implements AutoCloseable {
-    static final int SIZE_MAX = 2 << 20;
+    static final int SIZE_MAX = 8 << 20;
     private static final int BUFFER_SIZE = 256 << 10;
 
     private final InputStream in;

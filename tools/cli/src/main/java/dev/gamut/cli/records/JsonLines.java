@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// Otherwise it is a malformed record of its own, and the following lines are read separately, so
 /// that one truncated line does not cost the records after it.
 final class JsonLines implements FileEntries {
+  private static final String TOO_LARGE =
+      "the object that starts here exceeds " + (FileEntry.SIZE_MAX >> 20) + " MiB";
+
   private final Lines lines;
   private final Deque<FileEntry> unread = new ArrayDeque<>();
   private long count;
@@ -31,6 +34,9 @@ final class JsonLines implements FileEntries {
     FileEntry first = nextLine();
     if (first == null) {
       return null;
+    }
+    if (first.text().length() >= FileEntry.SIZE_MAX) {
+      return new FileEntry(first.line(), first.text(), TOO_LARGE);
     }
     Nesting nesting = new Nesting();
     return nesting.accepts(first.text()) && nesting.isOpen() ? join(first, nesting) : first;
@@ -60,7 +66,7 @@ final class JsonLines implements FileEntries {
       if (nesting.isBroken) {
         unread.addFirst(following.getLast());
       }
-      return new FileEntry(first.line(), record, "the object that starts here exceeds 2 MiB");
+      return new FileEntry(first.line(), record, TOO_LARGE);
     }
     if (!nesting.isOpen() && !nesting.isBroken) {
       return FileEntry.of(first.line(), record);
