@@ -9,6 +9,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
 import dev.gamut.model.WriteName;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -120,9 +121,55 @@ public sealed interface CopyRequest {
   }
 
   /// @param item null for one that is gone
-  record Adopted(Bytes encodedKey, @Nullable Item item) {
+  /// @param isAddition whether a convergent replica adds the siblings to the stored ones, instead
+  ///   of replacing them. Requires cluster version 1
+  record Adopted(Bytes encodedKey, @Nullable Item item, boolean isAddition) {
+    /// Leaves room for the rest of the request in a frame of 4 MiB.
+    private static final int SIZE_MAX = (4 << 20) - (32 << 10);
+
+    public Adopted(Bytes encodedKey, @Nullable Item item) {
+      this(encodedKey, item, false);
+    }
+
     public int size() {
       return encodedKey.length() + (item == null ? 0 : (int) item.sizeBytes());
+    }
+
+    /// Returns this item if it fits into a request. Otherwise, returns additions with its siblings,
+    /// which a replica can apply repeatedly and in any order.
+    public List<Adopted> split() {
+      if (item == null || size() <= SIZE_MAX) {
+        return List.of(this);
+      }
+      List<List<Item.Sibling>> parts = new ArrayList<>();
+      long bytes = 0;
+      for (Item.Sibling sibling : item.siblings()) {
+        bytes += sibling.value().bytes().length();
+        if (parts.isEmpty() || bytes > Item.SIBLING_BYTES_MAX) {
+          parts.add(new ArrayList<>());
+          bytes = sibling.value().bytes().length();
+        }
+        parts.getLast().add(sibling);
+      }
+      return parts.stream()
+          .map(part -> new Adopted(encodedKey, new Item(part, Frontier.EMPTY), true))
+          .toList();
+    }
+
+    private void write(ByteWriter out) {
+      out.bytes(encodedKey).u8(item == null ? 0 : isAddition ? 2 : 1);
+      if (item != null) {
+        item.write(out);
+      }
+    }
+
+    private static Adopted read(ByteReader in) throws MalformedException {
+      Bytes encodedKey = in.bytes();
+      int kind = in.u8();
+      if (kind > 2) {
+        throw new MalformedException("unknown kind of adopted item: " + kind);
+      }
+      return new Adopted(encodedKey, kind == 0 ? null : Item.read(in), kind == 2);
     }
   }
 
@@ -241,12 +288,7 @@ public sealed interface CopyRequest {
       case Converge(long attempt) -> out.u8(8).varint(attempt);
       case Adopt(Copier copier, List<Adopted> items) -> {
         copier.writeTo(out.u8(3));
-        out.list(
-            items,
-            each -> {
-              out.bytes(each.encodedKey());
-              out.optional(each.item(), item -> item.write(out));
-            });
+        out.list(items, each -> each.write(out));
       }
       case AdoptState(Copier copier, boolean isReordered, Bytes state) -> {
         copier.writeTo(out.u8(4));
@@ -272,7 +314,7 @@ public sealed interface CopyRequest {
     return switch (kind) {
       case 1 -> new LockAll(in.varint(), in.natural(), WriteName.read(in));
       case 2 -> new UnlockAll(in.varint());
-      case 3 -> new Adopt(Copier.read(in), in.list(2, CopyRequest::readAdopted));
+      case 3 -> new Adopt(Copier.read(in), in.list(2, Adopted::read));
       case 4 -> new AdoptState(Copier.read(in), in.bool(), in.bytes());
       case 5 -> new NoteProgress(Copier.read(in), Figures.read(in), in.bytes());
       case 6 -> new Open(Copier.read(in), in.varint());
@@ -287,9 +329,5 @@ public sealed interface CopyRequest {
       case 15 -> new Backfill(in.list(1, ByteReader::bytes), in.bool() ? Frontier.read(in) : null);
       default -> throw new MalformedException("unknown request of a copy: " + kind);
     };
-  }
-
-  private static Adopted readAdopted(ByteReader in) throws MalformedException {
-    return new Adopted(in.bytes(), in.bool() ? Item.read(in) : null);
   }
 }

@@ -64,10 +64,20 @@ final class CopyWriter {
 
   /// Has a table hold these from now on; null for nothing.
   void adopt(Table table, Map<Key, @Nullable Item> items, Runnable then) {
-    List<Adopted> adopted = new ArrayList<>();
+    List<Adopted> replacements = new ArrayList<>();
+    List<Adopted> additions = new ArrayList<>();
     items.forEach(
-        (key, item) -> adopted.add(new Adopted(key.place(table.spec().partitionBy()), item)));
-    send(table, adopted, Adopted::encodedKey, Adopted::size, CopyRequest.Adopt::new, then);
+        (key, item) -> {
+          List<Adopted> parts = new Adopted(key.place(table.spec().partitionBy()), item).split();
+          replacements.add(new Adopted(parts.getFirst().encodedKey(), parts.getFirst().item()));
+          additions.addAll(parts.subList(1, parts.size()));
+        });
+    // The additions take a later step, so that a delayed replacement cannot remove them.
+    send(table, replacements, additions.isEmpty() ? then : () -> send(table, additions, then));
+  }
+
+  private void send(Table table, List<Adopted> items, Runnable then) {
+    send(table, items, Adopted::encodedKey, Adopted::size, CopyRequest.Adopt::new, then);
   }
 
   /// Adds the states of keys to the change feed of an opened table.

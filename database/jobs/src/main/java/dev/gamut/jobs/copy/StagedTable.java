@@ -64,7 +64,7 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
           Bytes place = key.place(table.spec().partitionBy());
           byPartition
               .computeIfAbsent(table.indexOf(place), _ -> new ArrayList<>())
-              .add(new Adopted(place, item));
+              .addAll(new Adopted(place, item).split());
         });
     List<Call> calls = new ArrayList<>();
     byPartition.forEach(

@@ -56,7 +56,11 @@ public final class RestoreCheck {
 
   /// Rejects a client's request that replicas of release 0.5.0 could not read from the log.
   public static Result.@Nullable Refused checkVersion(CopyRequest request, ClusterVersion version) {
-    return request instanceof CopyRequest.MergeFences && !version.isAtLeast(ClusterVersion.V0_6)
+    boolean needsUpgrade =
+        request instanceof CopyRequest.MergeFences
+            || (request instanceof CopyRequest.Adopt(_, List<CopyRequest.Adopted> items)
+                && items.stream().anyMatch(CopyRequest.Adopted::isAddition));
+    return needsUpgrade && !version.isAtLeast(ClusterVersion.V0_6)
         ? Result.Refused.forNow(Result.Reason.RECOVERING, "the upgrade has not finished")
         : null;
   }
@@ -146,7 +150,9 @@ public final class RestoreCheck {
       throw new MalformedException("key " + key + ": it has no value, or has a context");
     }
     require(
-        item.siblings().size() == 1 || partition.isLeaderless(), key, "it has concurrent values");
+        (item.siblings().size() == 1 && !adopted.isAddition()) || partition.isLeaderless(),
+        key,
+        "it has concurrent values");
     for (Item.Sibling sibling : item.siblings()) {
       Dot dot = sibling.dot();
       Value value = sibling.value();

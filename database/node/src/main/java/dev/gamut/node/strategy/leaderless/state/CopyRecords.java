@@ -26,6 +26,7 @@ import dev.gamut.storage.Store;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CopyRequest.Adopted;
 import dev.gamut.wire.Result;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -119,7 +120,7 @@ public final class CopyRecords {
       done.accept(refused, Frontier.EMPTY);
     } else if (request instanceof CopyRequest.Adopt(_, List<Adopted> items)) {
       held.read(
-          items.stream().map(Adopted::encodedKey).toList(),
+          items.stream().map(Adopted::encodedKey).distinct().toList(),
           old -> done.accept(new Result.Missing(), adopt(items, old, batch)));
     } else if (request instanceof CopyRequest.Backfill page) {
       held.read(
@@ -172,10 +173,13 @@ public final class CopyRecords {
 
   private Frontier adopt(List<Adopted> items, Map<Bytes, Item> old, Store.Batch batch) {
     Frontier seen = Frontier.EMPTY;
+    Map<Bytes, Item> current = new HashMap<>(old);
     for (Adopted each : items) {
       Bytes key = each.encodedKey();
-      Item before = old.getOrDefault(key, Item.NOTHING);
-      Item item = Objects.requireNonNullElse(each.item(), Item.NOTHING);
+      Item before = current.getOrDefault(key, Item.NOTHING);
+      Item given = Objects.requireNonNullElse(each.item(), Item.NOTHING);
+      Item item = each.isAddition() ? before.merge(given) : given;
+      current.put(key, item);
       marks.toggle(hash(key, before) ^ hash(key, item));
       tree.replace(key, before, item);
       held.put(key, before, item, batch);

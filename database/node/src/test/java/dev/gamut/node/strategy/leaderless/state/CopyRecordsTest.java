@@ -41,6 +41,16 @@ final class CopyRecordsTest {
   }
 
   @Test
+  void addedSiblings() throws MalformedException {
+    Version version = new Version(HybridTime.ofMillis(1_700_000_000_000L), new Dot(5, 9));
+    Item item = Item.of(version, Value.text("tea"));
+    assertStored(
+        "03031104ac0201016102010100000068e5cf8b01050000000000000009000000000000000003746561",
+        new CopyRequest.Adopt(
+            COPIER, List.of(new CopyRequest.Adopted(Bytes.utf8("a"), item, true))));
+  }
+
+  @Test
   void progress() throws MalformedException {
     CopyRequest.Figures figures = new CopyRequest.Figures(1, 2, 3, 4);
     assertStored(
