@@ -89,6 +89,23 @@ final class VerifyCommandTest {
   }
 
   @Test
+  void aRestartedNodeEndsTheRunAsInconclusive() throws IOException, InterruptedException {
+    try (ScratchCluster cluster = ScratchCluster.startSingle(directory)) {
+      Process process = start("verify --seconds 600 --rate 20 --interfaces java");
+      try {
+        assertTrue(process.inputReader().lines().anyMatch(line -> line.contains("load")));
+        assertEquals(0, run("restart n1").exit());
+        assertTrue(process.waitFor(3, TimeUnit.MINUTES));
+        assertEquals(3, process.exitValue());
+        assertTrue(process.inputReader().lines().anyMatch(line -> line.contains("INCONCLUSIVE")));
+        assertEquals(List.of(), tables(cluster));
+      } finally {
+        process.destroyForcibly();
+      }
+    }
+  }
+
+  @Test
   void invalidOptionsAreRejected() {
     for (String option : List.of("--rate=0", "--seconds=9999", "--interfaces=ftp", "--site=a")) {
       assertEquals(2, run("verify " + option).exit(), option);

@@ -17,7 +17,6 @@ import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
 import dev.gamut.lab.verify.driver.Drivers;
 import dev.gamut.model.Member;
-import dev.gamut.wire.NodeStatus;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +34,8 @@ import java.util.function.Consumer;
 final class Verification {
   /// How long a process that is being stopped waits for the calls in flight and the cleanup.
   private static final Duration CLEANUP_TIME = Duration.ofMinutes(3);
+
+  private static final Duration MONITOR_INTERVAL = Duration.ofSeconds(5);
 
   /// A verification takes no backups and changes no users.
   private static final Set<Verb> COMMANDS =
@@ -61,6 +62,9 @@ final class Verification {
   private final Consumer<String> progress;
   private final ScratchTables tables;
 
+  /// The failures of nodes because of which the run was canceled.
+  private volatile List<String> failures = List.of();
+
   Verification(TcpClient client, Options options, Consumer<String> progress) {
     this.client = client;
     this.options = options;
@@ -82,9 +86,11 @@ final class Verification {
     CompletableFuture<Boolean> cleaned = new CompletableFuture<>();
     Report report;
     try (Interruption _ = new Interruption(() -> stop(target, cleaned))) {
+      Thread monitor = Thread.ofVirtual().start(() -> cancelOnFailure(target, beganNanos));
       try {
         report = check(target);
       } finally {
+        monitor.interrupt();
         cleaned.complete(cleanUp());
       }
     }
@@ -136,6 +142,9 @@ final class Verification {
       return Contract.run(
           target.plan(options.seed(), tables.prefix(), options.load(), COMMANDS), target);
     } catch (CancellationException _) {
+      if (!failures.isEmpty()) {
+        return Report.sum(List.of());
+      }
       throw CommandException.unknown("the verification was interrupted", "");
     } catch (IllegalStateException e) {
       if (!String.valueOf(e.getMessage()).startsWith("cannot create table")) {
@@ -144,6 +153,24 @@ final class Verification {
       throw CommandException.unavailable(
           String.valueOf(e.getMessage()),
           "Check `gamut status`. In a secure cluster, the user needs the privilege --admin '*'.");
+    }
+  }
+
+  /// Ends a run that has become inconclusive, whose remaining calls could each time out.
+  private void cancelOnFailure(ClusterTarget target, long beganNanos) {
+    try {
+      List<String> suspected = List.of();
+      while (failures.isEmpty()) {
+        Thread.sleep(MONITOR_INTERVAL);
+        // A single missed response can be due to load.
+        List<String> found = findFailures(beganNanos);
+        failures = found.stream().filter(suspected::contains).toList();
+        suspected = found;
+      }
+      target.progress(failures.getFirst() + "; dropping the tables " + tables.prefix() + "*");
+      target.cancel();
+    } catch (InterruptedException _) {
+      // The run has ended.
     }
   }
 
@@ -165,22 +192,24 @@ final class Verification {
   }
 
   private List<String> doubts(Report report, long beganNanos) throws InterruptedException {
+    List<String> found = failures.isEmpty() ? findFailures(beganNanos) : failures;
+    boolean isEmpty =
+        report.violations().isEmpty()
+            && !report.exercised().containsKey(Guarantee.NO_INVENTED_DATA);
+    return found.isEmpty() && isEmpty
+        ? List.of("no read returned a value that could be checked")
+        : found;
+  }
+
+  private List<String> findFailures(long beganNanos) throws InterruptedException {
     long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
-    List<String> doubts = new ArrayList<>();
     try {
-      for (Reply.MemberStatus node : nodes()) {
-        NodeStatus status = node.status();
-        if (status == null || status.uptimeMillis() < elapsedMillis) {
-          doubts.add(node.member().id() + " stopped responding or restarted during the run");
-        }
-      }
+      return nodes().stream()
+          .filter(node -> node.status() == null || node.status().uptimeMillis() < elapsedMillis)
+          .map(node -> node.member().id() + " stopped responding or restarted during the run")
+          .toList();
     } catch (CommandException e) {
-      doubts.add("the cluster stopped responding during the run: " + e.text());
+      return List.of("the cluster stopped responding during the run: " + e.text());
     }
-    if (report.violations().isEmpty()
-        && !report.exercised().containsKey(Guarantee.NO_INVENTED_DATA)) {
-      doubts.add("no read returned a value that could be checked");
-    }
-    return doubts;
   }
 }
