@@ -72,7 +72,7 @@ final class FileRoundTripTest {
     Run imported = node.pipe(node.run("export", "escaped").out(), "import", "escaped-copy", "-");
 
     assertEquals(0, imported.exit(), imported.err());
-    assertEquals(value, node.client().table("escaped-copy").get("k").text());
+    assertEquals(value, node.client().table("escaped-copy").get("k").text().orElseThrow());
   }
 
   @Test
