@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A user is granted a range table while reading it with a catalog that hides its split points.
 final class ReadsDuringGrantTest {
@@ -100,6 +101,23 @@ final class ReadsDuringGrantTest {
     user.machine().resume();
     Reply reply = user.await(call);
     assertFalse(reply instanceof Reply.Failed, reply::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3})
+  void aSnapshotNeedsNoPrivilegeForATableThatLosesItsNameMeanwhile(int trips) {
+    create(TableSpec.consensus("t").withReplicas(3));
+    setReadable(true);
+    expect(Reply.CatalogIs.class, user, new Call.GetCatalog(TIMEOUT_NANOS));
+    List<Reply> replies = new ArrayList<>();
+    user.submit(new BackupCall.OpenViews(List.of("t"), 1, TIMEOUT_NANOS), replies::add);
+    cluster.world.runFor(trips * ROUND_TRIP_NANOS);
+
+    cluster.change(new CatalogChange.RenameTable("t", "former"));
+    cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
+
+    assertTrue(cluster.holdsWithin(() -> !replies.isEmpty(), 30));
+    assertInstanceOf(Reply.Views.class, replies.getFirst(), replies::toString);
   }
 
   static List<Call> calls() {

@@ -136,8 +136,22 @@ final class CutRun {
     if (plan.viewed.isEmpty()) {
       return new Reply.Views(catalog, List.of(), List.of());
     }
+    Reply reply = new Attempt(plan, cut).run(isLast);
+    boolean isForbidden =
+        reply instanceof Reply.Failed(Failure failure)
+            && failure.reason() == Failure.Reason.FORBIDDEN;
+    return isForbidden && hasLostName(plan) ? null : reply;
+  }
 
-    return new Attempt(plan, cut).run(isLast);
+  /// Privileges apply to names, so a user may be unable to read a table that was just replaced.
+  private boolean hasLostName(CutPlan plan) {
+    return ask(new Call.GetCatalog(timeLeft())) instanceof Reply.CatalogIs(Catalog catalog)
+        && plan.viewed.stream()
+            .map(Partition::table)
+            .anyMatch(
+                table ->
+                    !(catalog.table(table.id()) instanceof Table now
+                        && now.name().equals(table.name())));
   }
 
   private Reply ask(Call question) {
