@@ -149,9 +149,10 @@ final class CutRun {
         && plan.viewed.stream()
             .map(Partition::table)
             .anyMatch(
-                table ->
-                    !(catalog.table(table.id()) instanceof Table now
-                        && now.name().equals(table.name())));
+                table -> {
+                  Table now = catalog.table(table.id());
+                  return now == null || !now.name().equals(table.name());
+                });
   }
 
   private Reply ask(Call question) {
