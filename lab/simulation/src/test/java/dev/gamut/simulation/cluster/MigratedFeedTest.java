@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -141,7 +142,7 @@ final class MigratedFeedTest {
 
     mirrors.forEach(
         (node, each) -> {
-          var _ = each.catchUp(sites.clientOf(node), saved.get(node));
+          var _ = each.catchUp(sites.clientOf(node), requireNonNull(saved.get(node)));
           assertEquals(Set.of(), each.items.keySet(), node::toString);
         });
   }
