@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -76,9 +80,10 @@ final class FileRoundTripTest {
   }
 
   @Test
-  void anOversizedLineIsRejectedWithItsCause() {
+  void anOversizedLineIsRejectedWithItsCause(@TempDir Path directory) throws IOException {
     String line = "{\"id\": \"k\", \"text\": \"" + "a".repeat(9 << 20) + "\"}\n";
-    Run run = node.pipe("{\"id\": \"a\"}\n" + line, "import", "files", "-", "--key", "id");
+    Path file = Files.writeString(directory.resolve("large.jsonl"), "{\"id\": \"a\"}\n" + line);
+    Run run = node.run("import", "files", file.toString(), "--key", "id");
     assertEquals(ExitCode.REFUSED.code(), run.exit());
     assertTrue(run.err().contains("exceeds 8 MiB"), run.err());
   }
