@@ -47,12 +47,30 @@ public final class Frontier {
   /// How many dots this holds.
   public long dotCount() {
     long count = 0;
-    for (long[] each : ranges) {
-      for (int i = 0; i < each.length; i += 2) {
-        count += each[i + 1] - each[i] + 1;
-      }
+    for (int i = 0; i < origins.length; i++) {
+      count += dotCount(i);
     }
     return count;
+  }
+
+  /// Returns the number of dots of the origin at an index.
+  public long dotCount(int index) {
+    long count = 0;
+    for (int i = 0; i < ranges[index].length; i += 2) {
+      count += ranges[index][i + 1] - ranges[index][i] + 1;
+    }
+    return count;
+  }
+
+  /// Returns the dots of the origins from `first` to `last`, including both.
+  public Frontier ofOrigins(long first, long last) {
+    int from = Arrays.binarySearch(origins, first);
+    int to = Arrays.binarySearch(origins, last);
+    from = from < 0 ? -from - 1 : from;
+    to = to < 0 ? -to - 1 : to + 1;
+    return from >= to
+        ? EMPTY
+        : new Frontier(Arrays.copyOfRange(origins, from, to), Arrays.copyOfRange(ranges, from, to));
   }
 
   /// Hears of each range of dots.

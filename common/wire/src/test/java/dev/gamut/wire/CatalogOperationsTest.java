@@ -43,7 +43,7 @@ final class CatalogOperationsTest {
             "t", new TableId(2), new OperationId(5, 9, 1, new HybridTime(7)), 4, true));
     SequenceWindow used = SequenceWindow.of(7).union(SequenceWindow.of(9));
     assertEncoding(
-        "460302010105090105",
+        "46030201" + "01050000" + "01000207000100",
         new ReportSequences(
             3, new NodeId(2), ReportSequences.Page.LAST, new TreeMap<>(Map.of(5L, used))));
   }

@@ -71,8 +71,8 @@ final class ReceivedSequences {
     Writer writer = new Writer(id.client(), id.expires().millis(), table);
     Writes writes = recent.computeIfAbsent(writer, Writes::new);
     SequenceWindow number = SequenceWindow.of(id.sequence());
-    writes.used = writes.used.union(number);
-    writes.unsettled = writes.pending == 0 ? number : writes.unsettled.union(number);
+    writes.used = with(writes.used, id);
+    writes.unsettled = writes.pending == 0 ? number : with(writes.unsettled, id);
     writes.pending++;
     if (WRITERS_MAX.isExceededBy(recent.size())) {
       evict(recent.pollFirstEntry().getValue());
@@ -80,11 +80,17 @@ final class ReceivedSequences {
     return new RecordedCall(call, writes);
   }
 
+  private static SequenceWindow with(SequenceWindow window, OperationId id) {
+    return window.union(SequenceWindow.of(id.sequence()), id.lowestUnfinished());
+  }
+
   private void evict(Writes writes) {
     if (writes.pending > 0 && inDoubt.add(writes) && inDoubt.size() > IN_DOUBT_MAX) {
       Writer oldest = inDoubt.removeFirst().writer;
       evicted.merge(
-          oldest.table(), SequenceWindow.of(oldest.expiresMillis()), SequenceWindow::union);
+          oldest.table(),
+          SequenceWindow.of(oldest.expiresMillis()),
+          (all, one) -> all.union(one, 1));
     }
   }
 

@@ -241,17 +241,17 @@ final class SequenceReports {
   private void send(NameDeparture departure, Report report) {
     departure.retainNew(report.clients, node.catalog().get().instance());
     SortedMap<Long, SequenceWindow> page = new TreeMap<>();
-    int size = 0;
+    int left = SHORT_PAGE.isTaken() ? 1 : PAGE_BYTES;
     for (Map.Entry<Long, SequenceWindow> each : report.clients.entrySet()) {
-      size += each.getValue().sizeBytes();
-      if (size > PAGE_BYTES || (page.size() == 1 && SHORT_PAGE.isTaken())) {
-        break;
+      if (left > 0) {
+        SequenceWindow head = each.getValue().head(left);
+        page.put(each.getKey(), head);
+        left -= head.sizeBytes();
       }
-      page.put(each.getKey(), each.getValue());
     }
     ReportSequences.Page last =
         report.isComplete ? ReportSequences.Page.LAST : ReportSequences.Page.LOST;
-    boolean hasMore = page.size() < report.clients.size() || needsRepeat(departure, report);
+    boolean hasMore = !page.equals(report.clients) || needsRepeat(departure, report);
     proposals.make(
         new ReportSequences(
             departure.number(),

@@ -12,10 +12,10 @@ import dev.gamut.model.FormerNames;
 import dev.gamut.model.NameSafety;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
@@ -98,7 +98,7 @@ public final class FormerWrites {
     Predicate<NameDeparture> isUsed =
         write.isFirst()
             ? each -> each.hasApplied(id)
-            : each -> each.usedBy(id.client()).contains(id.sequence());
+            : each -> each.mayHaveReceived(WriteName.of(id));
     if (former.stream().filter(each -> !each.isSummarized(id)).anyMatch(isUsed)) {
       return Verdict.USED;
     }
@@ -114,7 +114,7 @@ public final class FormerWrites {
       }
       isPending |= !isBlocked && !each.pending().isEmpty();
       isLater &=
-          id.sequence() > each.usedBy(id.client()).highest()
+          id.sequence() > each.highestOf(id.client())
               && each.pending().stream().allMatch(node -> catalog.member(node) == null);
     }
     return isPending ? null : isLater ? Verdict.LATER : Verdict.UNUSED;
@@ -175,7 +175,9 @@ public final class FormerWrites {
     }
     report
         .clients()
-        .forEach((client, used) -> departure.clients().merge(client, used, SequenceWindow::union));
+        .forEach(
+            (client, used) ->
+                departure.clients().merge(client, used, (all, page) -> all.union(page, 1)));
     if (report.part() != ReportSequences.Page.MORE) {
       departure.pending().remove(report.node());
     }
@@ -196,10 +198,13 @@ public final class FormerWrites {
       if (isEmpty || each.millis() < millis - TableHistory.RETENTION_MILLIS) {
         departures.remove(each.number());
         changed.add(each.number());
-      } else if (!each.isLost() && BYTES_MAX.isExceededBy(size + each.sizeBytes())) {
-        put(each.lost(instance));
       } else if (!each.isLost()) {
-        size += each.sizeBytes();
+        NameDeparture kept = fitted(each, size, BYTES_MAX.get());
+        if (BYTES_MAX.isExceededBy(size + kept.sizeBytes())) {
+          put(each.lost(instance));
+        } else {
+          size += kept.sizeBytes();
+        }
       }
     }
     trimLost(millis);
@@ -209,12 +214,24 @@ public final class FormerWrites {
     int size = 0;
     for (NameDeparture each :
         departures.reversed().values().stream().filter(NameDeparture::isLost).toList()) {
-      if (size + each.sizeBytes() > REMAINING_BYTES_MAX) {
+      int sizeBytes = fitted(each, size, REMAINING_BYTES_MAX).sizeBytes();
+      if (size + sizeBytes > REMAINING_BYTES_MAX) {
         put(each.clearedAt(millis));
       } else {
-        size += each.sizeBytes();
+        size += sizeBytes;
       }
     }
+  }
+
+  /// Shrinks a departure if it exceeds the remaining space, so that one client expires no other.
+  private NameDeparture fitted(NameDeparture departure, int usedBytes, long bytesMax) {
+    long excessBytes = usedBytes + departure.sizeBytes() - bytesMax;
+    if (excessBytes <= 0) {
+      return departure;
+    }
+    NameDeparture shrunk = departure.shrunkBy(excessBytes);
+    put(shrunk);
+    return shrunk;
   }
 
   void save(Store.Batch batch) {

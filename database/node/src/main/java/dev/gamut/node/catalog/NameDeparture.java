@@ -8,6 +8,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
+import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.EarlierWrites;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,16 +35,25 @@ public record NameDeparture(
     SortedMap<Long, SequenceWindow> clients) {
   private static final int FORMAT = 1;
 
-  /// Returns the numbers that have been reported for a client, including rejected writes.
-  SequenceWindow usedBy(long client) {
-    return window(clients, client).union(window(clients, EarlierWrites.ATTEMPTED + client));
+  /// Returns whether a write may have been reported, even as rejected.
+  boolean mayHaveReceived(WriteName write) {
+    return window(clients, write.client()).contains(write.sequence())
+        || window(clients, EarlierWrites.ATTEMPTED + write.client()).contains(write.sequence());
   }
 
-  /// Returns whether a replica has reported a write as applied, among its exactly tracked numbers.
+  /// Returns the highest number that has been reported for a client.
+  long highestOf(long client) {
+    return Math.max(
+        window(clients, client).highest(),
+        window(clients, EarlierWrites.ATTEMPTED + client).highest());
+  }
+
+  /// Returns whether a replica has reported a write as applied, or as a recent finished one.
   boolean hasApplied(OperationId id) {
     SequenceWindow applied = window(clients, id.client());
-    return applied.highest() - id.sequence() < SequenceWindow.SIZE
-        && applied.contains(id.sequence());
+    return applied.containsExactly(id.sequence())
+        || (applied.highest() - id.sequence() < SequenceWindow.RECENT
+            && applied.contains(id.sequence()));
   }
 
   /// Like [#hasApplied], but includes the numbers that were summarized or discarded.
@@ -62,7 +72,7 @@ public record NameDeparture(
   }
 
   private boolean isEvicted(OperationId id) {
-    return usedBy(EarlierWrites.EVICTED_IDS).contains(id.expires().millis());
+    return mayHaveReceived(EarlierWrites.evictionOf(id));
   }
 
   private static SequenceWindow window(Map<Long, SequenceWindow> windows, long key) {
@@ -82,21 +92,39 @@ public record NameDeparture(
     return clients.values().stream().mapToInt(SequenceWindow::sizeBytes).sum();
   }
 
-  /// Removes the entries of a report that would add nothing, or would not be retained.
-  public void retainNew(Map<Long, SequenceWindow> report, long instance) {
+  /// Removes the numbers of a report that would add nothing, or would not be retained.
+  public void retainNew(SortedMap<Long, SequenceWindow> report, long instance) {
     long firstClient = isLost ? ClientGrants.clientId(instance, 0, millis) : 0;
-    report.keySet().removeIf(key -> isDiscarded(key, firstClient) || isRedundant(report, key));
+    report.keySet().removeIf(key -> isDiscarded(key, firstClient));
+    report.replaceAll((key, used) -> used.without(window(clients, key)));
+    report
+        .tailMap(EarlierWrites.ATTEMPTED)
+        .replaceAll(
+            (key, used) ->
+                used.without(window(clients, clientOf(key)))
+                    .without(window(report, clientOf(key))));
+    report.values().removeIf(SequenceWindow.EMPTY::equals);
   }
 
   private static boolean isDiscarded(long key, long firstClient) {
     return key >= EarlierWrites.ATTEMPTED && clientOf(key) < firstClient;
   }
 
-  private boolean isRedundant(Map<Long, SequenceWindow> report, long key) {
-    long client = clientOf(key);
-    SequenceWindow reported = window(report, key);
-    return window(clients, key).containsAll(reported)
-        || (key != client && usedBy(client).union(window(report, client)).containsAll(reported));
+  /// Summarizes the largest windows, except for their recent numbers, to free the given space.
+  NameDeparture shrunkBy(long excessBytes) {
+    SortedMap<Long, SequenceWindow> retained = new TreeMap<>(clients);
+    Map<Long, Integer> sizes = new TreeMap<>();
+    clients.forEach((key, used) -> sizes.put(key, used.sizeBytes()));
+    List<Map.Entry<Long, Integer>> bySize = new ArrayList<>(sizes.entrySet());
+    bySize.sort(Map.Entry.comparingByValue());
+    for (long left = excessBytes; left > 0 && !bySize.isEmpty(); ) {
+      Map.Entry<Long, Integer> largest = bySize.removeLast();
+      SequenceWindow recent = window(clients, largest.getKey()).limited(Long.MAX_VALUE);
+      retained.put(largest.getKey(), recent);
+      left -= largest.getValue() - recent.sizeBytes();
+    }
+    return new NameDeparture(
+        number, version, millis, name, table, isLost, copies, pending, retained);
   }
 
   /// Retains only the highest applied number of each ID that the catalog granted before the change.

@@ -11,7 +11,9 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.SequenceWindow;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.function.LongToIntFunction;
 import java.util.function.Predicate;
@@ -78,13 +80,14 @@ final class ClientOutcomes {
   }
 
   private SequenceWindow window(Predicate<Outcome> wanted) {
-    SequenceWindow window = SequenceWindow.below(lowestUnfinished);
+    List<SequenceWindow> windows = new ArrayList<>();
+    windows.add(SequenceWindow.below(lowestUnfinished));
     for (int i = from; i < to; i++) {
       if (wanted.test(requireNonNull(outcomes[i]))) {
-        window = window.union(SequenceWindow.of(numbers[i]));
+        windows.add(SequenceWindow.of(numbers[i]));
       }
     }
-    return window;
+    return SequenceWindow.unionOf(windows);
   }
 
   /// Omits the transactions that were aborted or only prepared; see [Command#isUntimedPrepare].

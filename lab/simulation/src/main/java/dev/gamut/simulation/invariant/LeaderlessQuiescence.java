@@ -218,8 +218,8 @@ public final class LeaderlessQuiescence {
         .forEach((client, each) -> held.put((Long) client, (SequenceWindow) at(each, "all")));
     Map<Long, SequenceWindow> stored = storedNumbers(node, partition);
     // These changes are saved with the next log entry.
-    for (Object client : (Set<?>) at(sequences, "changed")) {
-      stored.compute((Long) client, (id, _) -> held.get(id));
+    for (Object part : (Set<?>) at(sequences, "parts.unsaved")) {
+      stored.compute((Long) at(part, "client"), (id, _) -> held.get(id));
     }
     expect(stored.equals(held), name, "has not stored its write numbers");
     // Each node evicts expired clients by itself.
@@ -238,7 +238,8 @@ public final class LeaderlessQuiescence {
     Bytes from = StoreKeys.state(partition, "client/");
     for (Store.Entry entry : replicas.entries(node, partition.id(), from, StoreKeys.behind(from))) {
       try {
-        stored.putAll(SequenceWindow.read(new ByteReader(entry.value())));
+        SequenceWindow.read(new ByteReader(entry.value()))
+            .forEach((client, part) -> stored.merge(client, part, SequenceWindow::union));
       } catch (MalformedException e) {
         throw new IllegalStateException("stored write numbers cannot be read", e);
       }

@@ -208,7 +208,7 @@ final class TravellingTables {
       // Nothing below the one that may come again is asked for any more.
       Sent earlier = sent;
       long lowest = earlier == null ? sequence + 1 : earlier.id().sequence();
-      sequence += entropy.chance(0.2) ? entropy.below(2 * SequenceWindow.SIZE) : 0;
+      sequence += entropy.chance(0.2) ? entropy.below(2 * SequenceWindow.RECENT) : 0;
       OperationId id = new OperationId(granted.client(), ++sequence, lowest, granted.expires());
       long nanos = load.nowNanos();
       Reply reply = await(new Call.Named(write, id, AttemptAge.first(0)));

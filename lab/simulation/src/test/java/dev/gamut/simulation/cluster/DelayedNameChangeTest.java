@@ -28,6 +28,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,7 +169,9 @@ final class DelayedNameChangeTest {
   }
 
   private void reportTooManyClients(long firstClient) {
-    SequenceWindow large = SequenceWindow.of(100).union(SequenceWindow.of(4_000));
+    SequenceWindow large =
+        SequenceWindow.unionOf(
+            LongStream.rangeClosed(1, 245).mapToObj(i -> SequenceWindow.of(2 * i)).toList());
     for (int page = 0; page < 300; page++) {
       Map<Long, SequenceWindow> clients = new TreeMap<>();
       for (int i = 0; i < 15; i++) {

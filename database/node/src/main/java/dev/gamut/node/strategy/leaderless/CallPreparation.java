@@ -116,7 +116,7 @@ final class CallPreparation {
 
   /// Returns whether a call must wait, and if so, starts its preparation.
   boolean defers(NodeCall call) {
-    machine.sequences().recordExpiry(call.request().envelope().operation());
+    machine.sequences().recordRequest(call.request().envelope().operation());
     if (call.request().envelope().attempts().ageNanos() > 0) {
       lookups.recordRetry(WriteName.of(call.request().envelope().operation()));
     }

@@ -3,17 +3,21 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.CallerWrites;
+import dev.gamut.model.Cutover;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.CopySteps;
 import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
+import dev.gamut.node.strategy.leaderless.state.ForgottenWrites;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -23,8 +27,8 @@ import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CopyRequest.Adopted;
 import dev.gamut.wire.CopyRequest.LossSummary;
 import dev.gamut.wire.Result;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The part of a leaderless replica that answers whoever copies a table ([CopyRequest]): it takes
 /// the items of a copy, or comes to rest for the switch to one.
@@ -218,12 +222,15 @@ final class CopyParticipant {
   }
 
   private List<Bytes> earlierWrites(int sizeMax) {
-    List<CallerWrites> forgotten = replica.machine().sequences().forgotten();
+    ClientSequences numbers = replica.machine().sequences();
+    List<CallerWrites> callers = new ArrayList<>(replica.core().callerWrites(NAMES_MAX.getInt()));
+    callers.addAll(numbers.forgotten());
+    boolean isExact =
+        host.clusterVersion().isAtLeast(ClusterVersion.V0_6) && Cutover.of(gate.table()) != null;
     return EarlierWrites.pages(
         replica.machine().copyRecords().inherited(),
         replica.machine().copyRecords().fences().toBytes(),
-        Stream.concat(replica.core().callerWrites(NAMES_MAX.getInt()).stream(), forgotten.stream())
-            .toList(),
+        isExact ? ForgottenWrites.enumerate(callers, numbers) : callers,
         gate.table(),
         new EarlierWrites.Paging(sizeMax, host.wallMillis()));
   }

@@ -47,6 +47,33 @@ final class EvictedClientsTest {
   }
 
   @Test
+  void aClientsNumbersAreSentInBoundedPagesAndThenOnlyAsChanges() {
+    ClientSequences first = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
+    ClientSequences second = new LoneHome(LoneHome.table(3, 2)).machine.sequences();
+    for (long number = 3; number <= 240_000; number += 3) {
+      first.addRemote(1, new UsedNumbers(SequenceWindow.of(number), 1));
+    }
+    long sent = 0;
+    while (sent < first.lastChange()) {
+      sent = send(first, sent, second, 6_000);
+    }
+    first.addRemote(1, new UsedNumbers(SequenceWindow.of(90_001), 1));
+    assertEquals(first.lastChange(), send(first, sent, second, 1_000));
+
+    assertTrue(second.isUsed(new WriteName(1, 90_001)));
+    assertFalse(second.mayBeUsed(new WriteName(1, 90_002)));
+    assertTrue(second.isUntracked(new WriteName(1, 3)));
+  }
+
+  private static long send(ClientSequences from, long after, ClientSequences to, int bytesMax) {
+    Map<Long, UsedNumbers> page = new TreeMap<>();
+    long last = from.changedAfter(after, false, 4_096, page);
+    page.values().forEach(each -> assertTrue(each.window().sizeBytes() < bytesMax));
+    page.forEach(to::addRemote);
+    return last;
+  }
+
+  @Test
   void theReservedClientsMatchTheirGoldenSample() throws MalformedException {
     Map<Long, UsedNumbers> page = new TreeMap<>();
     ClientSequences.markComplete(page);
@@ -55,7 +82,9 @@ final class EvictedClientsTest {
     UsedNumbers.write(page, out);
     Bytes encoded = out.take();
     assertEquals(
-        "02feffffffffffff3f0101ff" + "ffffffffffffff3fc03e01ff00" + "ffffffffffffffff7f07",
+        "02feffffffffffff3f00000100010100"
+            + "ffffffffffffff3fc03e0101bf3e00"
+            + "ffffffffffffffff7f07",
         encoded.toHex());
 
     ClientSequences receiver = new LoneHome(LoneHome.table(3, 2)).machine.sequences();

@@ -1,5 +1,7 @@
 package dev.gamut.node.strategy.leaderless.state;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
@@ -19,14 +21,13 @@ import dev.gamut.protocol.leaderless.WriteNumbers;
 import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.protocol.leaderless.message.Write;
 import dev.gamut.storage.Store;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 /// The write numbers that a partition has applied for each client that numbers its own writes, as
 /// far as this node knows. They tell a new write from a retry that does not state its age.
 ///
-/// Each client has a state record `client/ID`. The numbers that another node sends are logged as `4
-/// u8 · numbers`; see [UsedNumbers#write].
+/// Each part of a client's window has a state record `client/ID/part`. The numbers that another
+/// node sends are logged as `4 u8 · numbers`; see [UsedNumbers#write].
 ///
 /// As in ordered tables, a client is retained until its ID has expired. Only coordinators see the
 /// expiry, so each node stores the lowest upper bound that it has learned.
@@ -63,20 +64,22 @@ public final class ClientSequences implements WriteNumbers {
   private static final Limit PAGE_COUNT = new Limit("leaderless.client-page-count", 1_024, 1, 3);
   private static final int PAGE_BYTES = 1 << 16;
 
+  private static final Numbers NO_NUMBERS = new Numbers();
+
   private final Store store;
   private final PartitionDescriptor descriptor;
 
-  /// In the order of their last changes.
-  private final LinkedHashMap<Long, Numbers> clients = new LinkedHashMap<>();
-
-  private final Set<Long> changed = new TreeSet<>();
+  private final Map<Long, Numbers> clients = new LinkedHashMap<>();
+  private final ChangedParts parts = new ChangedParts();
   private final RetriedClients retried = new RetriedClients();
   private LongSupplier rememberedSinceMillis = () -> Long.MAX_VALUE;
-  private long lastChange;
   private long evictedMillis;
 
-  /// The expiry of the IDs in recent requests, by client.
-  private final Map<Long, Long> expiries = new HashMap<>();
+  /// False while stored parts are read, which must not be summarized unless that is stored too.
+  private boolean isLoaded = true;
+
+  /// The operation ID of the latest request, by client.
+  private final Map<Long, OperationId> requests = new HashMap<>();
 
   /// For each client, a write number that no other node knew when it was checked.
   private final Map<Long, Long> checked = new TreeMap<>();
@@ -118,7 +121,7 @@ public final class ClientSequences implements WriteNumbers {
   public boolean mayHaveForgotten(WriteName name) {
     Numbers numbers = clients.get(name.client());
     return name.equals(reported)
-        || (numbers != null && numbers.forgotten.contains(name.sequence()));
+        || (numbers != null && numbers.forgotten.contains(name.sequence()) && mayBeUsed(name));
   }
 
   @Override
@@ -130,9 +133,7 @@ public final class ClientSequences implements WriteNumbers {
   @Override
   public boolean isUsed(WriteName name) {
     Numbers numbers = clients.get(name.client());
-    return numbers != null
-        && numbers.all.highest() - name.sequence() < SequenceWindow.SIZE
-        && numbers.all.contains(name.sequence());
+    return numbers != null && numbers.all.containsExactly(name.sequence());
   }
 
   @Override
@@ -171,14 +172,26 @@ public final class ClientSequences implements WriteNumbers {
     return client != COMPLETE && client < LOOKED_UP;
   }
 
-  /// Records the expiry of a client ID whose write is about to run.
-  public void recordExpiry(OperationId id) {
+  /// Records the expiry and the lowest unfinished number of a client whose write is about to run.
+  public void recordRequest(OperationId id) {
     if (WriteName.of(id).isOfCaller()) {
-      if (CLIENTS_MAX.isReachedBy(expiries.size())) {
-        expiries.clear();
+      if (CLIENTS_MAX.isReachedBy(requests.size())) {
+        requests.clear();
       }
-      expiries.put(id.client(), id.expires().millis());
+      requests.put(id.client(), id);
     }
+  }
+
+  private long lowestUnfinished(long client) {
+    return requests.getOrDefault(client, OperationId.NONE).lowestUnfinished();
+  }
+
+  /// Returns a client's numbers, of which only the unfinished ones are exact.
+  SequenceWindow unfinished(long client) {
+    Numbers numbers = clients.get(client);
+    return numbers == null
+        ? SequenceWindow.EMPTY
+        : numbers.all.summarizedTo(Math.min(numbers.all.highest(), lowestUnfinished(client) - 1));
   }
 
   /// Returns whether the numbers of a client may have been evicted.
@@ -189,7 +202,7 @@ public final class ClientSequences implements WriteNumbers {
   /// Returns whether another node may have applied a write that this one has not received.
   public boolean mayBeRemote(WriteName name) {
     Numbers numbers = clients.get(name.client());
-    return numbers != null && numbers.remote.contains(name.sequence());
+    return numbers != null && numbers.remote.contains(name.sequence()) && mayBeUsed(name);
   }
 
   /// Returns whether this node has ever received all numbers of a replica.
@@ -261,12 +274,13 @@ public final class ClientSequences implements WriteNumbers {
 
   private void applied(WriteName name, long millis) {
     SequenceWindow used = SequenceWindow.of(name.sequence());
+    OperationId request = requests.get(name.client());
     long expiry =
         Math.min(
             UsedNumbers.grantedBy(used, millis).millis(),
-            expiries.getOrDefault(name.client(), Long.MAX_VALUE));
+            request == null ? Long.MAX_VALUE : request.expires().millis());
     Numbers numbers = add(name.client(), used, expiry);
-    retried.applied(name, lastChange);
+    retried.applied(name, lastChange());
     if (millis <= rememberedSinceMillis.getAsLong()) {
       numbers.forgotten = numbers.forgotten.union(used);
     }
@@ -274,15 +288,17 @@ public final class ClientSequences implements WriteNumbers {
 
   private Numbers add(long client, SequenceWindow used, long millis) {
     Numbers numbers = clients.computeIfAbsent(client, _ -> new Numbers());
-    numbers.all = numbers.all.union(used);
+    SequenceWindow before = numbers.all;
+    numbers.all = isLoaded ? before.union(used, lowestUnfinished(client)) : before.union(used);
+    numbers.forgotten = numbers.forgotten.summarizedTo(numbers.all.floor());
+    numbers.remote = numbers.remote.summarizedTo(numbers.all.floor());
     if (client == EXPIRED) {
       numbers.forgotten = numbers.all;
     } else {
       numbers.millis = Math.min(numbers.millis, millis);
     }
-    numbers.change = ++lastChange;
-    clients.putLast(client, numbers);
-    changed.add(client);
+    parts.record(client, before, used, numbers.all);
+    numbers.change = lastChange();
     return numbers;
   }
 
@@ -298,7 +314,7 @@ public final class ClientSequences implements WriteNumbers {
       Map.Entry<Long, Numbers> each = all.next();
       if (each.getValue().millis < nowMillis - EVICTION_INTERVAL_MILLIS.get()) {
         latestMillis = Math.max(latestMillis, each.getValue().millis);
-        changed.add(each.getKey());
+        parts.removeAll(each.getKey(), each.getValue().all);
         all.remove();
       }
     }
@@ -315,30 +331,35 @@ public final class ClientSequences implements WriteNumbers {
 
   /// Returns the number of changes in this process.
   public long lastChange() {
-    return lastChange;
+    return parts.lastChange();
   }
 
-  /// Fills a page with the clients that changed after `change`, and returns its last change.
+  /// Fills a page with the parts that changed after `change`, and returns its last change.
   ///
   /// @param withLookups whether to include the numbers of [#wasLookedUp]
   public long changedAfter(
       long change, boolean withLookups, int bytesMax, Map<Long, UsedNumbers> page) {
-    List<Map.Entry<Long, Numbers>> later =
-        clients.reversed().entrySet().stream()
-            .takeWhile(each -> each.getValue().change > change)
-            .filter(each -> withLookups ? each.getKey() != COMPLETE : isShared(each.getKey()))
-            .toList()
-            .reversed();
+    Map<Long, List<SequenceWindow>> selected = new TreeMap<>();
+    long last = lastChange();
     int size = 0;
-    for (Map.Entry<Long, Numbers> each : later) {
-      Numbers numbers = each.getValue();
-      page.put(each.getKey(), new UsedNumbers(numbers.all, numbers.millis));
-      size += numbers.all.sizeBytes() + Long.BYTES;
-      if (size >= bytesMax) {
-        return numbers.change;
+    for (Map.Entry<ChangedParts.Part, Long> each : parts.after(change)) {
+      long client = each.getKey().client();
+      if (withLookups ? client != COMPLETE : isShared(client)) {
+        SequenceWindow part = requireNonNull(clients.get(client)).all.part(each.getKey().index());
+        selected.computeIfAbsent(client, _ -> new ArrayList<>()).add(part);
+        size += part.sizeBytes() + Long.BYTES;
+        if (size >= bytesMax) {
+          last = each.getValue();
+          break;
+        }
       }
     }
-    return lastChange;
+    selected.forEach(
+        (client, windows) -> {
+          long millis = requireNonNull(clients.get(client)).millis;
+          page.put(client, new UsedNumbers(SequenceWindow.unionOf(windows), millis));
+        });
+    return last;
   }
 
   /// Records that an application's write may have several attempts; see [#lastRetry].
@@ -409,32 +430,40 @@ public final class ClientSequences implements WriteNumbers {
   }
 
   void save(Store.Batch batch) {
-    for (long client : changed) {
-      Bytes key = StoreKeys.state(descriptor, PREFIX + client);
-      Numbers numbers = clients.get(client);
-      if (numbers == null) {
+    for (ChangedParts.Part part : parts.unsaved) {
+      Bytes key = StoreKeys.state(descriptor, PREFIX + part.client() + "/" + part.index());
+      Numbers numbers = clients.getOrDefault(part.client(), NO_NUMBERS);
+      SequenceWindow window = numbers.all.part(part.index());
+      if (window.equals(SequenceWindow.EMPTY)) {
         batch.delete(key);
       } else {
         ByteWriter out = new ByteWriter(32);
-        UsedNumbers.write(Map.of(client, new UsedNumbers(numbers.all, numbers.millis)), out);
+        UsedNumbers.write(Map.of(part.client(), new UsedNumbers(window, numbers.millis)), out);
         batch.put(key, out.take());
       }
     }
-    changed.clear();
+    parts.unsaved.clear();
   }
 
   void load(Runnable done) {
     clients.clear();
+    parts.clear();
     Bytes from = StoreKeys.state(descriptor, PREFIX);
     Store.Range range =
         new Store.Range(from, StoreKeys.behind(from), PAGE_COUNT.getInt(), PAGE_BYTES);
-    StateLoader.page(store, range, this::loadPage, done);
+    isLoaded = false;
+    StateLoader.page(
+        store,
+        range,
+        this::loadPage,
+        () -> {
+          isLoaded = true;
+          done.run();
+        });
   }
 
   private void loadPage(List<Store.Entry> records) throws MalformedException {
-    for (Store.Entry record : records) {
-      UsedNumbers.read(new ByteReader(record.value())).forEach(this::put);
-    }
-    changed.clear();
+    UsedNumbers.readAll(records).forEach(this::put);
+    parts.unsaved.clear();
   }
 }

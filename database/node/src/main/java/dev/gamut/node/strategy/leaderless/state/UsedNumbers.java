@@ -5,6 +5,9 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableHistory;
+import dev.gamut.storage.Store;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,5 +35,23 @@ public record UsedNumbers(SequenceWindow window, long millis) {
       clients.put(each.getKey(), new UsedNumbers(each.getValue(), in.varint()));
     }
     return clients;
+  }
+
+  /// Reads stored parts, and combines those of each client.
+  static SortedMap<Long, UsedNumbers> readAll(List<Store.Entry> records) throws MalformedException {
+    Map<Long, List<UsedNumbers>> parts = new TreeMap<>();
+    for (Store.Entry record : records) {
+      read(new ByteReader(record.value()))
+          .forEach((id, part) -> parts.computeIfAbsent(id, _ -> new ArrayList<>()).add(part));
+    }
+    SortedMap<Long, UsedNumbers> clients = new TreeMap<>();
+    parts.forEach((id, all) -> clients.put(id, unionOf(all)));
+    return clients;
+  }
+
+  private static UsedNumbers unionOf(List<UsedNumbers> parts) {
+    return new UsedNumbers(
+        SequenceWindow.unionOf(parts.stream().map(UsedNumbers::window).toList()),
+        parts.stream().mapToLong(UsedNumbers::millis).min().orElseThrow());
   }
 }

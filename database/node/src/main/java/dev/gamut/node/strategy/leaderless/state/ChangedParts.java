@@ -1,0 +1,70 @@
+package dev.gamut.node.strategy.leaderless.state;
+
+import dev.gamut.model.SequenceWindow;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Numbers the changes of [ClientSequences] by [SequenceWindow#parts], so that storing or sending
+/// them takes the same time however many numbers a client has used.
+final class ChangedParts {
+  record Part(long client, long index) {}
+
+  /// The last change of each part, in ascending order.
+  private final LinkedHashMap<Part, Long> changes = new LinkedHashMap<>();
+
+  final Set<Part> unsaved = new LinkedHashSet<>();
+  private long lastChange;
+
+  long lastChange() {
+    return lastChange;
+  }
+
+  /// Records that `added` has turned one window of a client into another.
+  void record(long client, SequenceWindow before, SequenceWindow added, SequenceWindow after) {
+    if (after.floor() > before.floor()) {
+      for (long index : before.parts()) {
+        if (index != SequenceWindow.SUMMARY && !after.part(index).equals(SequenceWindow.EMPTY)) {
+          break;
+        }
+        remove(new Part(client, index));
+      }
+      change(new Part(client, SequenceWindow.SUMMARY));
+    }
+    SequenceWindow kept = added.summarizedTo(after.floor());
+    for (long index : kept.parts()) {
+      if (index != SequenceWindow.SUMMARY || !kept.summary().isEmpty()) {
+        change(new Part(client, index));
+      }
+    }
+  }
+
+  void removeAll(long client, SequenceWindow window) {
+    window.parts().forEach(index -> remove(new Part(client, index)));
+  }
+
+  private void change(Part part) {
+    changes.putLast(part, ++lastChange);
+    unsaved.add(part);
+  }
+
+  private void remove(Part part) {
+    changes.remove(part);
+    unsaved.add(part);
+  }
+
+  /// Returns the parts that changed after `change`, with their last changes in ascending order.
+  List<Map.Entry<Part, Long>> after(long change) {
+    return changes.reversed().entrySet().stream()
+        .takeWhile(each -> each.getValue() > change)
+        .toList()
+        .reversed();
+  }
+
+  void clear() {
+    changes.clear();
+    unsaved.clear();
+  }
+}
