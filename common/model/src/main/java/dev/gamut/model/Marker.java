@@ -66,9 +66,18 @@ public sealed interface Marker {
   ///
   /// @param names their [NameDots]
   record Replaced(Frontier names) implements Marker {
-    /// Returns whether this marker lists a put.
-    public boolean contains(WriteName name) {
-      return NameDots.covers(names, name);
+    @Override
+    public boolean lists(Frontier puts) {
+      return names.coversAll(puts);
+    }
+  }
+
+  /// Takes the place of several large [Replaced] markers, which accumulate while a node is
+  /// unreachable. It is smaller, and later writes need not decode it.
+  record Archived(PackedDots names) implements Marker {
+    @Override
+    public boolean lists(Frontier puts) {
+      return names.coversAll(puts);
     }
   }
 
@@ -99,6 +108,17 @@ public sealed interface Marker {
     }
   }
 
+  /// Returns whether this marker supersedes the puts with the given [NameDots] by their IDs.
+  default boolean lists(Frontier puts) {
+    return false;
+  }
+
+  /// Returns whether this marker supersedes a put by its ID.
+  default boolean lists(WriteName put) {
+    Frontier dot = NameDots.of(put);
+    return !dot.isEmpty() && lists(dot);
+  }
+
   /// Returns this marker as it is stored for the write with the given version. The attempt marker
   /// of that write itself omits the version: `6 · name · value hash i32`.
   default Item.Sibling carriedBy(Version carrier) {
@@ -117,8 +137,13 @@ public sealed interface Marker {
     return sibling.value().isTombstone() && !sibling.value().bytes().isEmpty();
   }
 
-  /// Decodes the marker that a sibling stores.
+  /// Decodes and validates the marker that a sibling stores.
   static Marker decode(Item.Sibling sibling) throws MalformedException {
+    return validated(decodeTrusted(sibling));
+  }
+
+  /// Like [#decode], but takes constant time for an [Archived] marker.
+  static Marker decodeTrusted(Item.Sibling sibling) throws MalformedException {
     ByteReader in = new ByteReader(sibling.value().bytes());
     int kind = in.u8();
     Marker marker =
@@ -134,6 +159,7 @@ public sealed interface Marker {
   ///     attempt       3 · version 24 bytes · name · value hash i32
   ///     redelivery    4
   ///     replaced      5 · frontier
+  ///     archived      7 · packed dots bytes
   default void write(ByteWriter out) {
     switch (this) {
       case Reset(Dot dot, BigDecimal total) ->
@@ -149,12 +175,20 @@ public sealed interface Marker {
         out.i32(valueHash);
       }
       case Replaced(Frontier names) -> names.write(out.u8(5));
+      case Archived(PackedDots names) -> out.u8(7).bytes(names.bytes());
     }
   }
 
   /// Reads the result of [#write].
   static Marker read(ByteReader in) throws MalformedException {
-    return read(in.u8(), in);
+    return validated(read(in.u8(), in));
+  }
+
+  private static Marker validated(Marker marker) throws MalformedException {
+    if (marker instanceof Archived(PackedDots names)) {
+      names.validate();
+    }
+    return marker;
   }
 
   private static Marker read(int kind, ByteReader in) throws MalformedException {
@@ -164,6 +198,7 @@ public sealed interface Marker {
       case 3 -> new Attempt(Version.read(in), WriteName.read(in), in.i32());
       case 4 -> new Redelivery();
       case 5 -> new Replaced(Frontier.read(in));
+      case 7 -> new Archived(new PackedDots(in.bytes()));
       default -> throw new MalformedException("unknown kind of marker " + kind);
     };
   }

@@ -30,6 +30,9 @@ public final class Markers {
   /// its key is written continuously.
   private static final Limit SEALED_BYTES = new Limit("marker.sealed-bytes", 512, 10, 60);
 
+  /// The number of sealed markers at which a write archives them.
+  private static final Limit ARCHIVED_COUNT = new Limit("marker.archived-count", 8, 1, 2);
+
   private Markers() {}
 
   /// Returns whether an item has markers. They follow its other siblings.
@@ -74,8 +77,7 @@ public final class Markers {
             each ->
                 Marker.isMarker(each)
                     && each.version().time().millis() >= millis
-                    && decoded(each) instanceof Marker.Replaced(Frontier names)
-                    && names.covers(NameDots.OMITTED));
+                    && decoded(each).lists(Frontier.of(NameDots.OMITTED)));
   }
 
   /// Returns the latest write of an item, with all of the item's markers.
@@ -118,6 +120,26 @@ public final class Markers {
     return !COMBINED_COUNT.isReachedBy(parts.size())
         ? null
         : new Marker.Replaced(parts.stream().reduce(Frontier.EMPTY, Frontier::join));
+  }
+
+  /// Returns one marker that implies the sealed markers of replaced puts, or null if they are few.
+  public static @Nullable Marker archived(Item item) {
+    if (!areIn(item)) {
+      return null;
+    }
+    List<Frontier> parts = new ArrayList<>();
+    for (Item.Sibling sibling : item.siblings()) {
+      if (Marker.isMarker(sibling)
+          && decoded(sibling) instanceof Marker.Replaced(Frontier names)
+          && isSealed(sibling)) {
+        parts.add(names);
+      }
+      if (ARCHIVED_COUNT.isReachedBy(parts.size())) {
+        return new Marker.Archived(
+            PackedDots.of(parts.stream().reduce(Frontier.EMPTY, Frontier::join)));
+      }
+    }
+    return null;
   }
 
   private static boolean isSealed(Item.Sibling marker) {
@@ -182,7 +204,7 @@ public final class Markers {
 
   static Marker decoded(Item.Sibling sibling) {
     try {
-      return Marker.decode(sibling);
+      return Marker.decodeTrusted(sibling);
     } catch (MalformedException e) {
       throw new IllegalStateException("a marker was not validated when it was read", e);
     }
@@ -201,8 +223,8 @@ public final class Markers {
     for (Marker marker : markers.values()) {
       if (marker instanceof Marker.SessionPast past) {
         merged = supersede(merged, past::supersedes);
-      } else if (marker instanceof Marker.Replaced puts && !Defect.IGNORE_TWINS.isPlanted()) {
-        merged = supersede(merged, value -> puts.contains(value.name()));
+      } else if (!Defect.IGNORE_TWINS.isPlanted()) {
+        merged = supersede(merged, value -> marker.lists(value.name()));
       }
     }
     for (Marker marker : markers.values()) {
@@ -258,18 +280,13 @@ public final class Markers {
                       each.getValue() instanceof Marker.Redelivery
                           && each.getKey().dot().origin() == stored.dot().origin());
       case Marker.Attempt attempt ->
+          later.stream().anyMatch(each -> each.equals(attempt) || each.lists(attempt.name()));
+      case Marker.Replaced(Frontier names) ->
           later.stream()
               .anyMatch(
                   each ->
-                      each.equals(attempt)
-                          || (each instanceof Marker.Replaced puts
-                              && puts.contains(attempt.name())));
-      case Marker.Replaced(Frontier names) ->
-          !isSealed(stored)
-              && later.stream()
-                  .anyMatch(
-                      each ->
-                          each instanceof Marker.Replaced puts && puts.names().coversAll(names));
+                      (each instanceof Marker.Archived || !isSealed(stored)) && each.lists(names));
+      case Marker.Archived unused -> false;
     };
   }
 }

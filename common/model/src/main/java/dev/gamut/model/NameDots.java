@@ -61,6 +61,9 @@ public final class NameDots {
     if (marker instanceof Marker.Attempt attempt && attempt.isSupersededIn(item)) {
       return of(attempt.name());
     }
+    if (marker instanceof Marker.Archived) {
+      return Frontier.of(OMITTED);
+    }
     return marker instanceof Marker.Replaced puts ? puts.names() : Frontier.EMPTY;
   }
 
@@ -83,6 +86,6 @@ public final class NameDots {
     return name.client() > 0
         && name.client() < FIRST_ORIGIN
         && name.sequence() > 0
-        && name.sequence() < FIRST_ORIGIN;
+        && name.sequence() < Long.MAX_VALUE;
   }
 }

@@ -162,6 +162,11 @@ final class RecentWrites {
     }
   }
 
+  /// Records that more puts have arrived than can be remembered.
+  void noteUnremembered(long nowNanos) {
+    completeSinceNanos = Math.max(completeSinceNanos, nowNanos + 1);
+  }
+
   /// Returns whether a recent marker, a forgotten write or one of another key has an operation ID.
   boolean isUsed(WriteName name, Bytes encodedKey) {
     return isOfAnotherKey(name, encodedKey)

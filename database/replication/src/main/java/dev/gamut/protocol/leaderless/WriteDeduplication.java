@@ -272,6 +272,9 @@ final class WriteDeduplication {
   void transferred(List<TransferredItem> items) {
     for (TransferredItem item : items) {
       markersArrived(item.encodedKey(), item.item());
+      if (Markers.of(item.item()).stream().anyMatch(Marker.Archived.class::isInstance)) {
+        recentWrites.noteUnremembered(state.nowNanos());
+      }
       for (Item.Sibling sibling : item.item().siblings()) {
         if (recentWrites.isRecent(sibling.version(), state.now())
             && item.dots().covers(sibling.dot())) {

@@ -46,6 +46,7 @@ final class ScarcePoints {
           "leaderless.sync-suspension",
           "leaderless.sync-unfiltered",
           "leaderless.window-pages",
+          "marker.archived-count",
           "marker.sealed-bytes",
           "paxos.finishing-keys",
           "raft.chunks-resent",

@@ -160,7 +160,6 @@ final class ConvergentOperationIdsTest {
     assertShows(1, "later");
   }
 
-  /// The markers of these puts would exceed an item's limit.
   @Test
   @Tag("slow")
   void anIsolatedSiteKeepsAcceptingFirstAttempts() {

@@ -189,7 +189,7 @@ record UnseenAttempts(
               .anyMatch(
                   marker ->
                       (marker instanceof Marker.Attempt attempt && attempt.name().equals(name))
-                          || (marker instanceof Marker.Replaced puts && puts.contains(name)));
+                          || marker.lists(name));
     }
   }
 }

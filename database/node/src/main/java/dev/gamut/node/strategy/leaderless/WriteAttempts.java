@@ -35,7 +35,7 @@ final class WriteAttempts {
   private static final Result.Refused TOO_MANY_MARKERS =
       Result.Refused.forNow(
           Result.Reason.OVERLOADED,
-          "thousands of overwrites of this key await an unreachable node: retry later");
+          "too many overwrites of this key await an unreachable node: retry later");
 
   private WriteAttempts() {}
 

@@ -32,9 +32,12 @@ public record Marking(
   /// puts that may be retries or are under a lease, and for the puts that a context lists.
   private static final int PRECAUTION_BYTES_MAX = 8 << 10;
 
-  /// Without a fault, markers last for seconds. To reach this size, a key would need over 15,000
-  /// puts per second, each of which rewrites its markers.
-  private static final int MARKER_BYTES_MAX = 256 << 10;
+  /// Holds a week of one put per second at two bytes each, and still leaves room in a frame for the
+  /// largest values. Without a fault, markers last for seconds.
+  private static final int MARKER_BYTES_MAX = 1_536 << 10;
+
+  /// Merging compares all pairs of the markers that cannot be archived.
+  private static final int MARKER_COUNT_MAX = 5_000;
 
   /// Without a fault, only a key with hundreds of overwrites per second reaches this size.
   private static final Limit CROWDED_BYTES = new Limit("marker.crowded-bytes", 1_536, 30, 200);
@@ -59,7 +62,8 @@ public record Marking(
 
   /// Returns whether an item rejects the puts that require a marker.
   public static boolean isFull(Item item) {
-    return Markers.sizeBytes(item) >= MARKER_BYTES_MAX;
+    return Markers.sizeBytes(item) >= MARKER_BYTES_MAX
+        || item.siblings().size() >= MARKER_COUNT_MAX;
   }
 
   private static boolean takesPrecautions(Item item) {
@@ -75,6 +79,10 @@ public record Marking(
     Marker combined = Markers.combined(item);
     if (combined != null) {
       markers.add(combined);
+    }
+    Marker archived = Markers.archived(item);
+    if (archived != null) {
+      markers.add(archived);
     }
     for (Marker marker : Markers.of(item)) {
       if (marker instanceof Marker.Reset

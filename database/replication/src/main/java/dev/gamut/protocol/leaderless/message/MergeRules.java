@@ -197,7 +197,7 @@ public record MergeRules(ConflictPolicy conflict, int siblingsMax, boolean repli
         return new Write(
             mint.encodedKey(), put, Frontier.of(earlier.version().dot()), List.of(earlier));
       }
-      if (marker instanceof Marker.Replaced puts && puts.contains(put.name())) {
+      if (marker.lists(put.name())) {
         return new Write(
             mint.encodedKey(),
             put,

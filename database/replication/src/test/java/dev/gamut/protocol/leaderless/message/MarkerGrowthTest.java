@@ -11,6 +11,7 @@ import dev.gamut.base.Dot;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
+import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
@@ -18,6 +19,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
 import dev.gamut.model.NameDots;
+import dev.gamut.model.PackedDots;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import java.util.ArrayList;
@@ -71,6 +73,43 @@ final class MarkerGrowthTest {
     assertTrue(item.encode().length() < 2_500, () -> item.encode().length() + " bytes");
     assertTrue(overwrite(new WriteName(7, 2), true));
     assertEquals(new WriteName(7, 1_400), item.shown().single().name());
+    assertFalse(Markers.areIn(item.withoutTombstones(item.seen())));
+  }
+
+  @Test
+  void putsWithVeryLargeNumbersAreCombined() {
+    for (int i = 1; i <= 50; i++) {
+      assertTrue(overwrite(new WriteName(7, Long.MAX_VALUE - i), true));
+    }
+
+    assertTrue(Markers.of(item).size() < 12);
+    assertFalse(survives(new WriteName(7, Long.MAX_VALUE - 1)));
+  }
+
+  /// The client writes other keys between the puts, at regular or irregular intervals.
+  @ParameterizedTest
+  @ValueSource(ints = {1, 100})
+  void aWeekOfOverwritesFitsIntoAnItem(int variation) {
+    RandomSource entropy = RandomSource.seeded(1);
+    List<Long> numbers = new ArrayList<>(List.of(1L));
+    List<Item> states = new ArrayList<>();
+    int archives = 0;
+    while (archives < 2 && numbers.size() < 6_000) {
+      numbers.add(numbers.getLast() + 2 + entropy.below(variation));
+      assertTrue(overwrite(new WriteName(7, numbers.getLast()), true));
+      states.add(item);
+      archives = (int) Markers.of(item).stream().filter(Marker.Archived.class::isInstance).count();
+    }
+
+    long weekBytes = Markers.sizeBytes(item) * 604_800L / numbers.size();
+    assertTrue(weekBytes < (variation == 1 ? 40 << 10 : 700 << 10), weekBytes + " bytes");
+    for (int i = 1; i < numbers.size() - 1; i += 37) {
+      assertFalse(survives(new WriteName(7, numbers.get(i))));
+      assertTrue(survives(new WriteName(7, numbers.get(i) + 1)));
+      assertEquals(item, states.get(i).merge(item));
+    }
+    assertTrue(overwrite(new WriteName(7, numbers.get(1)), true));
+    assertEquals(new WriteName(7, numbers.getLast()), item.shown().single().name());
     assertFalse(Markers.areIn(item.withoutTombstones(item.seen())));
   }
 
@@ -133,7 +172,7 @@ final class MarkerGrowthTest {
 
   @Test
   void aFullItemRejectsRetriesAndAcceptsFirstAttemptsWithoutGrowing() {
-    addMarkers(255 << 10);
+    addMarkers(1_535 << 10);
     long number = 1L << 50;
     long client = WriteName.OWN_CLIENT_MIN;
     while (overwrite(new WriteName(client, number), true)) {
@@ -146,7 +185,7 @@ final class MarkerGrowthTest {
     }
 
     assertFalse(survives(new WriteName(client - 1, number)));
-    assertTrue(item.encode().length() < (260 << 10), () -> item.encode().length() + " bytes");
+    assertTrue(item.encode().length() < (1_540 << 10), () -> item.encode().length() + " bytes");
   }
 
   @Test
@@ -158,7 +197,7 @@ final class MarkerGrowthTest {
     assertEquals("02000000", encoded.toHex());
     assertEquals(leased, Marking.read(new ByteReader(encoded)));
 
-    addMarkers(255 << 10);
+    addMarkers(1_535 << 10);
     long client = WriteName.OWN_CLIENT_MIN;
     while (overwrite(new WriteName(client, 1L << 50), leased)) {
       assertTrue(++client < WriteName.OWN_CLIENT_MIN + 2_000, "the item grows without a limit");
@@ -191,7 +230,7 @@ final class MarkerGrowthTest {
 
   @Test
   void aFullItemMarksAnUnconfirmedAttempt() {
-    addMarkers(256 << 10);
+    addMarkers(1_536 << 10);
     WriteName name = new WriteName(7, 1);
     assertTrue(overwrite(name, false));
     Marker marker = Marker.Attempt.of(item.shown().single());
@@ -208,14 +247,15 @@ final class MarkerGrowthTest {
 
   private void addMarkers(int bytes) {
     Frontier names = Frontier.EMPTY;
-    for (long i = 1; i <= 100; i++) {
-      names = names.join(NameDots.of(new WriteName(8, i << 45)));
+    for (long i = 1; i <= 1_000; i++) {
+      names = names.join(NameDots.of(new WriteName(8, i * i << 35)));
     }
+    Marker large = new Marker.Archived(PackedDots.of(names));
+    Marker small = new Marker.Archived(PackedDots.of(NameDots.of(new WriteName(8, 1))));
     List<Item.Sibling> markers = new ArrayList<>();
     while (Markers.sizeBytes(item) < bytes) {
-      markers.add(
-          new Marker.Replaced(names)
-              .carriedBy(new Version(HybridTime.ZERO, new Dot(1, ++lastDot))));
+      Marker marker = bytes - Markers.sizeBytes(item) > 8_000 ? large : small;
+      markers.add(marker.carriedBy(new Version(HybridTime.ZERO, new Dot(1, ++lastDot))));
       item = new Item(markers, Frontier.EMPTY);
     }
   }

@@ -19,6 +19,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
 import dev.gamut.model.NameDots;
+import dev.gamut.model.PackedDots;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import java.math.BigDecimal;
@@ -173,6 +174,36 @@ final class MarkerMergeTest {
       }
       assertTrue(Markers.of(collected).size() <= collected.live().size(), "seed " + seed);
     }
+  }
+
+  @Test
+  void archivesMergeInAnyOrder() {
+    RandomSource random = RandomSource.seeded(1);
+    for (int run = 0; run < 2_000; run++) {
+      Item a = anyMarker(random, 1);
+      Item b = anyMarker(random, 2);
+      Item c = anyMarker(random, 3);
+      assertEquals(a.merge(b), b.merge(a));
+      assertEquals(a.merge(b).merge(c), a.merge(b.merge(c)));
+      assertEquals(a.merge(b), a.merge(b).merge(a));
+    }
+  }
+
+  private static Item anyMarker(RandomSource random, long origin) {
+    Version version = new Version(HybridTime.ofMillis(random.below(3)), new Dot(origin, 1));
+    WriteName name = new WriteName(7, 1L + random.below(2));
+    Frontier names = NameDots.of(name).join(NameDots.of(new WriteName(7, 1L + random.below(2))));
+    // These names make the marker large enough to be sealed.
+    for (long i = random.below(2) * 70L; i > 0; i--) {
+      names = names.join(NameDots.of(new WriteName(8, i << 49)));
+    }
+    Marker marker =
+        switch (random.below(3)) {
+          case 0 -> new Marker.Attempt(Version.NONE, name, 1);
+          case 1 -> new Marker.Replaced(names);
+          default -> new Marker.Archived(PackedDots.of(names));
+        };
+    return new Item(List.of(marker.carriedBy(version)), Frontier.EMPTY);
   }
 
   @Test
