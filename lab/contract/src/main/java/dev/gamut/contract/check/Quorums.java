@@ -276,7 +276,9 @@ final class Quorums {
     Request.Mutation first = write.mutations().getFirst();
     boolean isLastWriterWins = table.policy().equals("last-writer-wins");
     return switch (first.action()) {
-      case DELETE -> first.guard() == Request.Guard.NONE || isLastWriterWins;
+      case DELETE ->
+          isLastWriterWins
+              || (first.guard() == Request.Guard.NONE && mayDeleteValue(first.key(), table));
       case PUT ->
           !isLastWriterWins
               && timeline.table.calls().stream()
@@ -285,6 +287,20 @@ final class Quorums {
                   .anyMatch(other -> !isGrantedAfter(client, other));
       default -> false;
     };
+  }
+
+  /// A delete that finds no value can be repeated. A handoff node may lack the values.
+  private boolean mayDeleteValue(String key, Settings table) {
+    return table.isSloppy()
+        || call.session() != 0
+        || timeline.table.calls().stream()
+            .anyMatch(other -> storesValue(other, key) && mayHaveArrived(other));
+  }
+
+  private static boolean storesValue(Exchange other, String key) {
+    return other.request() instanceof Request.Write write
+        && write.mutations().stream()
+            .anyMatch(each -> each.key().equals(key) && each.action() != Request.Action.DELETE);
   }
 
   private static boolean replacesPast(Exchange other, String key, Settings table) {

@@ -117,11 +117,22 @@ final class TradeOffsTest {
   void anIsolatedReplicaMayRejectOnlyADeleteWithoutAnAge() {
     Script script = new Script("strategy=leaderless", "writeQuorum=1");
     script.describe("n1", "n2", "n3");
+    script.put("a");
     script.cutFrom("n2", "n3");
     script.attempt = new Request.Attempt("x", 1, -1);
     script.status = Status.UNAVAILABLE;
     script.delete();
     script.attempt = new Request.Attempt("x", 2, 0);
+    script.status = Status.UNAVAILABLE;
+    script.assertViolatedBy(Guarantee.AVAILABILITY, script::delete);
+  }
+
+  @Test
+  void anIsolatedReplicaAcceptsADeleteWithoutAnAgeIfItCanHaveNoValue() {
+    Script script = new Script("strategy=leaderless", "writeQuorum=1");
+    script.describe("n1", "n2", "n3");
+    script.cutFrom("n2", "n3");
+    script.attempt = new Request.Attempt("x", 1, -1);
     script.status = Status.UNAVAILABLE;
     script.assertViolatedBy(Guarantee.AVAILABILITY, script::delete);
   }
