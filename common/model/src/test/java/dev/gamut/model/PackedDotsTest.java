@@ -19,9 +19,9 @@ final class PackedDotsTest {
     for (int run = 0; run < 100; run++) {
       Frontier dots = Frontier.EMPTY;
       for (int i = 0; i < 12; i++) {
-        long origin = 2L + 2 * entropy.below(2);
+        long origin = 2L + 2L * entropy.below(2);
         long first = 1L + entropy.below(60);
-        int step = 1 + entropy.below(4);
+        long step = 1L + entropy.below(4);
         for (int k = entropy.below(7); k >= 0; k--) {
           dots = dots.with(new Dot(origin, first + k * step));
         }

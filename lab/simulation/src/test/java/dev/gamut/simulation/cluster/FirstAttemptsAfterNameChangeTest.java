@@ -70,7 +70,7 @@ final class FirstAttemptsAfterNameChangeTest {
     replace(strategy, true);
 
     assertEquals(
-        new Reply.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED), null),
+        new Reply.Written(new Outcome.Unknown(Outcome.Cause.FORGOTTEN), null),
         send(put("k", ALWAYS), 2, FIRST));
     assertNull(cluster.read("t", "k"));
     assertApplied(send(put("skipped", ALWAYS), 3, FIRST));

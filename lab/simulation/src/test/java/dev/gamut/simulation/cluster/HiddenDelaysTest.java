@@ -77,7 +77,7 @@ final class HiddenDelaysTest {
     Run run = new Run(policy, Map.of());
     Call overtaken = deletes ? DELETE : run.put(KEY, 1);
     write(run.other, numbered(overtaken, RETRY));
-    write(run.other, numbered(run.put(Key.of("highest"), 1), 5_000, FIRST));
+    write(run.other, numbered(run.put(Key.of("highest"), 1), 10_000, FIRST));
     write(run.other, DELETE);
     write(run.other, run.put(KEY, 4));
     run.forgetIds(true);
@@ -287,8 +287,10 @@ final class HiddenDelaysTest {
     return numbered(write, 1, age);
   }
 
+  /// Declares the earlier writes finished, so that replicas summarize their numbers.
   private static Call numbered(Call write, long number, AttemptAge age) {
-    return new Call.Named(write, new OperationId(7, number, 1, HybridTime.ofMillis(1L << 44)), age);
+    OperationId id = new OperationId(7, number, number, HybridTime.ofMillis(1L << 44));
+    return new Call.Named(write, id, age);
   }
 
   /// A leaderless table, a gateway that reaches only `node`, and one of another replica.

@@ -248,7 +248,7 @@ final class MarkerGrowthTest {
   private void addMarkers(int bytes) {
     Frontier names = Frontier.EMPTY;
     for (long i = 1; i <= 1_000; i++) {
-      names = names.join(NameDots.of(new WriteName(8, i * i << 35)));
+      names = names.join(NameDots.of(new WriteName(8, (i * i) << 35)));
     }
     Marker large = new Marker.Archived(PackedDots.of(names));
     Marker small = new Marker.Archived(PackedDots.of(NameDots.of(new WriteName(8, 1))));
