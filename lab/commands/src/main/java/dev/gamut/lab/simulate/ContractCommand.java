@@ -64,7 +64,7 @@ final class ContractCommand extends Experiment {
   private boolean hasNoFaults;
 
   @Override
-  public Integer call() {
+  int execute() {
     checkOptions();
     Report total = Report.sum(List.of());
     List<Map<String, Object>> violations = new ArrayList<>();

@@ -49,7 +49,7 @@ final class FallaciesCommand extends Experiment {
   private @Nullable String only;
 
   @Override
-  public Integer call() {
+  int execute() {
     List<Fallacy> chosen = chosen();
     List<FallacyReport> reports = new ArrayList<>();
     for (Fallacy fallacy : chosen) {

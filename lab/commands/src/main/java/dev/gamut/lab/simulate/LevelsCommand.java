@@ -38,7 +38,7 @@ final class LevelsCommand extends Experiment {
   private int ended;
 
   @Override
-  public Integer call() {
+  int execute() {
     List<Measured> all =
         LevelsRun.all(
             seed,

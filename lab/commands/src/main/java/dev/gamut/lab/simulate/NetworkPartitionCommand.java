@@ -59,7 +59,7 @@ final class NetworkPartitionCommand extends Experiment {
   private int valueBytes;
 
   @Override
-  public Integer call() {
+  int execute() {
     require("--writes", writes, WRITES_MAX);
     require("--seconds", seconds, SECONDS_MAX);
     require("--value-bytes", valueBytes, VALUE_BYTES_MAX);

@@ -92,7 +92,7 @@ final class OverloadCommand extends Experiment {
   private @Nullable Path svg;
 
   @Override
-  public Integer call() throws IOException {
+  int execute() throws IOException {
     if (!(times >= 1 && times <= TIMES_MAX)) {
       throw CommandException.usage("--times is " + times, "Specify 1 to 20, as in --times 5");
     }

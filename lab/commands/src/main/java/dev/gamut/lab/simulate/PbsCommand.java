@@ -71,7 +71,7 @@ final class PbsCommand extends Experiment {
   private @Nullable Integer workers;
 
   @Override
-  public Integer call() throws InterruptedException {
+  int execute() throws InterruptedException {
     if (trials < 1 || trials > TRIALS_MAX) {
       throw CommandException.usage(
           "--trials is " + trials, "Specify 1 to " + TRIALS_MAX + ", as in --trials 5000");

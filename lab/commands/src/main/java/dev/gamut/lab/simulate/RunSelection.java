@@ -33,7 +33,6 @@ final class RunSelection {
   @Option(
       names = "--fault",
       paramLabel = "KIND",
-      split = ",",
       description =
           "Inject this fault type into every run at its maximum rate, in addition to the"
               + " faults that the seed selects. A campaign's summary lists the types;"
@@ -52,23 +51,36 @@ final class RunSelection {
   @Option(
       names = "--points",
       paramLabel = "PREFIX",
-      split = ",",
       description =
           "Activate exactly the buggify points whose names start with these prefixes, or"
               + " `none`. Default: selected by the seed.")
   private List<String> points = new ArrayList<>();
 
   RunOptions toOptions() {
-    for (String prefix : points) {
-      if (prefix.isEmpty()
-          || (!prefix.equals(NO_POINTS)
-              && DeclaredPoints.names().stream().noneMatch(name -> name.startsWith(prefix)))) {
+    return new RunOptions(strategies(), also(), kind == null ? null : parseKind(kind), prefixes());
+  }
+
+  /// Unlike picocli, this retains empty values, so that a list of them does not select the default.
+  private static List<String> split(List<String> lists) {
+    return lists.stream().flatMap(list -> Arrays.stream(list.split(",", -1))).toList();
+  }
+
+  private List<String> prefixes() {
+    List<String> prefixes = split(points);
+    for (String prefix : prefixes) {
+      if (prefix.equals(NO_POINTS)) {
+        if (prefixes.size() > 1) {
+          throw CommandException.usage(
+              "--points none cannot be combined with a prefix", "Specify either none or prefixes.");
+        }
+      } else if (prefix.isEmpty()
+          || DeclaredPoints.names().stream().noneMatch(name -> name.startsWith(prefix))) {
         throw CommandException.usage(
             "--points '" + prefix + "' matches no buggify point",
             "List the points with: gamut simulate --seeds 1 --output json");
       }
     }
-    return new RunOptions(strategies(), also(), kind == null ? null : parseKind(kind), points);
+    return prefixes;
   }
 
   private RunKind parseKind(String label) {
@@ -84,7 +96,7 @@ final class RunSelection {
 
   private Set<FaultKind> also() {
     Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
-    for (String name : faults) {
+    for (String name : split(faults)) {
       List<String> known =
           Arrays.stream(FaultKind.values())
               .filter(kind -> kind.measure() != FaultKind.Measure.CONSEQUENCE)

@@ -12,6 +12,7 @@ import dev.gamut.lab.simulate.SimulationFormatter.CampaignTexts;
 import dev.gamut.simulation.cluster.BranchCoverage;
 import dev.gamut.simulation.cluster.Campaign;
 import dev.gamut.simulation.cluster.LinearizabilityFailure;
+import dev.gamut.simulation.cluster.RunKind;
 import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.cluster.RunReport;
 import dev.gamut.simulation.cluster.Simulation;
@@ -33,7 +34,11 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.Spec;
 
 /// `gamut simulate`.
 @Command(
@@ -94,6 +99,10 @@ public final class SimulateCommand implements Callable<Integer> {
   private static final int SEEDS = 200;
   private static final double MINUTES_MAX = 7 * 24 * 60;
 
+  private static final List<String> CAMPAIGN_OPTIONS =
+      List.of("--seeds", "--first-seed", "--minutes", "--pairs", "--resume");
+
+  @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private OutputOptions output = new OutputOptions();
   @Mixin private RunSelection selection = new RunSelection();
 
@@ -194,6 +203,7 @@ public final class SimulateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     requirePossible();
+    requireApplicable();
     Integer steadySeconds = steady;
     if (steadySeconds != null) {
       return runSteady(steadySeconds);
@@ -227,15 +237,32 @@ public final class SimulateCommand implements Callable<Integer> {
       throw CommandException.usage(
           "--steady is " + steady, "Specify 1 to " + STEADY_SECONDS_MAX + " simulated seconds.");
     }
-    if (steady != null && (seed != null || trace != null)) {
-      throw CommandException.usage(
-          "--steady cannot be combined with the options for a single seed",
-          "Omit --seed and --trace.");
+  }
+
+  /// Rejects options that would be ignored, because exit code 0 must cover all requested runs.
+  private void requireApplicable() {
+    for (String option : givenOptions(spec)) {
+      if (steady != null && !option.equals("--steady") && !option.equals("--output")) {
+        throw CommandException.usage(
+            "--steady cannot be combined with " + option, "Omit " + option + ", or omit --steady.");
+      }
+      if (seed != null && CAMPAIGN_OPTIONS.contains(option)) {
+        throw CommandException.usage(
+            option + " applies only to a campaign, but --seed runs a single seed",
+            "Omit " + option + ", or use --first-seed instead of --seed.");
+      }
     }
-    if (resume != null && (seed != null || steady != null)) {
+    RunKind kind = selection.toOptions().kind();
+    if (withPairs && kind != null && kind != RunKind.CLUSTER) {
       throw CommandException.usage(
-          "--resume applies only to a campaign", "Omit --seed and --steady, or omit --resume.");
+          "--pairs applies only to cluster runs", "Omit it, or specify --kind cluster.");
     }
+  }
+
+  private static List<String> givenOptions(CommandSpec command) {
+    return command.commandLine().getParseResult().matchedOptions().stream()
+        .map(OptionSpec::longestName)
+        .toList();
   }
 
   private int runOne(long one) throws IOException, InterruptedException {
@@ -308,6 +335,7 @@ public final class SimulateCommand implements Callable<Integer> {
     PairsFormatter pairs = new PairsFormatter(report.pairs());
     boolean isLarge = report.seeds() >= RequiredCoverage.SEEDS_MIN;
     List<String> gaps = RequiredCoverage.gaps(report, options);
+    fields.put("coverageGaps", gaps);
     String first = isStopped ? SimulationFormatter.verdict(report.failed().getFirst()) + "\n" : "";
     output.say(
         first
@@ -330,6 +358,7 @@ public final class SimulateCommand implements Callable<Integer> {
   /// A simulation of one question, which gives the same results for the same seed.
   abstract static class Experiment implements Callable<Integer> {
     @Mixin OutputOptions output = new OutputOptions();
+    @ParentCommand private SimulateCommand parent = new SimulateCommand();
 
     @Option(
         names = "--seed",
@@ -337,6 +366,20 @@ public final class SimulateCommand implements Callable<Integer> {
         defaultValue = "1",
         description = "The same seed gives the same results. Default: ${DEFAULT-VALUE}.")
     long seed;
+
+    @Override
+    public final Integer call() throws IOException, InterruptedException {
+      List<String> misplaced = givenOptions(parent.spec);
+      if (!misplaced.isEmpty()) {
+        throw CommandException.usage(
+            misplaced.getFirst() + " has no effect before a subcommand",
+            "Specify the subcommand first, as in: gamut simulate contract --seeds 100");
+      }
+      return execute();
+    }
+
+    /// Runs the simulation, and returns the exit code.
+    abstract int execute() throws IOException, InterruptedException;
 
     /// @param held whether what is promised did
     static int code(boolean held) {

@@ -74,5 +74,7 @@ final class RequiredCoverageTest {
 
     assertEquals(1, run.exit(), run.err());
     assertTrue(run.out().contains("failed: " + FAULT), run.out());
+    Run json = Run.gamut("simulate", "--seeds=1000", "--resume=" + file, "--output=json");
+    assertTrue(json.out().contains("\"coverageGaps\":[\"" + FAULT), json.out());
   }
 }

@@ -69,5 +69,19 @@ final class RunSelectionTest {
     assertRejected("apply only to cluster runs", "--kind contract --strategy all");
     assertRejected("'nowhere.' matches no buggify point", "--points nowhere.");
     assertRejected("'' matches no buggify point", "--points ,none");
+    assertRejected("'' matches no buggify point", "--seed 1 --points ,");
+    assertRejected("none cannot be combined", "--seed 1 --points none,store.");
+    assertRejected("--fault is", "--seed 1 --fault ,");
+  }
+
+  @Test
+  void optionsThatWouldBeIgnoredAreUsageErrors() {
+    for (String option :
+        List.of("--seeds=3", "--first-seed=3", "--minutes=1", "--pairs", "--resume=file")) {
+      assertRejected("applies only to a campaign", "--seed 1 " + option);
+    }
+    assertRejected("--steady cannot be combined with --fault", "--steady 1 --fault paused");
+    assertRejected("--pairs applies only to cluster runs", "--seeds 1 --kind redis --pairs");
+    assertRejected("--seeds has no effect before a subcommand", "--seeds 100 contract");
   }
 }
