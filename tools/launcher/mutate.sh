@@ -17,8 +17,25 @@ build_mutation() { # DIRECTORY
   mv "$1/started" "$1/stamp"
 }
 
-mutate() { # ARGUMENT…
-  locked build build_mutation "$out/mutation/lib" || exit 4
-  "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dgamut.home=$home" \
+run_mutation() { # ARGUMENT…
+  "$jdk/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Dgamut.home=$home" "-Dgamut.launcher=$$" \
     -cp "$out/mutation/lib/*" dev.gamut.mutation.MutateCommand "$@"
+}
+
+build_and_run_mutation() { # ARGUMENT…
+  locked build build_mutation "$out/mutation/lib" || exit 4
+  run_mutation "$@"
+}
+
+mutate() { # ARGUMENT…
+  # These only read, so they do not wait for a measurement, which can take hours.
+  case " $* " in
+    *' --report'[\ =]* | *' -h '* | *' --help '*)
+      if is_newest "$out/mutation/lib/stamp"; then
+        run_mutation "$@"
+        return
+      fi
+      ;;
+  esac
+  locked mutation build_and_run_mutation "$@"
 }

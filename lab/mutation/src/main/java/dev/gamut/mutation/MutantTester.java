@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Repeats the reference runs that reach a mutant, fastest first, until one of them fails.
+/// Repeats the reference runs that reach a mutant, fastest first, until one of them fails twice.
 final class MutantTester implements AutoCloseable {
   static final int PROGRESS_SEEDS = 10;
   private static final int SLOWDOWN_MAX = 10;
@@ -46,9 +46,9 @@ final class MutantTester implements AutoCloseable {
       }
     }
     if (reaching.isEmpty()) {
-      return new MutantResult(mutant, Verdict.NOT_REACHED, "no seed executes the line");
+      return new MutantResult(mutant, Verdict.NOT_REACHED, "no passing seed executes the line");
     }
-    worker.define(mutant.className(), MutantGenerator.classFile(mutant));
+    apply(mutant);
     int changed = 0;
     for (int done = 0; done < reaching.size(); done++) {
       if (done > 0 && done % PROGRESS_SEEDS == 0) {
@@ -57,6 +57,13 @@ final class MutantTester implements AutoCloseable {
       }
       ReferenceRun reference = reaching.get(done);
       SeedResult result = repeat(reference);
+      if (!result.passed()) {
+        // An earlier mutant may have corrupted static state, or the worker may have stalled.
+        restore(mutant);
+        requireReproducible(reference);
+        apply(mutant);
+        result = repeat(reference);
+      }
       if (!result.passed()) {
         restore(mutant);
         requireReproducible(reference);
@@ -77,6 +84,10 @@ final class MutantTester implements AutoCloseable {
         reference.seed(), reference.cpuTime().multipliedBy(SLOWDOWN_MAX).plus(warmUp));
   }
 
+  private void apply(Mutant mutant) throws IOException, InterruptedException {
+    worker.define(mutant.className(), MutantGenerator.classFile(mutant));
+  }
+
   private void restore(Mutant mutant) throws IOException, InterruptedException {
     if (worker.isAlive()) {
       worker.define(mutant.className(), SourceFile.classFile(mutant.className()));
@@ -85,13 +96,13 @@ final class MutantTester implements AutoCloseable {
     }
   }
 
-  /// Verifies that the mutant caused a failure, and prevents it from affecting later mutants.
+  /// Verifies that the run passes without a mutant, in a new worker if necessary.
   private void requireReproducible(ReferenceRun reference)
       throws IOException, InterruptedException {
     if (repeat(reference).equals(reference.result())) {
       return;
     }
-    // The mutant may have corrupted static state.
+    // A mutant may have corrupted static state.
     worker.close();
     worker = WorkerProcess.forMutants(main, directory);
     if (!repeat(reference).equals(reference.result())) {

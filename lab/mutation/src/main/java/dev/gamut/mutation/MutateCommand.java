@@ -5,6 +5,7 @@ import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.simulation.failure.Checkout;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jacoco.core.analysis.ICounter;
 import org.jspecify.annotations.Nullable;
@@ -86,19 +88,28 @@ public final class MutateCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   private final Checkout checkout;
+  private final Class<?> simulator;
   private final Path samples;
   private final Path work;
 
-  MutateCommand(Path root) {
+  /// @param simulator the main class of the workers
+  MutateCommand(Path root, Class<?> simulator) {
+    this.simulator = simulator;
     checkout = new Checkout(root);
     samples = root.resolve("lab/mutation/samples");
     work = root.resolve("target/gamut/mutation");
   }
 
-  /// Runs the command in the checkout that the system property `gamut.home` specifies.
+  /// Runs the command in the checkout that the system property `gamut.home` specifies. It exits
+  /// with the process in `gamut.launcher`, a shell script that does not forward signals.
   public static void main(String[] arguments) {
+    Optional.ofNullable(Long.getLong("gamut.launcher"))
+        .ifPresent(pid -> WorkerMain.exitWith(ProcessHandle.of(pid)));
     Path root = Path.of(System.getProperty("gamut.home", "")).toAbsolutePath();
-    System.exit(new CommandLine(new MutateCommand(root)).execute(arguments));
+    CommandLine command = new CommandLine(new MutateCommand(root, WorkerMain.class));
+    // Picocli's own writer does not report the errors of the stream.
+    command.setOut(new PrintWriter(System.out, true, System.out.charset()));
+    System.exit(command.execute(arguments));
   }
 
   @Override
@@ -107,23 +118,32 @@ public final class MutateCommand implements Callable<Integer> {
       throw usage(seeds < 1 ? "--seeds must be at least 1" : "--mutants must not be negative");
     }
     try {
-      if (report == null) {
-        return measure();
-      }
-      if (!Files.isRegularFile(report)) {
-        throw usage(report + " is not a file; specify a sample in " + samples);
-      }
-      Sample sample = new Sample(report);
-      print(sample.text(), sample.fields());
-      return 0;
+      return report == null ? measure() : summarize(report);
     } catch (IOException e) {
       progress("error: " + e.getMessage());
       return INCOMPLETE;
     }
   }
 
+  private int summarize(Path file) throws IOException {
+    for (String option : List.of("--mutants", "--seeds", "--since")) {
+      if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw usage("--report cannot be combined with " + option);
+      }
+    }
+    Sample sample = new Sample(file);
+    if (!Files.isRegularFile(file) || sample.results().isEmpty()) {
+      throw usage(file + " is not a file with results; specify a sample in " + samples);
+    }
+    print(sample.text(), sample.fields());
+    return 0;
+  }
+
   private int measure() throws IOException, InterruptedException {
     String commit = resolve("HEAD");
+    if (mutants > 0) {
+      requireCommitted();
+    }
     long firstSeed = Long.parseLong(commit, 16) * 10_000;
     Files.createDirectories(samples);
     Files.createDirectories(work);
@@ -149,7 +169,7 @@ public final class MutateCommand implements Callable<Integer> {
             lines.getTotalCount(),
             100 * lines.getCoveredRatio(),
             failed.size());
-    if (!drawn.isEmpty()) {
+    if (!drawn.isEmpty() && failed.size() < seeds) {
       sample.append("# " + summary);
       test(drawn, references, sample, tested);
     }
@@ -169,6 +189,17 @@ public final class MutateCommand implements Callable<Integer> {
             lines.getCoveredCount()));
     print(mutants == 0 ? summary : sample.text() + "\n" + summary, fields);
     return failed.isEmpty() ? 0 : 1;
+  }
+
+  /// A sample is named after a commit, so all of its results must be those of that commit's code.
+  private void requireCommitted() throws IOException, InterruptedException {
+    String changes = checkout.git("status", "--porcelain", "-uall", "*/src/main/*", "*pom.xml");
+    if (changes == null) {
+      throw new IOException("Git cannot list the uncommitted changes");
+    }
+    if (!changes.isEmpty()) {
+      throw usage("a sample measures a commit; commit or stash these changes:\n" + changes);
+    }
   }
 
   private String resolve(String revision) throws InterruptedException {
@@ -203,7 +234,7 @@ public final class MutateCommand implements Callable<Integer> {
   private List<ReferenceRun> runReferences(long firstSeed)
       throws IOException, InterruptedException {
     List<ReferenceRun> runs = new ArrayList<>();
-    try (WorkerProcess worker = WorkerProcess.forCoverage(WorkerMain.class, work)) {
+    try (WorkerProcess worker = WorkerProcess.forCoverage(simulator, work)) {
       for (int done = 0; done < seeds; done++) {
         if (done % MutantTester.PROGRESS_SEEDS == 0) {
           progress(Text.format("measuring coverage: %,d of %,d seeds", done, seeds));
@@ -224,7 +255,7 @@ public final class MutateCommand implements Callable<Integer> {
   private void test(List<Mutant> drawn, List<ReferenceRun> references, Sample sample, int tested)
       throws IOException, InterruptedException {
     progress("saving results in " + sample.file());
-    try (MutantTester tester = new MutantTester(WorkerMain.class, work, WARM_UP, references)) {
+    try (MutantTester tester = new MutantTester(simulator, work, WARM_UP, references)) {
       for (int i = 0; i < drawn.size(); i++) {
         MutantResult result = tester.test(drawn.get(i), this::progress);
         sample.append(result.toLine());
@@ -233,8 +264,12 @@ public final class MutateCommand implements Callable<Integer> {
     }
   }
 
-  private void print(String text, Map<String, Object> fields) {
-    spec.commandLine().getOut().println(format == Format.json ? Json.write(fields) : text);
+  private void print(String text, Map<String, Object> fields) throws IOException {
+    PrintWriter out = spec.commandLine().getOut();
+    out.println(format == Format.json ? Json.write(fields) : text);
+    if (out.checkError()) {
+      throw new IOException("cannot write the result to standard output");
+    }
   }
 
   private void progress(String line) {

@@ -45,7 +45,10 @@ record Sample(Path file) {
   }
 
   void append(String line) throws IOException {
-    Files.writeString(file, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    // An editor may have removed the final line break.
+    String saved = Files.exists(file) ? Files.readString(file) : "";
+    String text = (saved.isEmpty() || saved.endsWith("\n") ? "" : "\n") + line + "\n";
+    Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   /// Returns the survivors, the count of each verdict, and the share detected.

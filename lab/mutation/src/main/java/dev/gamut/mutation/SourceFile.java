@@ -19,7 +19,7 @@ import org.pitest.classpath.ClassloaderByteArraySource;
 record SourceFile(Path root, String name) {
   static final ClassByteArraySource CLASSES = ClassloaderByteArraySource.fromContext();
 
-  private static final List<String> SIMULATED_MODULES =
+  static final List<String> SIMULATED_MODULES =
       List.of(
           "clients/java",
           "common/model",

@@ -15,7 +15,9 @@ import java.lang.instrument.UnmodifiableClassException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongFunction;
 import org.jacoco.agent.rt.RT;
 import org.jspecify.annotations.Nullable;
@@ -53,12 +55,7 @@ public final class WorkerMain {
 
   static void serve(LongFunction<SeedResult> simulator) throws IOException {
     // A mutant in an endless loop would not notice the end of its input.
-    ProcessHandle.current()
-        .parent()
-        .ifPresent(
-            parent -> {
-              var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(1));
-            });
+    exitWith(ProcessHandle.current().parent());
     PrintStream responses = System.out;
     System.setOut(System.err);
     var requests = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -74,6 +71,15 @@ public final class WorkerMain {
           });
       responses.flush();
     }
+  }
+
+  /// Halts this JVM when a process exits, or now if it no longer exists.
+  static void exitWith(Optional<ProcessHandle> process) {
+    var _ =
+        process
+            .map(ProcessHandle::onExit)
+            .orElseGet(() -> CompletableFuture.completedFuture(ProcessHandle.current()))
+            .thenRun(() -> Runtime.getRuntime().halt(MutateCommand.INCOMPLETE));
   }
 
   private static String run(LongFunction<SeedResult> simulator, long seed) {

@@ -39,14 +39,37 @@ final class MutationTest {
         .orElseThrow();
   }
 
-  @Test
-  void mutantsAreClassifiedByTheirEffectOnPassingSeeds() throws Exception {
+  private List<ReferenceRun> references() throws IOException, InterruptedException {
     List<ReferenceRun> runs = new ArrayList<>();
     try (WorkerProcess worker = WorkerProcess.forCoverage(ToySimulator.class, directory)) {
       for (long seed = 0; seed < 4; seed++) {
         runs.add(ReferenceRun.of(seed, worker, directory));
       }
     }
+    return runs;
+  }
+
+  @Test
+  void aFailureThatAnEarlierMutantCausedIsNotADetection() throws Exception {
+    try (var tester =
+        new MutantTester(ToySimulator.class, directory, Duration.ofMinutes(1), references())) {
+      for (Mutant harmless :
+          List.of(mutant("LEASES.clear", "removed call"), mutant("seed < 0", "boundary"))) {
+        assertEquals(Verdict.POSSIBLY_EQUIVALENT, tester.test(harmless, _ -> {}).verdict());
+      }
+    }
+  }
+
+  @Test
+  void aResultIsAppendedAfterALineWithoutALineBreak() throws IOException {
+    Sample sample = new Sample(Files.writeString(directory.resolve("sample.tsv"), "# reviewed"));
+    sample.append(new MutantResult(Verdict.DETECTED, "id", "A.java:1", "", "", "").toLine());
+    assertEquals(1, sample.results().size());
+  }
+
+  @Test
+  void mutantsAreClassifiedByTheirEffectOnPassingSeeds() throws Exception {
+    List<ReferenceRun> runs = references();
     LineCoverage coverage = new LineCoverage(List.of(TOY), runs);
     coverage.writeHtml(directory);
     assertTrue(

@@ -12,6 +12,8 @@ final class ToySimulator {
     }
   }
 
+  private static final BitSet LEASES = new BitSet();
+
   private ToySimulator() {}
 
   public static void main(String[] arguments) throws IOException {
@@ -22,11 +24,21 @@ final class ToySimulator {
     if (seed == 0 || (seed == 2 && checked(seed) != 7)) {
       return SeedResult.failed("wrong sum");
     }
+    if (seed % 100 == 4 || (seed == 3 && isLeaked())) {
+      return SeedResult.failed("leak");
+    }
     BitSet isDone = new BitSet();
     while (!isDone.get(0)) {
       isDone.set(0);
     }
     return new SeedResult(unchecked(seed) + absolute(seed), "");
+  }
+
+  private static boolean isLeaked() {
+    boolean isLeaked = LEASES.get(0);
+    LEASES.set(0);
+    LEASES.clear();
+    return isLeaked;
   }
 
   private static long checked(long seed) {
