@@ -4,6 +4,7 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -17,11 +18,27 @@ import java.util.TreeMap;
 public record FencingTokens(long floor, SortedMap<String, Long> tokens) {
   public static final FencingTokens NONE = new FencingTokens(0, new TreeMap<>());
 
-  /// The number of locks whose tokens a partition keeps.
+  /// The number of tokens in a partition's cache, and in a partition of release 0.5.0.
   public static final int COUNT_MAX = 10_000;
+
+  /// The lock name that marks a [#summary].
+  private static final String SUMMARY = "gamut.more-fencing-tokens";
 
   public FencingTokens {
     tokens = Collections.unmodifiableSortedMap(new TreeMap<>(tokens));
+  }
+
+  /// Returns some tokens of a partition that has too many for one response. A client of release
+  /// 0.5.0 cannot read the others, so the floor must reject every write that they reject.
+  public static FencingTokens summary(long highest, SortedMap<String, Long> some) {
+    SortedMap<String, Long> marked = new TreeMap<>(some);
+    marked.putIfAbsent(SUMMARY, 1L);
+    return new FencingTokens(highest, marked);
+  }
+
+  /// Returns whether this may be a [#summary], which also rejects valid tokens.
+  public boolean isSummary() {
+    return tokens.containsKey(SUMMARY);
   }
 
   /// Returns whether a migration, a restore or its undo can have passed tokens to a table.
@@ -37,7 +54,23 @@ public record FencingTokens(long floor, SortedMap<String, Long> tokens) {
     return new FencingTokens(Math.max(floor, other.floor), merged);
   }
 
-  /// Returns what a partition keeps of these tokens: the highest ones, and a floor for the others.
+  /// Returns at least one page. Each has the floor and at most `countMax` tokens.
+  public List<FencingTokens> split(int countMax) {
+    List<FencingTokens> pages = new ArrayList<>();
+    SortedMap<String, Long> page = new TreeMap<>();
+    tokens.forEach(
+        (lock, token) -> {
+          if (page.size() == countMax) {
+            pages.add(new FencingTokens(floor, page));
+            page.clear();
+          }
+          page.put(lock, token);
+        });
+    pages.add(new FencingTokens(floor, page));
+    return pages;
+  }
+
+  /// Returns what a partition of release 0.5.0 retains: the highest tokens, and a floor for others.
   public FencingTokens forPartition() {
     SortedMap<String, Long> kept = new TreeMap<>(tokens);
     long raised = floor;

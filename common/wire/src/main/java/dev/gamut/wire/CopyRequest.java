@@ -62,12 +62,16 @@ public sealed interface CopyRequest {
   /// nothing, so it also serves to check that a partition or replica responds.
   record ReadLosses() implements CopyRequest {}
 
-  /// Adds fencing tokens to a partition or convergent replica. Without any, it returns the present
-  /// ones in a [Result.CopyState]. Backups and restores send it. Requires cluster version 1.
-  record MergeFences(FencingTokens tokens) implements CopyRequest {
-    public boolean isRead() {
-      return tokens.equals(FencingTokens.NONE);
-    }
+  /// Adds fencing tokens to a partition or convergent replica. Requires cluster version 1.
+  record MergeFences(FencingTokens tokens) implements CopyRequest {}
+
+  /// Reads a [FencePage], which a [Result.CopyState] carries. Requires cluster version 1.
+  ///
+  /// @param after omits the tokens that have not changed since this entry, unless it is the start
+  /// @param sizeMax the approximate size of the records to scan
+  /// @param from where the page starts; empty for the first
+  record ReadFences(FencePage.Position after, int sizeMax, Bytes from) implements CopyRequest {
+    public static final int SIZE_MAX = 1 << 20;
   }
 
   /// Completes the backfill of a new convergent replica's feed with keys from another feed. The
@@ -255,6 +259,7 @@ public sealed interface CopyRequest {
       case Announce(var unused, List<Bytes> keys) -> keys.stream().mapToInt(Bytes::length).sum();
       case ReadOutcomes unused -> 0;
       case ReadLosses unused -> 0;
+      case ReadFences read -> read.from().length();
       case Backfill unused -> 0;
       case MergeFences(FencingTokens tokens) -> tokens.encode().length();
       case LockAll unused -> 0;
@@ -278,6 +283,8 @@ public sealed interface CopyRequest {
       case ReadOutcomes(long afterIndex, int sizeMax, WriteName from) ->
           from.write(out.u8(10).varint(afterIndex).varint(sizeMax));
       case ReadLosses() -> out.u8(11);
+      case ReadFences(var after, int sizeMax, Bytes from) ->
+          after.write(out.u8(16)).varint(sizeMax).bytes(from);
       case Backfill(List<Bytes> keys, var since) ->
           out.u8(15).list(keys, out::bytes).optional(since, each -> each.write(out));
       case MergeFences(FencingTokens tokens) -> tokens.write(out.u8(14));
@@ -327,6 +334,7 @@ public sealed interface CopyRequest {
       case 13 -> new Open(Copier.read(in), in.varint(), in.varint());
       case 14 -> new MergeFences(FencingTokens.read(in));
       case 15 -> new Backfill(in.list(1, ByteReader::bytes), in.bool() ? Frontier.read(in) : null);
+      case 16 -> new ReadFences(FencePage.Position.read(in), in.natural(), in.bytes());
       default -> throw new MalformedException("unknown request of a copy: " + kind);
     };
   }

@@ -191,7 +191,12 @@ final class WireSamples {
   private static CopyRequest copyRequest(RandomSource entropy) {
     CopyRequest.Copier copier =
         new CopyRequest.Copier(natural(entropy), natural(entropy), natural(entropy));
-    return switch (entropy.below(14)) {
+    return switch (entropy.below(15)) {
+      case 14 ->
+          new CopyRequest.ReadFences(
+              new FencePage.Position(natural(entropy), natural(entropy)),
+              positive(entropy),
+              bytes(entropy, 20));
       case 13 -> new CopyRequest.Backfill(List.of(bytes(entropy, 20)), Frontier.EMPTY);
       case 12 -> new CopyRequest.MergeFences(FencingTokens.NONE);
       case 11 -> new CopyRequest.Announce(copier, list(entropy.below(3), () -> bytes(entropy, 20)));

@@ -6,8 +6,8 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.backup.Calls;
 import dev.gamut.backup.read.Captured;
 import dev.gamut.backup.read.ChangeCapture;
-import dev.gamut.backup.read.InheritedFences;
 import dev.gamut.backup.read.Snapshots;
+import dev.gamut.backup.read.TableFences;
 import dev.gamut.backup.repository.ChangeWriter;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
@@ -211,11 +211,8 @@ public final class Archiver {
       throws InterruptedException {
     Catalog catalog = snapshot.catalog();
     List<String> reasons = new ArrayList<>(reasons(table, snapshot, result));
-    FencingTokens inherited = InheritedFences.read(calls, catalog, table, reasons);
-    return Snapshots.table(
-        catalog.withGlobalIndexes(table),
-        reasons,
-        Snapshots.fences(table, snapshot.views()).merge(inherited));
+    FencingTokens fences = TableFences.read(calls, catalog, table, snapshot.views(), reasons);
+    return Snapshots.table(catalog.withGlobalIndexes(table), reasons, fences);
   }
 
   private List<Reply.MemberStatus> members(List<Table> tables) throws InterruptedException {

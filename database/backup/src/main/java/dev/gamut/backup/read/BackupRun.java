@@ -278,8 +278,7 @@ public final class BackupRun {
 
   private FencingTokens fences(ClusterSnapshot reader, Table table, List<String> reasons)
       throws InterruptedException {
-    return Snapshots.fences(table, reader.viewsOf(table))
-        .merge(InheritedFences.read(client, reader.catalog(), table, reasons));
+    return TableFences.read(client, reader.catalog(), table, reader.viewsOf(table), reasons);
   }
 
   /// A table without a snapshot may contain any write made while it was read.

@@ -18,11 +18,9 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
-import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -96,16 +94,6 @@ public final class Snapshots {
         index.name(), index.fields(), index.scope() == IndexSpec.Scope.GLOBAL);
   }
 
-  /// Returns the fencing tokens of a table's views. Release 0.4.0 reports none.
-  public static FencingTokens fences(Table table, List<Reply.PartitionView> views) {
-    return views.stream()
-        .filter(view -> view.table().id().equals(table.id()))
-        .map(view -> view.opened().details())
-        .filter(Objects::nonNull)
-        .map(Result.ViewDetails::fences)
-        .reduce(FencingTokens.NONE, FencingTokens::merge);
-  }
-
   /// Returns the fencing tokens that a table has accepted so far.
   ///
   /// @throws BackupException if a partition is unavailable
@@ -121,13 +109,14 @@ public final class Snapshots {
           !table.spec().strategy().hasQuorums()
               && reader.viewsOf(table).size() < table.partitions().size();
       List<String> missing = new ArrayList<>(lacksViews ? reader.missing() : List.of());
-      FencingTokens inherited = InheritedFences.read(client, reader.catalog(), table, missing);
+      FencingTokens tokens =
+          TableFences.read(client, reader.catalog(), table, reader.viewsOf(table), missing);
       if (lacksViews || !missing.isEmpty()) {
         throw BackupException.unavailable(
             "the fencing tokens cannot be read: " + String.join("; ", missing),
             "Start the nodes that are down, and try again.");
       }
-      return fences(table, reader.viewsOf(table)).merge(inherited);
+      return tokens;
     }
   }
 

@@ -19,7 +19,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Predicate;
 
 /// Sends the calls of a restore. All of them are idempotent, so each is retried after a transient
 /// failure or an unknown outcome.
@@ -84,11 +83,6 @@ public record RestoreCalls(ClusterClient client) {
 
   /// Sends several calls concurrently. Returns their replies in order, or throws the first failure.
   List<Reply> askAll(List<Call> calls) throws InterruptedException {
-    return askAll(calls, _ -> false);
-  }
-
-  /// @param isExpected selects the failures that are returned instead of thrown
-  List<Reply> askAll(List<Call> calls, Predicate<Failure> isExpected) throws InterruptedException {
     List<Reply> replies = new ArrayList<>();
     ArrayDeque<CompletableFuture<Reply>> inFlight = new ArrayDeque<>();
     while (replies.size() < calls.size()) {
@@ -97,8 +91,7 @@ public record RestoreCalls(ClusterClient client) {
         inFlight.add(client.submit(calls.get(replies.size() + inFlight.size())));
       }
       Reply reply = retried(calls.get(replies.size()), inFlight.remove().join());
-      if ((reply instanceof Reply.Failed(Failure failure) && !isExpected.test(failure))
-          || isTransient(reply)) {
+      if (reply instanceof Reply.Failed || isTransient(reply)) {
         throw BackupException.of(reply);
       }
       replies.add(reply);

@@ -2,7 +2,7 @@ package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ProgressListener;
-import dev.gamut.backup.read.InheritedFences;
+import dev.gamut.backup.read.TableFences;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.repository.Manifest.TableBackup;
@@ -406,8 +406,11 @@ public final class RestoreRun {
     whileStaged(
         name,
         table -> {
-          var _ = calls.askAll(staged(table).fence(tokens));
-          var _ = calls.askAll(InheritedFences.write(calls.client(), table, tokens));
+          if (TableFences.arePaged(calls.catalog())) {
+            RestoredFences.write(calls, table, tokens);
+          } else {
+            var _ = calls.askAll(staged(table).fence(tokens));
+          }
         },
         () -> {});
   }

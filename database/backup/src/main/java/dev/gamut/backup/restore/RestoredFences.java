@@ -1,35 +1,25 @@
 package dev.gamut.backup.restore;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.read.InheritedFences;
 import dev.gamut.backup.read.Snapshots;
+import dev.gamut.backup.read.TableFences;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.base.Bytes;
-import dev.gamut.base.Dot;
-import dev.gamut.base.HybridTime;
 import dev.gamut.base.Text;
-import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.Failure;
 import dev.gamut.model.Catalog;
-import dev.gamut.model.Condition;
 import dev.gamut.model.FencingTokens;
-import dev.gamut.model.Key;
-import dev.gamut.model.PartitionBy;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.Table;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.RestoreStep;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Relates the fencing tokens in a backup to those that the target cluster issues. A table that
@@ -134,42 +124,19 @@ public final class RestoredFences {
         fences.tokens().values().stream().mapToLong(Long::longValue));
   }
 
-  /// Makes a published table reject the tokens that another table rejects. A partition records the
-  /// token of a write even if its condition fails, so this sends deletes that can never apply.
+  /// Makes a published table reject the tokens that another table rejects.
   static void transfer(RestoreCalls calls, String from, Table to) throws InterruptedException {
-    if (!to.isCut()) {
-      return;
-    }
-    FencingTokens fences = Snapshots.fences(calls.client(), from);
-    if (!to.spec().strategy().ordersWrites()) {
-      var _ = calls.askAll(InheritedFences.write(calls.client(), to, fences));
-      return;
-    }
-    List<Key> keys = keyOfEachPartition(to);
-    Condition never = new Condition.VersionIs(new Version(HybridTime.ofMillis(1), new Dot(1, 1)));
-    for (Map.Entry<String, Long> lock : fences.tokens().entrySet()) {
-      Condition fenced = new Condition.Fenced(lock.getKey(), lock.getValue(), never);
-      var _ =
-          calls.askAll(
-              keys.stream()
-                  .<Call>map(key -> new Call.Delete(to.name(), key, fenced, calls.timeoutNanos()))
-                  .toList(),
-              failure -> failure.reason() == Failure.Reason.FENCED);
+    if (to.isCut()) {
+      write(calls, to, Snapshots.fences(calls.client(), from));
     }
   }
 
-  private static List<Key> keyOfEachPartition(Table table) {
-    if (table.spec().partitionBy() == PartitionBy.RANGE) {
-      return Stream.concat(Stream.of(Bytes.wrap(new byte[1])), table.spec().splitAt().stream())
-          .map(Key::of)
-          .toList();
+  /// Adds tokens to every partition of a table. Requires cluster version 1.
+  static void write(RestoreCalls calls, Table table, FencingTokens tokens)
+      throws InterruptedException {
+    for (List<Call> page : TableFences.write(calls.client(), table, tokens)) {
+      var _ = calls.askAll(page);
     }
-    Map<Integer, Key> keys = new TreeMap<>();
-    for (int i = 0; keys.size() < table.partitions().size(); i++) {
-      Key key = Key.of("fence-" + i);
-      keys.putIfAbsent(table.indexOf(key.place(PartitionBy.HASH)), key);
-    }
-    return List.copyOf(keys.values());
   }
 
   /// Returns whether the cluster issues tokens above those of the tables. An unrelated cluster is

@@ -100,6 +100,8 @@ final class CopyTurn implements Backfill.Target {
 
   private ClusterVersion clusterVersion = ClusterVersion.V0_5;
 
+  final FenceTransfer fences = new FenceTransfer(this);
+
   /// How long the table, or one that it has replaced, may list conflicts or lost writes.
   private long watchMillis;
 
@@ -146,6 +148,7 @@ final class CopyTurn implements Backfill.Target {
           } else {
             members = catalog.members();
             clusterVersion = catalog.clusterVersion();
+            fences.follow(clusterVersion, now);
             LossReports.sources(catalog, now).stream()
                 .filter(each -> TableCopy.isReplaced(each.spec()))
                 .forEach(this::watchFor);

@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 ///     probe      every partition or replica that the attempt needs responds, and no former leader
 ///                has writes to report; otherwise the table is not locked at all
 ///     estimate   the budget is raised if the probe's round trip shows that it cannot suffice
-///     transfer   the copy gets the write outcomes known so far, so that only the rest is sent
-///                under the lock
+///     transfer   the copy gets the fencing tokens and write outcomes known so far, so that only
+///                the rest is sent under the lock
 final class CutoverPreparation {
   /// An attempt takes about eight round trips like the probe's.
   private static final int BUDGET_ROUND_TRIPS = 10;
@@ -73,8 +73,12 @@ final class CutoverPreparation {
     }
   }
 
-  /// A leaderless replica has a bounded number of outcomes, which it reports under the lock.
   private void transfer() {
+    copying.fences.prepare(requests, this::transferOutcomes);
+  }
+
+  /// A leaderless replica has a bounded number of outcomes, which it reports under the lock.
+  private void transferOutcomes() {
     if (!original.spec().strategy().ordersWrites()) {
       done.accept(transferred);
       return;
@@ -88,7 +92,7 @@ final class CutoverPreparation {
             transferred.putIfAbsent(answer.partition(), answer.state().at().dot().sequence());
             outcomes.add(answer.partition(), answer.state().state());
           }
-          outcomes.send(next);
+          outcomes.sendPages(next);
         },
         () -> done.accept(transferred));
   }

@@ -38,8 +38,16 @@ final class OutcomeTransfer {
     pages.computeIfAbsent(source, _ -> new LinkedHashSet<>()).add(page);
   }
 
-  /// Sends the pages that were added since the last call.
+  /// Sends the last pages and, concurrently, the last fencing tokens. The table must be locked.
   void send(Runnable then) {
+    Runnable finished = FenceTransfer.afterCalls(2, then);
+    sendPages(finished);
+    Turn turn = copying.turn;
+    copying.fences.finish(new PartRequests(turn, () -> Turn.TIMEOUT_NANOS, turn::end), finished);
+  }
+
+  /// Sends the pages that were added since the last call.
+  void sendPages(Runnable then) {
     CopyRequest.Copier copier = copying.writer.nextStep();
     List<Call> calls = new ArrayList<>();
     for (CopyPart part : CopyPart.of(copy)) {
@@ -70,7 +78,7 @@ final class OutcomeTransfer {
         .toList();
   }
 
-  private static boolean overlap(PartitionDescriptor one, PartitionDescriptor other) {
+  static boolean overlap(PartitionDescriptor one, PartitionDescriptor other) {
     return isBefore(one.from(), other.to()) && isBefore(other.from(), one.to());
   }
 

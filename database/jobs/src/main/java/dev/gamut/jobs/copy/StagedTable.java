@@ -131,7 +131,8 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
         .toList();
   }
 
-  /// Returns the calls that make every partition reject fencing tokens below the given ones.
+  /// Returns the calls that make every partition reject fencing tokens below the given ones, for a
+  /// cluster with nodes of release 0.5.0.
   public List<Call> fence(FencingTokens tokens) {
     List<Call> calls = new ArrayList<>();
     if (table.spec().strategy().ordersWrites() && !tokens.equals(FencingTokens.NONE)) {

@@ -58,6 +58,7 @@ public final class RestoreCheck {
   public static Result.@Nullable Refused checkVersion(CopyRequest request, ClusterVersion version) {
     boolean needsUpgrade =
         request instanceof CopyRequest.MergeFences
+            || request instanceof CopyRequest.ReadFences
             || (request instanceof CopyRequest.Adopt(_, List<CopyRequest.Adopted> items)
                 && items.stream().anyMatch(CopyRequest.Adopted::isAddition));
     return needsUpgrade && !version.isAtLeast(ClusterVersion.V0_6)
@@ -109,10 +110,11 @@ public final class RestoreCheck {
 
   /// Returns the privilege with which a user may send a request, or null if only nodes may.
   static @Nullable Right rightFor(CopyRequest request, boolean mayBeRestored) {
-    if (request instanceof CopyRequest.MergeFences merge) {
-      return merge.isRead() ? Right.READ : Right.ADMINISTER;
-    }
-    return isLoad(request) && mayBeRestored ? Right.ADMINISTER : null;
+    return switch (request) {
+      case CopyRequest.ReadFences _ -> Right.READ;
+      case CopyRequest.MergeFences _ -> Right.ADMINISTER;
+      default -> isLoad(request) && mayBeRestored ? Right.ADMINISTER : null;
+    };
   }
 
   private static @Nullable String fault(

@@ -37,7 +37,10 @@ import dev.gamut.wire.TransactionRequest;
 /// All may hold a fence, which release 0.1.0 cannot read.
 ///
 /// @param epoch of the partition that the proposer served under; checked again when applied
-public record Command(long epoch, OperationId id, Operation operation, int format) {
+/// @param retainsFences see [#retainingFences]; adds 64 to the format
+public record Command(
+    long epoch, OperationId id, Operation operation, int format, boolean retainsFences) {
+  private static final int RETAINS_FENCES = 64;
   private static final int FORMAT = 1;
   private static final int FORMAT_COMPARING_JSON = 2;
   private static final int FORMAT_REPEATED = 3;
@@ -62,6 +65,10 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
 
   public Command(long epoch, OperationId id, Operation operation) {
     this(epoch, id, operation, format(operation));
+  }
+
+  public Command(long epoch, OperationId id, Operation operation, int format) {
+    this(epoch, id, operation, format, false);
   }
 
   private static int format(Operation operation) {
@@ -106,6 +113,14 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
                 || (step instanceof TransactionRequest.Decide decide && !decide.others().isEmpty()))
         ? new Command(epoch, id, operation, FORMAT_REVISED_STEP)
         : this;
+  }
+
+  /// Returns this command so that, if it has fencing tokens, it stops the partition from evicting
+  /// any. Requires cluster version 1.
+  public Command retainingFences() {
+    return Fences.locksOf(operation).isEmpty()
+        ? this
+        : new Command(epoch, id, operation, format, true);
   }
 
   /// Returns whether a cutover or a drop rejects this step without aborting its transaction.
@@ -186,7 +201,8 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
           case Operation.OfTransaction(TransactionRequest request) -> 128 + request.size();
           default -> 64;
         };
-    ByteWriter out = new ByteWriter(room).u8(format).varint(epoch);
+    ByteWriter out =
+        new ByteWriter(room).u8(format | (retainsFences ? RETAINS_FENCES : 0)).varint(epoch);
     id.write(out);
     operation.write(out);
     return out.take();
@@ -204,13 +220,15 @@ public record Command(long epoch, OperationId id, Operation operation, int forma
 
   public static Command decode(Bytes bytes) throws MalformedException {
     ByteReader in = new ByteReader(bytes);
-    int format = in.u8();
+    int first = in.u8();
+    int format = first & ~RETAINS_FENCES;
     if (format < FORMAT
         || format > LAST_FORMAT
         || (format > FORMAT_REPEATED && format < FORMAT_PRESENT)) {
-      throw new MalformedException("command format " + format + " is not known here");
+      throw new MalformedException("command format " + first + " is not known here");
     }
-    Command command = new Command(in.varint(), OperationId.read(in), Operation.read(in), format);
+    Command command =
+        new Command(in.varint(), OperationId.read(in), Operation.read(in), format, first != format);
     in.finish();
     return command;
   }

@@ -18,6 +18,7 @@ import dev.gamut.storage.Store;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CopyRequest.Adopted;
 import dev.gamut.wire.CopyRequest.LossSummary;
+import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest.TransactionId;
@@ -171,9 +172,14 @@ public final class CopySteps {
               () -> done.result(new Result.CopyState(Bytes.EMPTY, version)));
       case CopyRequest.ReadOutcomes asked -> done.result(read(asked, version));
       case CopyRequest.MergeFences merge -> {
-        fences.adopt(merge.tokens().encode(), batch);
-        done.result(new Result.CopyState(fences.toBytes(), version));
+        fences.adopt(merge.tokens(), batch);
+        done.result(new Result.CopyState(Bytes.EMPTY, version));
       }
+      case CopyRequest.ReadFences asked ->
+          fences.read(
+              asked,
+              new Position(entry.term(), entry.index()),
+              page -> done.result(new Result.CopyState(page.encode(), version)));
       case CopyRequest.ReadLosses() ->
           done.result(new Result.CopyState(losses.apply(entry.time()).encode(), version));
       case CopyRequest.NoteProgress noted ->
@@ -199,11 +205,7 @@ public final class CopySteps {
       DefensiveBranch.CUTOVER_AWAITS_TRANSACTIONS.taken();
       return UNFINISHED;
     }
-    ByteWriter seen = new ByteWriter();
-    if (asked.from().isNone()) {
-      fences.writeTo(seen);
-    }
-    ByteWriter out = new ByteWriter().bytes(seen.take());
+    ByteWriter out = new ByteWriter().bytes(asked.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
     EarlierWrites.writeEvictions(outcomes, version.time(), out);
     WriteName next = outcomes.writeFrom(asked.from(), asked.sizeMax(), _ -> true, out);
     return new Result.CopyState(out.take(), next, version);

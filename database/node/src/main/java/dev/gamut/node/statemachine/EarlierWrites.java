@@ -8,6 +8,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.CallerWrites;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Cutover;
+import dev.gamut.model.FencingTokens;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.TableSpec;
@@ -73,12 +74,21 @@ public final class EarlierWrites {
     }
   }
 
+  /// Returns the encoded fencing tokens of a page.
+  static Bytes fencesOf(Bytes page) {
+    try {
+      return new ByteReader(page).bytes();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("what another partition knows cannot be read", e);
+    }
+  }
+
   /// Adds a page to the outcomes of a copy.
   public static void adopt(
-      Bytes page, Rule rule, DeduplicationTable outcomes, Consumer<Bytes> fences) {
+      Bytes page, Rule rule, DeduplicationTable outcomes, Consumer<FencingTokens> fences) {
     try {
       ByteReader in = new ByteReader(page);
-      fences.accept(in.bytes());
+      fences.accept(Fences.decode(in.bytes()));
       outcomes.adopt(in, rule);
       in.finish();
     } catch (MalformedException e) {

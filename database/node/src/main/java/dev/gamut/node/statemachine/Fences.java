@@ -6,9 +6,20 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
+import dev.gamut.model.Condition;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.node.statemachine.FenceRecords.Header;
+import dev.gamut.storage.ReadAhead;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.FencePage;
+import dev.gamut.wire.FencePage.Position;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.RedisItems;
+import dev.gamut.wire.TransactionRequest;
+import dev.gamut.wire.TransactionRequest.Step;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -19,26 +30,21 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The greatest fencing token that a partition has seen of each lock: what refuses the write of a
-/// holder that was paused while its lock went to another. It is replicated state, changed by
-/// applied entries only, kept in the store with them, and part of every snapshot.
+/// The highest fencing token that a partition has seen of each lock, which rejects the writes of a
+/// holder that was paused while its lock passed to another. This is replicated state.
 ///
-/// Tokens rise over all locks of a cluster together. So when there are more locks than are kept
-/// apart, the one with the lowest token goes, and its token becomes the partition's floor: a lock
-/// that is not known here is refused below it. That is always safe, since whoever is refused may
-/// have a successor; at worst a holder that is still the newest has to acquire its lock again. What
-/// is refused once is refused ever after, because neither tokens nor the floor fall.
+/// A partition retains the token of every lock in the store ([FenceRecords]), and caches some. An
+/// entry first calls [#fetch], and can then use [#pass] and [#adopt] without waiting.
 ///
-/// A record is `1 u8 · token LEB128`; the floor lies under the empty name, which no lock has.
+/// Replicas of release 0.5.0 instead have all tokens in memory. Beyond a limit they evict the
+/// lowest, which becomes the *floor* for all locks without a record. A partition does the same
+/// until it first receives a token at cluster version 1, see [#retainAll].
 public final class Fences {
-  /// Locks of which a partition knows the token, unless a simulation says less.
+  /// The number of tokens in memory, unless a simulation sets fewer.
   static final int COUNT_MAX = FencingTokens.COUNT_MAX;
 
-  private static final int FORMAT = 1;
-  private static final String FLOOR = "";
-
-  private final PartitionDescriptor descriptor;
-  private final Bytes prefix;
+  private final Store store;
+  private final FenceRecords records;
   private final int countMax;
 
   /// Only looked up, never iterated.
@@ -47,167 +53,295 @@ public final class Fences {
   private final TreeSet<Seen> lowestFirst =
       new TreeSet<>(Comparator.comparingLong(Seen::token).thenComparing(Seen::lock));
 
-  private long floor;
+  /// The records that are not in the store yet.
+  private final TreeMap<Bytes, Bytes> unwritten = new TreeMap<>();
+
+  private Header header = Header.NONE;
+
+  /// Of the entry that is being applied.
+  private Position position = Position.START;
 
   private record Seen(String lock, long token) {}
 
   /// Creates the tokens of a convergent replica, which only retains them for a later migration.
-  public Fences(PartitionDescriptor descriptor) {
-    this(descriptor, COUNT_MAX);
+  public Fences(Store store, PartitionDescriptor descriptor) {
+    this(store, descriptor, COUNT_MAX);
   }
 
-  /// @param countMax locks that are known apart
-  Fences(PartitionDescriptor descriptor, int countMax) {
+  Fences(Store store, PartitionDescriptor descriptor, int countMax) {
+    this.store = store;
+    this.records = new FenceRecords(store, descriptor);
     this.countMax = countMax;
-    this.descriptor = descriptor;
-    this.prefix = key("");
   }
 
-  private Bytes key(String lock) {
-    return StoreKeys.state(descriptor, "fence/" + lock);
+  /// Returns the locks whose tokens an operation uses.
+  public static List<String> locksOf(Operation operation) {
+    return switch (operation) {
+      case Operation.Write write ->
+          write.condition() instanceof Condition.Fenced fenced ? List.of(fenced.lock()) : List.of();
+      case Operation.OfTransaction(TransactionRequest.Prepare it) -> locksOf(it.steps());
+      case Operation.OfTransaction(TransactionRequest.Decide it) -> locksOf(it.steps());
+      case Operation.OfCopy(CopyRequest.MergeFences it) ->
+          List.copyOf(it.tokens().tokens().keySet());
+      case Operation.OfCopy(CopyRequest.AdoptState it) -> locksOfPages(List.of(it.state()));
+      case Operation.OfCopy(CopyRequest.MergeOutcomes it) -> locksOfPages(it.pages());
+      default -> List.of();
+    };
   }
 
-  boolean knows(String lock) {
-    return locks.containsKey(lock);
-  }
-
-  /// Lets a write pass, and notes its token in the batch; or says why it may not.
-  @Nullable String pass(String lock, long token, Store.Batch batch) {
-    Seen seen = locks.get(lock);
-    if (token < (seen == null ? floor : seen.token())) {
-      DefensiveBranch.STALE_FENCING_TOKEN.taken();
-      return fault(lock, token, seen);
-    }
-    if (seen == null || token > seen.token()) {
-      note(new Seen(lock, token));
-      batch.put(key(lock), encode(token));
-      if (locks.size() > countMax) {
-        forgetLowest(batch);
+  private static List<String> locksOf(List<Step> steps) {
+    List<String> found = new ArrayList<>();
+    for (Step step : steps) {
+      Operation.Write write = step.write();
+      if (write != null) {
+        found.addAll(locksOf(write));
       }
     }
-    return null;
+    return found;
   }
 
-  /// For [#adopt] in another partition: `floor LEB128 · count LEB128 · (lock text · token
-  /// LEB128)…`.
-  void writeTo(ByteWriter out) {
-    out.varint(floor).list(lowestFirst, each -> out.text(each.lock()).varint(each.token()));
+  private static List<String> locksOfPages(List<Bytes> pages) {
+    return pages.stream()
+        .flatMap(page -> decode(EarlierWrites.fencesOf(page)).tokens().keySet().stream())
+        .toList();
   }
 
-  /// Returns the output of [#writeTo], or no bytes if there are no tokens.
-  public Bytes toBytes() {
-    ByteWriter out = new ByteWriter();
-    if (floor != 0 || !locks.isEmpty()) {
-      writeTo(out);
-    }
-    return out.take();
-  }
-
-  /// Takes over what another partition has seen, as returned by [#toBytes].
-  public void adopt(Bytes tokens, Store.Batch batch) {
+  /// Decodes the output of [#toBytes].
+  public static FencingTokens decode(Bytes tokens) {
     try {
-      if (!tokens.isEmpty()) {
-        adopt(new ByteReader(tokens), batch);
-      }
+      return tokens.isEmpty() ? FencingTokens.NONE : FencingTokens.read(new ByteReader(tokens));
     } catch (MalformedException e) {
       throw new IllegalStateException("the fencing tokens of another replica cannot be read", e);
     }
   }
 
-  private void adopt(ByteReader in, Store.Batch batch) throws MalformedException {
-    long other = in.varint();
-    if (other > floor) {
-      floor = other;
-      batch.put(key(FLOOR), encode(floor));
+  /// Returns whether a Redis executor has written. Its token is always in memory.
+  boolean knowsExecutor() {
+    return locks.containsKey(RedisItems.EXECUTOR_LOCK);
+  }
+
+  /// Permanently stops evicting tokens.
+  public void retainAll(Store.Batch batch) {
+    if (!header.retainsAll()) {
+      long highest = lowestFirst.isEmpty() ? 0 : lowestFirst.last().token();
+      change(new Header(header.floor(), true, highest), batch);
     }
-    for (int left = in.count(2); left > 0; left--) {
-      String lock = in.text();
-      long token = in.varint();
-      Seen seen = locks.get(lock);
-      if (seen == null || token > seen.token()) {
-        note(new Seen(lock, token));
-        batch.put(key(lock), encode(token));
+  }
+
+  /// Returns the store keys that [#fetch] would read now.
+  List<Bytes> keysToRead(List<String> wanted) {
+    return uncached(wanted).stream().map(records::key).toList();
+  }
+
+  private List<String> uncached(List<String> wanted) {
+    return wanted.isEmpty() || !header.retainsAll()
+        ? List.of()
+        : wanted.stream()
+            .filter(lock -> !lock.isEmpty() && !locks.containsKey(lock))
+            .distinct()
+            .toList();
+  }
+
+  /// Prepares for a command of an ordered partition.
+  void fetch(Command command, LogEntry entry, Store.Batch batch, Runnable done) {
+    // After a read, every change must have a position.
+    if (command.retainsFences()
+        || command.operation() instanceof Operation.OfCopy(CopyRequest.ReadFences _)) {
+      retainAll(batch);
+    }
+    fetch(locksOf(command.operation()), new Position(entry.term(), entry.index()), done);
+  }
+
+  /// Caches the tokens that the entry at a position uses.
+  public void fetch(List<String> wanted, Position at, Runnable done) {
+    position = at;
+    List<String> missing = uncached(wanted);
+    if (missing.isEmpty()) {
+      done.run();
+    } else {
+      new Fetch(missing, done).proceed();
+    }
+  }
+
+  /// Loops instead of recursing while the store responds immediately.
+  private final class Fetch {
+    private final List<String> wanted;
+    private final Runnable done;
+    private final ReadAhead readAhead;
+    private int next;
+    private boolean isReading;
+    private boolean isLooping;
+
+    Fetch(List<String> wanted, Runnable done) {
+      this.wanted = wanted;
+      this.done = done;
+      this.readAhead = new ReadAhead(store, wanted.size(), i -> records.key(wanted.get(i)));
+    }
+
+    void proceed() {
+      isLooping = true;
+      while (!isReading && next < wanted.size()) {
+        isReading = true;
+        store.get(records.key(wanted.get(next)), this::found);
+      }
+      isLooping = false;
+      if (isReading) {
+        readAhead.waitingFor(next);
+      } else {
+        readAhead.close();
+        done.run();
       }
     }
-    while (locks.size() > countMax) {
-      forgetLowest(batch);
+
+    private void found(@Nullable Bytes record) {
+      // A pending eviction is not in the store yet.
+      String lock = wanted.get(next++);
+      if (record != null && !unwritten.containsKey(records.key(lock))) {
+        cache(lock, FenceRecords.Token.decode(record).token());
+      }
+      isReading = false;
+      if (!isLooping) {
+        proceed();
+      }
     }
+  }
+
+  /// Records the token of a write and returns null, or returns why the write is rejected.
+  @Nullable String pass(String lock, long token, Store.Batch batch) {
+    Seen seen = locks.get(lock);
+    if (token < (seen == null ? header.floor() : seen.token())) {
+      DefensiveBranch.STALE_FENCING_TOKEN.taken();
+      return fault(lock, token, seen);
+    }
+    raise(lock, token, batch);
+    evict(batch);
+    return null;
+  }
+
+  /// Adds the tokens that another partition has seen.
+  public void adopt(FencingTokens other, Store.Batch batch) {
+    raiseFloor(other.floor(), batch);
+    other.tokens().forEach((lock, token) -> raise(lock, token, batch));
+    evict(batch);
+  }
+
+  /// Returns what a cutover transfers without paging, or no bytes if that is nothing. Once the
+  /// partition retains all tokens, they must be read with [#read].
+  public Bytes toBytes() {
+    SortedMap<String, Long> tokens = new TreeMap<>();
+    if (!header.retainsAll()) {
+      lowestFirst.forEach(each -> tokens.put(each.lock(), each.token()));
+    }
+    return header.floor() == 0 && tokens.isEmpty()
+        ? Bytes.EMPTY
+        : new FencingTokens(header.floor(), tokens).encode();
+  }
+
+  /// Encodes the part of the memory that is equal on all replicas.
+  Bytes inMemoryState() {
+    return new ByteWriter().bytes(header.encode()).bool(knowsExecutor()).raw(toBytes()).take();
+  }
+
+  /// Reads a page of tokens, including those that are not in the store yet.
+  ///
+  /// @param at the last applied entry
+  public void read(CopyRequest.ReadFences request, Position at, Consumer<FencePage> done) {
+    long floor = header.floor();
+    records.page(
+        request,
+        new TreeMap<>(unwritten),
+        (tokens, next) -> done.accept(new FencePage(new FencingTokens(floor, tokens), next, at)));
   }
 
   private String fault(String lock, long token, @Nullable Seen seen) {
     String why =
         seen == null
             ? Text.format(
-                "the lock '%s' is not known here any more, so that tokens below %d are refused, as"
-                    + " %d",
-                lock, floor, token)
+                "the lock '%s' may have a newer holder: since a cluster restore or an eviction by"
+                    + " release 0.5.0, tokens below %d are rejected, and this write has %d",
+                lock, header.floor(), token)
             : Text.format(
                 "the lock '%s' has a newer holder: its token is %d, this write has %d",
                 lock, seen.token(), token);
     return why + ". Stop, and acquire the lock again";
   }
 
-  private void note(Seen next) {
-    Seen before = locks.put(next.lock(), next);
+  private void raise(String lock, long token, Store.Batch batch) {
+    Seen seen = locks.get(lock);
+    // The header has the empty name.
+    if (lock.isEmpty() || (seen != null && token <= seen.token())) {
+      return;
+    }
+    cache(lock, token);
+    Position at = header.retainsAll() ? position : Position.START;
+    Bytes record = new FenceRecords.Token(token, at).encode();
+    batch.put(records.key(lock), record);
+    unwritten.put(records.key(lock), record);
+    if (header.retainsAll() && token > header.highest()) {
+      change(new Header(header.floor(), true, token), batch);
+    }
+  }
+
+  private void cache(String lock, long token) {
+    Seen next = new Seen(lock, token);
+    Seen before = locks.put(lock, next);
     if (before != null) {
       lowestFirst.remove(before);
     }
     lowestFirst.add(next);
   }
 
-  private void forgetLowest(Store.Batch batch) {
-    Seen lowest = lowestFirst.removeFirst();
-    locks.remove(lowest.lock());
-    floor = Math.max(floor, lowest.token());
-    batch.delete(key(lowest.lock()));
-    batch.put(key(FLOOR), encode(floor));
+  private void evict(Store.Batch batch) {
+    while (!header.retainsAll() && locks.size() > countMax) {
+      Seen lowest = lowestFirst.removeFirst();
+      locks.remove(lowest.lock());
+      batch.delete(records.key(lowest.lock()));
+      unwritten.put(records.key(lowest.lock()), Bytes.EMPTY);
+      raiseFloor(lowest.token(), batch);
+    }
   }
 
-  private static Bytes encode(long token) {
-    return new ByteWriter(10).u8(FORMAT).varint(token).take();
+  private void raiseFloor(long floor, Store.Batch batch) {
+    if (floor > header.floor()) {
+      change(new Header(floor, header.retainsAll(), header.highest()), batch);
+    }
   }
 
-  /// Where all records lie.
-  Store.Range range() {
-    return new Store.Range(prefix, StoreKeys.behind(prefix), Integer.MAX_VALUE, 1 << 20);
+  private void change(Header next, Store.Batch batch) {
+    header = next;
+    batch.put(records.headerKey(), next.encode());
   }
 
-  /// Forgets what is in memory, and reads it back from the store.
-  public void load(Store store, Runnable done) {
-    locks.clear();
-    lowestFirst.clear();
-    floor = 0;
-    StateLoader.page(store, range(), this::load, done);
-  }
-
-  /// Reads the tokens of a partition from the store.
-  public static void read(
-      Store store, PartitionDescriptor partition, Consumer<FencingTokens> done) {
-    Fences stored = new Fences(partition);
-    stored.load(
-        store,
-        () -> {
-          SortedMap<String, Long> tokens = new TreeMap<>();
-          stored.lowestFirst.forEach(each -> tokens.put(each.lock(), each.token()));
-          done.accept(new FencingTokens(stored.floor, tokens));
-        });
-  }
-
-  private void load(List<Store.Entry> records) throws MalformedException {
-    for (Store.Entry record : records) {
-      ByteReader in = new ByteReader(record.value());
-      int format = in.u8();
-      if (format != FORMAT) {
-        throw new MalformedException("fence format " + format + " is not known here");
-      }
-      long token = in.varint();
-      in.finish();
-      Bytes name = record.key().slice(prefix.length(), record.key().length());
-      if (name.isEmpty()) {
-        floor = token;
-      } else {
-        note(new Seen(name.toUtf8(), token));
+  /// Empties a full cache, now that the store has all changes.
+  public void written() {
+    unwritten.clear();
+    if (header.retainsAll() && locks.size() > countMax) {
+      Seen executor = locks.get(RedisItems.EXECUTOR_LOCK);
+      locks.clear();
+      lowestFirst.clear();
+      if (executor != null) {
+        cache(executor.lock(), executor.token());
       }
     }
+  }
+
+  Store.Range range() {
+    return records.range();
+  }
+
+  /// Discards what is in memory, and reads it from the store.
+  public void load(Runnable done) {
+    locks.clear();
+    lowestFirst.clear();
+    unwritten.clear();
+    records.header(
+        stored -> {
+          header = stored;
+          if (stored.retainsAll()) {
+            fetch(List.of(RedisItems.EXECUTOR_LOCK), Position.START, done);
+          } else {
+            records.readAll(this::cache, done);
+          }
+        });
   }
 }

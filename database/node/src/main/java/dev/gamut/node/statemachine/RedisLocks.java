@@ -43,7 +43,7 @@ public final class RedisLocks {
 
   /// Returns false if no executor has used the table, or the command deletes an expired item.
   boolean mayBlock(Command command) {
-    return isOnlyPartition && fences.knows(RedisItems.EXECUTOR_LOCK) && command.id().client() != 0;
+    return isOnlyPartition && fences.knowsExecutor() && command.id().client() != 0;
   }
 
   /// @param skips the encoded keys of the items to create if the locked key is overwritten

@@ -8,7 +8,7 @@ import dev.gamut.model.Limits;
 /// simulations say less than the defaults, in which no run would reach a limit.
 ///
 /// @param unfinishedWrites of a client whose outcomes are remembered
-/// @param fencedLocks whose tokens a partition knows apart
+/// @param fencedLocks whose tokens a partition has in memory
 /// @param conflicts that the ledger of a replica keeps where the last writer wins
 /// @param losses that a single-leader partition keeps
 /// @param changesBytes of a partition's change feed

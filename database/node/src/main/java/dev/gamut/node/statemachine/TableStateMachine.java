@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Applies writes to the items of a partition whose strategy puts them in one order.
@@ -63,7 +64,7 @@ public final class TableStateMachine implements StateMachine {
     this.limits = limits;
     this.outcomes =
         new DeduplicationTable(StoreKeys.protocol(descriptor), limits.unfinishedWrites());
-    this.fences = new Fences(descriptor, limits.fencedLocks());
+    this.fences = new Fences(store, descriptor, limits.fencedLocks());
     this.transactions = new Transactions(descriptor, items, writer, outcomes, fences, limits);
     this.retries = transactions.retries();
     this.copying = new CopySteps(descriptor, items, writer, outcomes, fences, transactions);
@@ -90,6 +91,10 @@ public final class TableStateMachine implements StateMachine {
       return;
     }
     Command command = Command.of(entry);
+    fences.fetch(command, entry, batch, () -> carryOut(command, entry, batch, done));
+  }
+
+  private void carryOut(Command command, LogEntry entry, Store.Batch batch, Done done) {
     transactions.noteFormat(command, batch);
     transactions.pinPrepared(command, batch);
     if (command.operation() instanceof Operation.KeepChanges(long millis, boolean isKeysOnly)) {
@@ -236,13 +241,17 @@ public final class TableStateMachine implements StateMachine {
       return List.of();
     }
     Command command = Command.of(entry);
-    return items.storeKeys(
-        switch (command.operation()) {
-          case Operation.Write write when readsItem(write) -> List.of(write.encodedKey());
-          case Operation.OfTransaction(var request) -> transactions.itemsToRead(request, command);
-          case Operation.OfCopy(CopyRequest.Adopt adopt) -> copying.itemsToRead(adopt.items());
-          default -> List.of();
-        });
+    List<Bytes> keys =
+        items.storeKeys(
+            switch (command.operation()) {
+              case Operation.Write write when readsItem(write) -> List.of(write.encodedKey());
+              case Operation.OfTransaction(var request) ->
+                  transactions.itemsToRead(request, command);
+              case Operation.OfCopy(CopyRequest.Adopt adopt) -> copying.itemsToRead(adopt.items());
+              default -> List.of();
+            });
+    List<Bytes> tokens = fences.keysToRead(Fences.locksOf(command.operation()));
+    return tokens.isEmpty() ? keys : Stream.concat(tokens.stream(), keys.stream()).toList();
   }
 
   @Override
@@ -295,6 +304,7 @@ public final class TableStateMachine implements StateMachine {
   @Override
   public void written() {
     items.written();
+    fences.written();
     transactions.locks().written();
     copying.marks().written();
   }
@@ -309,7 +319,6 @@ public final class TableStateMachine implements StateMachine {
         descriptor,
         () ->
             fences.load(
-                store,
                 () ->
                     transactions.load(
                         store,
@@ -325,9 +334,7 @@ public final class TableStateMachine implements StateMachine {
     ByteWriter clients = new ByteWriter().varint(outcomes.grantedMillis());
     WriteName _ = outcomes.writeFrom(WriteName.NONE, Integer.MAX_VALUE, _ -> true, clients);
     parts.put("deduplication table", clients.take());
-    ByteWriter tokens = new ByteWriter();
-    fences.writeTo(tokens);
-    parts.put("fencing tokens", tokens.take());
+    parts.put("fencing tokens", fences.inMemoryState());
     ByteWriter open =
         new ByteWriter().bool(transactions.isFormatKnown()).bool(transactions.isClosed());
     transactions.prepared().forEach(each -> open.bytes(each.encode()));

@@ -63,6 +63,16 @@ final class CommandFormatTest {
   }
 
   @Test
+  void aCommandThatRetainsFencingTokensIsWrittenAndReadAsInItsSample() throws MalformedException {
+    String sample = "41020003016b06016c0700";
+    Operation delete =
+        new Operation.Delete(Bytes.utf8("k"), new Condition.Fenced("l", 7, new Condition.Always()));
+    Command command = new Command(2, OperationId.NONE, delete).retainingFences();
+    assertEquals(sample, command.encode().toHex());
+    assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(sample))));
+  }
+
+  @Test
   void format7IsWrittenAndReadAsInItsSample() throws MalformedException {
     Command command =
         new Command(

@@ -2,6 +2,7 @@ package dev.gamut.node.statemachine;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Condition;
+import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
@@ -22,11 +24,16 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.SnapshotInstaller;
 import dev.gamut.storage.SnapshotReader;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.FencePage;
+import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.world.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// Writes that carry the fencing token of a lock's holder.
@@ -45,16 +52,21 @@ final class FencesTest {
     TableStateMachine machine = newMachine();
     Store.Batch batch = new Store.Batch();
     long index;
+    boolean isUpgraded = true;
 
     TableStateMachine newMachine() {
       return new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0));
     }
 
     Result apply(long number, Condition condition) {
-      index++;
       Bytes key = Key.of("k").place(PartitionBy.RANGE);
-      Operation put = new Operation.Put(key, condition, Value.text("v" + number));
-      Bytes command = new Command(1, new OperationId(9, number, 1, NEVER), put).encode();
+      return apply(number, new Operation.Put(key, condition, Value.text("v" + number)));
+    }
+
+    Result apply(long number, Operation operation) {
+      index++;
+      Command plain = new Command(1, new OperationId(9, number, 1, NEVER), operation);
+      Bytes command = (isUpgraded ? plain.retainingFences() : plain).encode();
       List<Result> results = new ArrayList<>();
       machine.apply(
           new LogEntry(index, 1, HybridTime.ofMillis(index), command), batch, results::add);
@@ -65,6 +77,18 @@ final class FencesTest {
 
     Result put(String lock, long token) {
       return apply(index + 1, new Condition.Fenced(lock, token, new Condition.Always()));
+    }
+
+    FencePage read(Position after, int sizeMax, Bytes from) throws MalformedException {
+      var request = new Operation.OfCopy(new CopyRequest.ReadFences(after, sizeMax, from));
+      return FencePage.decode(((Result.CopyState) apply(index + 1, request)).state());
+    }
+
+    FencingTokens summary() {
+      List<FencingTokens> found = new ArrayList<>();
+      new FenceRecords(store, DESCRIPTOR).summarize(found::add);
+      loop.settle();
+      return found.getFirst();
     }
 
     void write() {
@@ -139,8 +163,61 @@ final class FencesTest {
   }
 
   @Test
-  void ofTooManyLocksTheLowestTokenBecomesTheFloor() {
+  void aHolderIsNotRejectedHoweverManyOtherLocksAreUsed() {
     Replica replica = new Replica();
+    replica.isUpgraded = false;
+    assertApplied(replica.put("leader", 5));
+    replica.isUpgraded = true;
+    for (int token = 10; token <= 10 + Fences.COUNT_MAX; token++) {
+      assertApplied(replica.put("lock-" + token, token));
+    }
+    for (int round = 0; round < 2; round++) {
+      replica.write();
+      refusal(replica.put("leader", 4));
+      assertApplied(replica.put("leader", 5));
+      refusal(replica.put("lock-10", 9));
+      assertApplied(replica.put("idle-" + round, 3));
+      replica.restart();
+    }
+    assertTrue(replica.summary().isSummary());
+    assertEquals(10 + Fences.COUNT_MAX, replica.summary().floor(), "for a client of 0.5.0");
+  }
+
+  @Test
+  void pagesIncludeUnwrittenTokensAndCanOmitUnchangedOnes() throws MalformedException {
+    Replica replica = new Replica();
+    replica.isUpgraded = false;
+    assertApplied(replica.put("a", 1));
+    assertApplied(replica.put("c", 3));
+    replica.write();
+    assertApplied(replica.put("b", 2));
+    Map<String, Long> all = new TreeMap<>();
+    FencePage first = replica.read(Position.START, 1, Bytes.EMPTY);
+    for (FencePage page = first; ; page = replica.read(Position.START, 1, page.next())) {
+      assertEquals(1, page.tokens().tokens().size());
+      all.putAll(page.tokens().tokens());
+      if (page.next().isEmpty()) {
+        break;
+      }
+    }
+    assertEquals(Map.of("a", 1L, "b", 2L, "c", 3L), all);
+    assertApplied(replica.put("c", 4));
+    replica.restart();
+    FencePage changed = replica.read(first.at(), 1_000, Bytes.EMPTY);
+    assertEquals(Map.of("c", 4L), changed.tokens().tokens());
+    assertEquals("0001016304000108", changed.encode().toHex());
+    assertFalse(replica.summary().isSummary());
+    List<String> stored = new ArrayList<>();
+    replica.store.scan(
+        new FenceRecords(replica.store, DESCRIPTOR).range(),
+        page -> page.entries().forEach(each -> stored.add(each.value().toHex())));
+    assertEquals(List.of("020004", "0101", "0102", "02040107"), stored);
+  }
+
+  @Test
+  void beforeTheUpgradeTheLowestOfTooManyTokensBecomesTheFloor() {
+    Replica replica = new Replica();
+    replica.isUpgraded = false;
     for (int token = 10; token < 10 + Fences.COUNT_MAX; token++) {
       assertApplied(replica.put("lock-" + token, token));
     }
@@ -150,8 +227,9 @@ final class FencesTest {
     for (int round = 0; round < 2; round++) {
       refusal(replica.put("lock-10", 9));
       assertEquals(
-          "the lock 'unheard-of' is not known here any more, so that tokens below 10 are refused,"
-              + " as 9. Stop, and acquire the lock again",
+          "the lock 'unheard-of' may have a newer holder: since a cluster restore or an eviction by"
+              + " release 0.5.0, tokens below 10 are rejected, and this write has 9. Stop, and"
+              + " acquire the lock again",
           refusal(replica.put("unheard-of", 9)));
       refusal(replica.put("lock-11", 10));
       assertApplied(replica.put("lock-11", 11));

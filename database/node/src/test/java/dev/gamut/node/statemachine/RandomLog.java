@@ -46,7 +46,7 @@ final class RandomLog {
       Bytes command =
           entropy.chance(0.05) && !commands.isEmpty()
               ? commands.get(entropy.below(commands.size()))
-              : command().encode();
+              : (index > count / 2 ? command().retainingFences() : command()).encode();
       commands.add(command);
       entries.add(new LogEntry(index, 1, HybridTime.ofMillis(10L * index), command));
     }

@@ -4,6 +4,7 @@ import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.checker.history.History;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
@@ -149,6 +150,9 @@ final class LockUser extends LogicalProcess {
       Key key = Key.of(claim.lock());
       Value value = Value.text("by " + token);
       Reply reply = await(core, new Call.Put(GUARDED, key, value, fenced, Load.TIMEOUT_NANOS));
+      if (reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.FENCED) {
+        users.fenced(claim.lock(), token);
+      }
       switch (reply) {
         case Reply.Written(Outcome.Applied _, _) -> pending.ok(token, load.nowNanos());
         case Reply.Written _ -> pending.info(load.nowNanos());

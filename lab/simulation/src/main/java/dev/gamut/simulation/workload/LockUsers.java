@@ -6,7 +6,9 @@ import dev.gamut.checker.history.History;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.checker.lock.LockChecker;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /// What all clients saw of the locks, judged by the checker for such histories: who holds one
 /// counts until it gave it up, or until its lease had ended by its own clock, whether it could
@@ -14,6 +16,9 @@ import java.util.List;
 final class LockUsers {
   private final History.Builder history = History.builder();
   private int processes;
+
+  /// The highest token of each lock that a write has carried. Only looked up.
+  private final Map<String, Long> sentTokens = new HashMap<>();
 
   /// One that got a lock.
   interface Holder {
@@ -40,7 +45,17 @@ final class LockUsers {
 
   /// The token of a lock is about to be used: a call of its own, whatever its user does meanwhile.
   History.Pending writes(String lock, long token, long nowNanos) {
+    sentTokens.merge(lock, token, Math::max);
     return history.invoke(newProcess(), nowNanos, lock, "write", token);
+  }
+
+  /// Checks that a write that was rejected as fenced has a successor.
+  void fenced(String lock, long token) {
+    Invariant.check(
+        token < sentTokens.getOrDefault(lock, 0L),
+        "only a later holder fences a write: token %d of lock '%s' was rejected",
+        token,
+        lock);
   }
 
   /// A holder whose lease has ended may get another one, until somebody else has the lock.

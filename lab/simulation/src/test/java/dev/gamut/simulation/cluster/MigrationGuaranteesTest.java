@@ -11,11 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.model.Condition;
+import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.OperationId;
@@ -25,9 +27,12 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.CopyRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -64,6 +69,36 @@ final class MigrationGuaranteesTest {
     assertEquals(List.of(to), partition().participants());
     sites.restart(to);
     sites.convert(CONSENSUS);
+    assertEquals(
+        Failure.Reason.FENCED,
+        expect(Reply.Failed.class, sites.client, fencedPut(6)).failure().reason());
+    write(sites.client, fencedPut(7));
+  }
+
+  @Test
+  @Tag("slow")
+  void migrationsAndMovesRetainMoreTokensThanFitInMemory() {
+    sites.create(CONSENSUS.withPartitions(1).withReplicas(1));
+    write(sites.client, fencedPut(7));
+    TreeMap<String, Long> others = new TreeMap<>();
+    for (long token = 10; token <= 20 + FencingTokens.COUNT_MAX; token++) {
+      others.put("a" + token, token);
+    }
+    for (FencingTokens page : new FencingTokens(0, others).split(1_000)) {
+      var merge = new CopyRequest.MergeFences(page);
+      expect(
+          Reply.Part.class,
+          sites.client,
+          new CopyCall.AskOfCopy("t", partition().id(), null, merge, TIMEOUT_NANOS));
+    }
+    sites.convert(LEADERLESS);
+    NodeId from = partition().replicas().getFirst();
+    NodeId to = new NodeId(from.value() % 3 + 1);
+    sites.change(new CatalogChange.MoveReplica(partition().id(), from, to, false));
+    assertTrue(sites.holdsWithin(() -> partition().participants().equals(List.of(to)), 90));
+    assertTrue(
+        sites.holdsWithin(() -> sites.catalog().replacedBy(partition().table()) == null, 90));
+    sites.convert(CONSENSUS.withPartitions(1).withReplicas(1));
     assertEquals(
         Failure.Reason.FENCED,
         expect(Reply.Failed.class, sites.client, fencedPut(6)).failure().reason());

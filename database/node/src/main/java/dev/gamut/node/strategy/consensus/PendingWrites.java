@@ -176,7 +176,9 @@ final class PendingWrites {
     if (command.operation() instanceof CatalogChange) {
       return command.trackingPending();
     }
-    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? command.asRevisedStep() : command;
+    return host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        ? command.asRevisedStep().retainingFences()
+        : command;
   }
 
   private Stream<NodeCall> unapplied() {

@@ -15,6 +15,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.CopySteps;
 import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.CopyRecords;
 import dev.gamut.node.strategy.leaderless.state.ForgottenWrites;
@@ -100,7 +101,15 @@ final class CopyParticipant {
         call.answer(new Result.CopyState(seen.take(), latest()), null);
       }
       case CopyRequest.OfCopy of -> fill(call, of);
-      case CopyRequest.MergeFences merge -> mergeFences(call, merge);
+      case CopyRequest.MergeFences merge ->
+          replica
+              .log()
+              .ask(
+                  call,
+                  CopyRecords.encode(merge),
+                  HybridTime.ZERO,
+                  result -> call.answer(result, null));
+      case CopyRequest.ReadFences read -> readFences(call, read);
       case CopyRequest.ReadLosses _ -> {
         LossSummary losses = new LossSummary(List.of(), replica.machine().ledger().keepMillis());
         call.answer(new Result.CopyState(losses.encode(), latest()), null);
@@ -116,21 +125,16 @@ final class CopyParticipant {
     }
   }
 
-  private void mergeFences(NodeCall call, CopyRequest.MergeFences merge) {
-    if (!merge.isRead()) {
-      replica
-          .log()
-          .ask(
-              call,
-              CopyRecords.encode(merge),
-              HybridTime.ZERO,
-              result -> call.answer(result, null));
-    } else if (!partition.replicas().contains(host.self()) || partition.isRebuilding(host.self())) {
+  private void readFences(NodeCall call, CopyRequest.ReadFences read) {
+    if (!partition.replicas().contains(host.self()) || partition.isRebuilding(host.self())) {
       call.refuseForNow(Result.Reason.RECOVERING, "this node has no complete replica");
-    } else {
-      Bytes tokens = replica.machine().copyRecords().fences().toBytes();
-      call.answer(new Result.CopyState(tokens, latest()), null);
+      return;
     }
+    Fences fences = replica.machine().copyRecords().fences();
+    fences.read(
+        read,
+        CopyRecords.position(replica.log().writtenIndex()),
+        page -> call.answer(new Result.CopyState(page.encode(), latest()), null));
   }
 
   private void fill(NodeCall call, CopyRequest.OfCopy request) {

@@ -5,9 +5,15 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.FencingTokens;
+import dev.gamut.node.statemachine.Fences;
+import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.FencePage.Position;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// Copies the `MigrationWatch` of a migrated table to a new replica. The replica starts to record
 /// at once, and copies the records after the items, so that it misses no removal in between.
@@ -18,7 +24,7 @@ final class RemovalTransfer {
   static final int REQUEST = 7;
   static final int PAGE = 8;
 
-  /// A position after all records. Its page has their retention time and the fencing tokens.
+  /// Starts the positions after all records, whose pages have the fencing tokens.
   private static final Bytes END = Bytes.wrap(new byte[] {-1, -1, -1});
 
   private final ReplicaHost host;
@@ -31,7 +37,8 @@ final class RemovalTransfer {
   RemovalTransfer(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     this.host = host;
     this.replica = replica;
-    this.retention = new PeerScan(host, (source, id, _) -> request(source, id, END));
+    this.retention =
+        new PeerScan(host, (source, id, from) -> request(source, id, Bytes.concat(END, from)));
     this.records = new PeerScan(host, this::request);
   }
 
@@ -59,27 +66,36 @@ final class RemovalTransfer {
   }
 
   void sendPage(NodeId to, long id, Bytes position) {
-    Bytes fences =
-        position.equals(END) ? replica.machine().copyRecords().fences().toBytes() : Bytes.EMPTY;
-    replica
-        .machine()
-        .migration()
-        .read(
-            position,
-            replica.pageBytesMax(),
-            page -> {
-              if (!isClosed) {
-                host.send(
-                    to,
-                    out -> {
-                      out.u8(replica.channel())
-                          .u8(PAGE)
-                          .varint(id)
-                          .optional(page.next(), out::bytes);
-                      new LogRecord.Removals(page.untilMillis(), page.writes(), fences).write(out);
-                    });
-              }
-            });
+    MigrationWatch watch = replica.machine().migration();
+    if (!position.startsWith(END)) {
+      watch.read(
+          position, replica.pageBytesMax(), page -> send(to, id, page, page.next(), Bytes.EMPTY));
+      return;
+    }
+    Bytes from = position.slice(END.length(), position.length());
+    var request = new CopyRequest.ReadFences(Position.START, replica.pageBytesMax(), from);
+    Fences fences = replica.machine().copyRecords().fences();
+    fences.read(
+        request,
+        Position.START,
+        found -> {
+          Bytes next = found.next().isEmpty() ? null : found.next();
+          Bytes tokens =
+              found.tokens().equals(FencingTokens.NONE) ? Bytes.EMPTY : found.tokens().encode();
+          watch.read(END, replica.pageBytesMax(), page -> send(to, id, page, next, tokens));
+        });
+  }
+
+  private void send(
+      NodeId to, long id, MigrationWatch.Page page, @Nullable Bytes next, Bytes fences) {
+    if (!isClosed) {
+      host.send(
+          to,
+          out -> {
+            out.u8(replica.channel()).u8(PAGE).varint(id).optional(next, out::bytes);
+            new LogRecord.Removals(page.untilMillis(), page.writes(), fences).write(out);
+          });
+    }
   }
 
   void close() {

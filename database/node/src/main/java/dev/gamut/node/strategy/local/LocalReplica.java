@@ -1,6 +1,7 @@
 package dev.gamut.node.strategy.local;
 
 import dev.gamut.base.ByteReader;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.LogClock;
 import dev.gamut.base.NodeId;
@@ -182,6 +183,9 @@ public final class LocalReplica implements Replica {
               descriptor.epoch(),
               call.request().envelope().operation(),
               call.request().operation());
+      if (host.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+        command = command.retainingFences();
+      }
       lastTime = clock.next(lastTime, host.wallMillis(), now);
       LogEntry entry = new LogEntry(++lastIndex, 1, lastTime, command.encode());
       unanswered.put(entry.index(), call);

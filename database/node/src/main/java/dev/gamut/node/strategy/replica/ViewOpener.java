@@ -9,7 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.Command;
-import dev.gamut.node.statemachine.Fences;
+import dev.gamut.node.statemachine.FenceRecords;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.OpenViews.OpenView;
@@ -171,14 +171,13 @@ public final class ViewOpener {
     }
     view.reading.add(call);
     // The tokens may be newer than the view. They only rise, so they still fence all its writes.
-    Fences.read(
-        host.store(),
-        view.partition,
-        fences -> {
-          if (view.reading.remove(call)) {
-            Result.ViewDetails details = new Result.ViewDetails(view.state, homes, fences);
-            call.answer(new Result.ViewResult(host.self(), id, view.millis, details), null);
-          }
-        });
+    new FenceRecords(host.store(), view.partition)
+        .summarize(
+            fences -> {
+              if (view.reading.remove(call)) {
+                Result.ViewDetails details = new Result.ViewDetails(view.state, homes, fences);
+                call.answer(new Result.ViewResult(host.self(), id, view.millis, details), null);
+              }
+            });
   }
 }

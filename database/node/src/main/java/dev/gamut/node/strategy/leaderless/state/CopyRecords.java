@@ -22,9 +22,12 @@ import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.protocol.leaderless.merkle.MerkleTree;
+import dev.gamut.protocol.leaderless.message.LogRecord;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CopyRequest.Adopted;
+import dev.gamut.wire.FencePage.Position;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +73,7 @@ public final class CopyRecords {
     this.held = held;
     this.tree = tree;
     this.marks = new CopyMarks(descriptor);
-    this.fences = new Fences(descriptor);
+    this.fences = new Fences(store, descriptor);
     this.inherited = new DeduplicationTable(StoreKeys.protocol(descriptor));
   }
 
@@ -137,19 +140,49 @@ public final class CopyRecords {
             done.accept(new Result.CopyState(Bytes.EMPTY, Version.NONE), Frontier.EMPTY);
           });
     } else {
-      done.accept(new Result.CopyState(note(request, entry, batch), Version.NONE), Frontier.EMPTY);
+      if (request instanceof CopyRequest.MergeFences) {
+        fences.retainAll(batch);
+      }
+      fences.fetch(
+          Fences.locksOf(new Operation.OfCopy(request)),
+          position(entry.index()),
+          () ->
+              done.accept(
+                  new Result.CopyState(note(request, entry, batch), Version.NONE), Frontier.EMPTY));
     }
   }
 
+  /// Returns the position of an entry in a convergent replica's own log, which has no terms.
+  public static Position position(long index) {
+    return new Position(0, index);
+  }
+
+  /// Adds the fencing tokens that a record has from another replica, if any.
+  void adoptFences(LogEntry entry, LogRecord record, Store.Batch batch, Runnable done) {
+    if (!(record instanceof LogRecord.Removals page) || page.fences().isEmpty()) {
+      done.run();
+      return;
+    }
+    FencingTokens tokens = Fences.decode(page.fences());
+    fences.retainAll(batch);
+    fences.fetch(
+        List.copyOf(tokens.tokens().keySet()),
+        position(entry.index()),
+        () -> {
+          fences.adopt(tokens, batch);
+          done.run();
+        });
+  }
+
   private Bytes note(CopyRequest request, LogEntry entry, Store.Batch batch) {
-    Consumer<Bytes> adoptFences = tokens -> fences.adopt(tokens, batch);
+    Consumer<FencingTokens> adoptFences = tokens -> fences.adopt(tokens, batch);
     switch (request) {
       case CopyRequest.LockAll lock -> marks.lock(lock.attempt());
       case CopyRequest.AdoptState(_, _, Bytes page) ->
           EarlierWrites.adopt(page, Rule.OVERWRITE_WITHOUT_FINGERPRINTS, inherited, adoptFences);
       case CopyRequest.MergeOutcomes(_, List<Bytes> pages) ->
           pages.forEach(page -> EarlierWrites.adopt(page, Rule.MERGE, inherited, adoptFences));
-      case CopyRequest.MergeFences(FencingTokens tokens) -> adoptFences.accept(tokens.encode());
+      case CopyRequest.MergeFences(FencingTokens tokens) -> adoptFences.accept(tokens);
       case CopyRequest.NoteProgress noted -> {
         return marks.note(noted);
       }
@@ -164,6 +197,7 @@ public final class CopyRecords {
           CopyRequest.Converge _,
           CopyRequest.ReadOutcomes _,
           CopyRequest.ReadLosses _,
+          CopyRequest.ReadFences _,
           CopyRequest.UnlockAll _,
           CopyRequest.DropItems _ ->
           throw Invariant.unreachable("not noted by a leaderless replica: " + request);
@@ -209,7 +243,7 @@ public final class CopyRecords {
           if (!marks.hasBeenFilled() && !isSuccessor) {
             done.run();
           } else {
-            fences.load(store, () -> watch.load(done));
+            fences.load(() -> watch.load(done));
           }
         };
     StateLoader.load(store, inherited, descriptor, () -> marks.load(store, last));

@@ -278,14 +278,14 @@ public final class LeaderlessStateMachine implements StateMachine {
   }
 
   private void apply(LogEntry entry, LogRecord record, Store.Batch batch, Done done) {
-    held.read(
-        HandoffConflicts.keysToRead(record), items -> apply(entry, record, items, batch, done));
+    List<Bytes> keys = HandoffConflicts.keysToRead(record);
+    Runnable then = () -> held.read(keys, items -> apply(entry, record, items, batch, done));
+    copying.adoptFences(entry, record, batch, then);
   }
 
   private void apply(
       LogEntry entry, LogRecord record, Map<Bytes, Item> items, Store.Batch batch, Done done) {
-    if (record instanceof LogRecord.Removals(long untilMillis, var writes, Bytes fences)) {
-      copying.fences().adopt(fences, batch);
+    if (record instanceof LogRecord.Removals(long untilMillis, var writes, _)) {
       migration.adopt(untilMillis, writes, batch);
     }
     migration.advance(entry.time(), batch);
@@ -449,6 +449,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     looks.changing(held.written());
     tree.written();
     acceptor.written();
+    copying.fences().written();
     written = seen;
     writtenSync = sync;
   }
