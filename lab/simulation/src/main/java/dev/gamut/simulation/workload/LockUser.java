@@ -107,6 +107,7 @@ final class LockUser extends LogicalProcess {
         seat.process().machine().pause(entropy.between(1, 5_000) * MILLI);
       }
       script(this::write);
+      script(this::writeUnderNewLock);
       later(entropy.between(1, 1_500) * MILLI, () -> script(this::write));
       // For many renewals now and then.
       int steps = isLast ? 0 : entropy.below(entropy.chance(0.2) ? 20 : 3);
@@ -143,17 +144,26 @@ final class LockUser extends LogicalProcess {
       untilNanos = 0;
     }
 
-    /// Uses the lock, whether it is held still or not, as one does who was paused.
-    private void write() {
-      History.Pending pending = users.writes(claim.lock(), token, load.nowNanos());
-      Condition fenced = new Condition.Fenced(claim.lock(), token, new Condition.Always());
-      Key key = Key.of(claim.lock());
+    /// Uses the lock, whether it is held still or not, as one does who was paused. Uses a lock name
+    /// only once, so that the partition's tokens outgrow its memory.
+    private void writeUnderNewLock() {
+      String lock = claim.lock() + "/" + token;
+      var _ = put(lock, Key.of("once"));
+    }
+
+    private Reply put(String lock, Key key) {
+      Condition fenced = new Condition.Fenced(lock, token, new Condition.Always());
       Value value = Value.text("by " + token);
       Reply reply = await(core, new Call.Put(GUARDED, key, value, fenced, Load.TIMEOUT_NANOS));
       if (reply instanceof Reply.Failed(Failure why) && why.reason() == Failure.Reason.FENCED) {
-        users.fenced(claim.lock(), token);
+        users.fenced(lock, token);
       }
-      switch (reply) {
+      return reply;
+    }
+
+    private void write() {
+      History.Pending pending = users.writes(claim.lock(), token, load.nowNanos());
+      switch (put(claim.lock(), Key.of(claim.lock()))) {
         case Reply.Written(Outcome.Applied _, _) -> pending.ok(token, load.nowNanos());
         case Reply.Written _ -> pending.info(load.nowNanos());
         default -> pending.fail(load.nowNanos());
