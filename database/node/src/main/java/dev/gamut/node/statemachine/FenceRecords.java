@@ -142,7 +142,7 @@ public final class FenceRecords {
           SortedMap<Bytes, Bytes> found = new TreeMap<>();
           page.entries().forEach(each -> found.put(each.key(), each.value()));
           found.putAll(next == null ? unwritten.tailMap(from) : unwritten.subMap(from, next));
-          SortedMap<String, Long> tokens = new TreeMap<>();
+          TreeMap<String, Long> tokens = new TreeMap<>();
           long bytes = 0;
           for (var each : found.entrySet()) {
             if (bytes >= bytesMax) {
@@ -166,7 +166,7 @@ public final class FenceRecords {
                 new TreeMap<>(),
                 (tokens, next) -> finish(tokens, next.isEmpty(), done));
           } else {
-            SortedMap<String, Long> tokens = new TreeMap<>();
+            TreeMap<String, Long> tokens = new TreeMap<>();
             readAll(tokens::put, () -> finish(tokens, true, done));
           }
         });
