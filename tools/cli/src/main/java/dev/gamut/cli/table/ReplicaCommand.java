@@ -13,6 +13,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
@@ -200,6 +201,7 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
       List<PartitionDescriptor> handingOff =
           cancel && !lost ? handingOff(table, chosen) : List.of();
       if (!handingOff.isEmpty()) {
+        requireNoDrain(table, catalog.member(to), handingOff.getFirst());
         requireResponding(client, to, handingOff.getFirst());
       }
       Map<String, Object> fields = new LinkedHashMap<>();
@@ -234,6 +236,22 @@ abstract class ReplicaCommand extends DataCommand.OfTable {
                 return move != null && move.stage() == Move.Stage.WITHDRAWING;
               })
           .toList();
+    }
+
+    /// The drain of a handoff node is listed as a move, but only a loss of its writes would end it.
+    private static void requireNoDrain(
+        Table table, @Nullable Member node, PartitionDescriptor partition) {
+      if (table.spec().quorums().sloppy()
+          && node != null
+          && node.state() == Member.State.DRAINING) {
+        throw CommandException.refused(
+            Text.format(
+                "%s is being drained and may have the only copy of writes to %s",
+                node.id(), partition.id()),
+            Text.format(
+                "Wait until it has delivered them, or discard them: gamut node drain %s --lost",
+                node.id()));
+      }
     }
 
     /// A node that responds completes its handoff without another cancellation.
