@@ -276,7 +276,9 @@ public final class AntiEntropy {
     boolean mayTell =
         clock.isBehind() ? replicaSet.sourceReplicas().contains(from) : !replicaSet.isReplica();
     if (mayTell && !replicaSet.isLeaving()) {
-      state(told.floor());
+      // After a restart, a floor of zero would look as if no replica had been heard.
+      boolean isUnwritten = told.floor().equals(HybridTime.ZERO) && !replicaSet.isReplica();
+      state(isUnwritten ? new HybridTime(1) : told.floor());
     }
     if (replicaSet.isReplica()) {
       contacted(from, peer, told);
