@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// The connection of a command to a cluster, in calls and replies. From any thread; replies
 /// complete on the client's loop.
 public final class TcpClient implements AutoCloseable {
-  /// A change of a table's name consists of this many requests, each with its own time limit.
+  /// A change of a table's name or options takes up to this many steps. Each may use the whole
+  /// timeout, and the command fails with the first that exceeds it.
   private static final int NAME_CHANGE_STEPS = 3;
 
   private static final long TIMEOUT_NANOS_MAX = Duration.ofMinutes(5).toNanos();
@@ -117,7 +118,7 @@ public final class TcpClient implements AutoCloseable {
         change.removesName() || change instanceof CatalogChange.AlterTable
             ? Math.min(NAME_CHANGE_STEPS * timeoutNanos, TIMEOUT_NANOS_MAX)
             : timeoutNanos;
-    Reply reply = gamut.call(new AdminCall(change, isForced, nanos));
+    Reply reply = gamut.call(new AdminCall(change, isForced, nanos, timeoutNanos));
     if (!(reply instanceof Reply.Confirmed confirmed)) {
       return reply;
     }

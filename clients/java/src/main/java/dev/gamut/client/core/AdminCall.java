@@ -7,10 +7,17 @@ import dev.gamut.wire.CatalogChange;
 /// [Reply.Changed], so that the caller can report the nodes that were unreachable.
 ///
 /// @param isForced whether a table may lose its name although unreachable nodes could serve it
-public record AdminCall(CatalogChange change, boolean isForced, long timeoutNanos)
+/// @param commitNanos the limit for each catalog entry of the change, within the timeout
+public record AdminCall(CatalogChange change, boolean isForced, long timeoutNanos, long commitNanos)
     implements Call.OfCatalog {
   public AdminCall {
     Invariant.requireGiven(change, "change");
     Invariant.require(timeoutNanos > 0, "the timeout must be positive: %d ns", timeoutNanos);
+    Invariant.require(commitNanos > 0, "the commit limit must be positive: %d ns", commitNanos);
+  }
+
+  /// Creates a call that only its timeout limits.
+  public AdminCall(CatalogChange change, boolean isForced, long timeoutNanos) {
+    this(change, isForced, timeoutNanos, Long.MAX_VALUE);
   }
 }

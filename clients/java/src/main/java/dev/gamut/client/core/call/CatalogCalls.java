@@ -60,14 +60,15 @@ final class CatalogCalls {
             asked.answer(reply);
           }
         };
+    long deadlineNanos = commitDeadline(asked);
     submit(
         asked,
         change,
         reply -> {
-          if (reply instanceof Reply.Written && dispatcher.now() < asked.deadlineNanos()) {
+          if (reply instanceof Reply.Written && dispatcher.now() < deadlineNanos) {
             CatalogRefresh.askLeader(
                 dispatcher,
-                asked.deadlineNanos(),
+                deadlineNanos,
                 isNewest -> done.accept(isNewest ? found(change, reply) : reply));
           } else {
             done.accept(reply);
@@ -77,7 +78,7 @@ final class CatalogCalls {
 
   void submit(Asked asked, CatalogChange change, Consumer<Reply> done) {
     dispatcher.submit(
-        new PendingOperation.Spec(change, ReadTerms.NONE, asked.deadlineNanos(), null)
+        new PendingOperation.Spec(change, ReadTerms.NONE, commitDeadline(asked), null)
             .until(asked.cancellation()),
         reply -> {
           if (reply instanceof Reply.Changed(long version)) {
@@ -85,6 +86,13 @@ final class CatalogCalls {
           }
           done.accept(reply);
         });
+  }
+
+  private long commitDeadline(Asked asked) {
+    long now = dispatcher.now();
+    return asked.call() instanceof AdminCall admin
+        ? now + Math.min(admin.commitNanos(), asked.deadlineNanos() - now)
+        : asked.deadlineNanos();
   }
 
   /// Answers with a catalog that has the users, or the other restricted part that `known` selects.
