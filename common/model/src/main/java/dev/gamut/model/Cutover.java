@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// slashes. A conversion that release 0.4.0 began has none, and a fixed budget of one second.
 ///
 /// @param budgetMillis how long the next attempt may lock the table
-/// @param limitMillis the operator's upper bound for the budget
+/// @param limitMillis the upper bound for the budget
 /// @param failedAttempts how many attempts were aborted
 /// @param failedStep where the last of them stopped
 /// @param acceptsLoss whether to proceed although a former leader has not reported its writes
@@ -31,7 +31,10 @@ public record Cutover(
   /// The budget of the first attempt, and the lowest limit.
   public static final Duration BUDGET_MIN = Duration.ofSeconds(1);
 
+  /// The limit until the catalog leader replaces it with the [PauseLimit], which it does not do
+  /// while nodes of release 0.5.0 remain.
   public static final Duration LIMIT_DEFAULT = Duration.ofSeconds(8);
+
   public static final Duration LIMIT_MAX = Duration.ofMinutes(5);
 
   private static final long KEEP_REPORTS_MILLIS_MAX = Duration.ofDays(30).toMillis();
@@ -163,9 +166,11 @@ public record Cutover(
         isChosen);
   }
 
-  /// Returns the state with a limit of at least `millis`, unless the operator has set one.
+  /// Returns the state with another limit, unless the operator has set one. Release 0.5.0 does not
+  /// record that, but no default is below the [PauseLimit].
   public Cutover withDefaultLimit(long millis) {
-    return isLimitChosen || millis <= limitMillis ? this : withLimit(millis, false);
+    boolean isChosen = isLimitChosen || limitMillis < PauseLimit.NANOS / 1_000_000;
+    return isChosen ? this : withLimit(millis, false);
   }
 
   /// Returns the state in which former leaders are not waited for.

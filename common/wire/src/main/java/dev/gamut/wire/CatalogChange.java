@@ -317,8 +317,7 @@ public sealed interface CatalogChange extends Operation
     /// place of the attempt, here milliseconds, and apply only to a table with a
     /// [dev.gamut.model.Cutover].
     LIMIT_BUDGET,
-    /// Raises the cutover budget to at least the argument, in milliseconds, up to the limit. With
-    /// 0, it changes nothing, and serves as the heartbeat of a worker during an attempt.
+    /// Raises the cutover budget to at least the argument, in milliseconds, up to the limit.
     EXTEND_BUDGET,
     /// Records the ordinal of the step at which the last attempt stopped.
     REPORT_FAILURE,
@@ -328,8 +327,8 @@ public sealed interface CatalogChange extends Operation
     KEEP_REPORTS,
     /// Releases the expired lock of a [PrepareNameChange]. The table needs no cutover.
     UNLOCK_NAME,
-    /// Raises the default limit of the cutover budget to the argument, in milliseconds.
-    RAISE_LIMIT;
+    /// Like [#LIMIT_BUDGET], unless the operator has set the limit.
+    DEFAULT_LIMIT;
 
     /// Whether release 0.4.0 knows it.
     public boolean isOfFirstCopies() {

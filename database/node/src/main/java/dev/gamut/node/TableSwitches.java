@@ -12,6 +12,7 @@ import dev.gamut.model.Cutover;
 import dev.gamut.model.Member;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PauseLimit;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
@@ -41,17 +42,13 @@ final class TableSwitches {
   private static final long ANSWER_NANOS = 1_000_000_000;
   private static final long PAUSE_NANOS = 50_000_000;
 
-  /// The round trips that the default limit of a cutover must allow.
-  private static final int LIMIT_ROUND_TRIPS = 30;
+  /// The budget of an attempt starts with its catalog entry, which the worker learns of and reads
+  /// before it locks anything.
+  private static final int ROUND_TRIPS_BEFORE_LOCK = 2;
 
-  /// With [#LEASE_ROUND_TRIPS], how long an attempt lasts without heartbeats. A request that waits
-  /// for it must still succeed within five seconds and 20 round trips (guarantee 30).
-  private static final long LEASE_NANOS = 3_500_000_000L;
-
-  private static final int LEASE_ROUND_TRIPS = 12;
-
-  /// How long an attempt lasts after a heartbeat of its worker, without network latency.
-  private static final long RENEWAL_NANOS = 1_500_000_000;
+  /// How far the default limit of a cutover may be below the [PauseLimit], so that the catalog does
+  /// not change with every measurement of the round trip.
+  private static final long LIMIT_SLACK_MILLIS = 400;
 
   /// A node that failed this long before an attempt may still have passed its preparation.
   private static final long RECENT_FAILURE_NANOS = 5_000_000_000L;
@@ -75,9 +72,6 @@ final class TableSwitches {
 
   /// When this node first saw each attempt, and each lock for a change of a table's name.
   private final Map<Long, Long> lockSeenNanos = new HashMap<>();
-
-  /// When the last heartbeat of each attempt arrived.
-  private final Map<Long, Long> heartbeatNanos = new HashMap<>();
 
   private Catalog catalog;
 
@@ -114,7 +108,7 @@ final class TableSwitches {
       }
     }
     for (Table table : latest.tables().values()) {
-      allowForDistance(table);
+      adjustLimit(table);
       if (TableCopy.isReplaced(table.spec())) {
         lookAfter(table);
       }
@@ -128,39 +122,18 @@ final class TableSwitches {
     left.keySet().retainAll(there);
   }
 
-  /// Aborts an attempt at its deadline, which heartbeats may postpone meanwhile.
+  /// Aborts an attempt when its budget is used up.
   private void expireAttempt(Table table, long attempt) {
-    Runnable check =
+    Runnable expire =
         () -> {
-          if (!proposals.isLeader() || !lockSeenNanos.containsKey(attempt)) {
-            seen.remove(attempt);
-          } else if (first.monotonicNanos() < deadlineOf(table, attempt)) {
-            expireAttempt(table, attempt);
-          } else {
+          if (proposals.isLeader()) {
             giveUp(table, attempt);
+          } else {
+            seen.remove(attempt);
           }
         };
-    long dueNanos = Math.max(first.monotonicNanos(), deadlineOf(table, attempt));
-    var _ = first.loop().schedule(dueNanos, check);
-  }
-
-  /// The budget alone applies if the operator has chosen its limit, or if the worker may run a
-  /// release that sends no heartbeats.
-  private long deadlineOf(Table table, long attempt) {
-    long startNanos = startOf(attempt);
-    long budgetEndNanos = startNanos + Cutover.budgetNanos(table.spec());
-    Cutover cutover = Cutover.of(table.spec());
-    if (cutover == null
-        || cutover.isLimitChosen()
-        || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
-      return budgetEndNanos;
-    }
-    long renewedNanos = heartbeatNanos.getOrDefault(attempt, startNanos);
-    long leaseEndNanos =
-        Math.max(
-            first.time().withRoundTrips(startNanos + LEASE_NANOS, LEASE_ROUND_TRIPS),
-            first.time().withRoundTrips(renewedNanos + RENEWAL_NANOS, 2));
-    return Math.min(budgetEndNanos, leaseEndNanos);
+    long endNanos = startOf(attempt) + Cutover.budgetNanos(table.spec());
+    var _ = first.loop().schedule(Math.max(first.monotonicNanos(), endNanos), expire);
   }
 
   private long startOf(long lock) {
@@ -191,13 +164,19 @@ final class TableSwitches {
     return !first.reachability().isUnreachable(node, Long.MAX_VALUE);
   }
 
-  private void allowForDistance(Table table) {
+  /// Makes the default limit of a cutover follow the [PauseLimit].
+  private void adjustLimit(Table table) {
     Cutover cutover = Cutover.of(table.spec());
-    long millis = first.time().withRoundTrips(0, LIMIT_ROUND_TRIPS) / 1_000_000_000 * 1_000;
-    if (cutover != null
-        && catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+    if (cutover == null || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return;
+    }
+    int roundTrips = PauseLimit.ROUND_TRIPS + ROUND_TRIPS_BEFORE_LOCK;
+    long millis = first.time().withRoundTrips(PauseLimit.NANOS, roundTrips) / 1_000_000;
+    long slackMillis = millis - cutover.limitMillis();
+    if ((slackMillis < 0 || slackMillis > LIMIT_SLACK_MILLIS)
         && !cutover.withDefaultLimit(millis).equals(cutover)) {
-      proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.RAISE_LIMIT, millis));
+      proposals.make(
+          new CatalogChange.ProceedCopy(table.id(), CopyStep.DEFAULT_LIMIT, millis / 100 * 100));
     }
   }
 
@@ -214,7 +193,6 @@ final class TableSwitches {
       }
     }
     lockSeenNanos.keySet().retainAll(locks);
-    heartbeatNanos.keySet().retainAll(locks);
     locks.forEach(lock -> lockSeenNanos.putIfAbsent(lock, first.monotonicNanos()));
   }
 
@@ -274,16 +252,8 @@ final class TableSwitches {
   }
 
   /// Drops the replaced tables that would make the catalog reject a change of a node's state. The
-  /// leader calls this just before it proposes the change, so the drops precede it in the log. Also
-  /// records the heartbeats of cutovers.
+  /// leader calls this just before it proposes the change, so the drops precede it in the log.
   void prepareFor(CatalogChange change, Catalog latest) {
-    if (change instanceof CatalogChange.ProceedCopy(TableId id, CopyStep step, _)
-        && step == CopyStep.EXTEND_BUDGET) {
-      Table source = latest.table(id);
-      if (source != null) {
-        heartbeatNanos.put(TableCopy.switching(source.spec()), first.monotonicNanos());
-      }
-    }
     if (change instanceof CatalogChange.SetMemberState(NodeId node, Member.State state)) {
       for (Table table : ReplacedTables.blocking(latest, node, state)) {
         first.event(

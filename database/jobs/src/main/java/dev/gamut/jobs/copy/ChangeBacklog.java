@@ -5,6 +5,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.jobs.turn.TableReader;
 import dev.gamut.jobs.turn.Turn;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Cutover;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a copy is close enough to its table to lock it. A short page of changes does not
@@ -12,10 +13,14 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The copy catches up in rounds, each to where the change feed ended when the round began. What
 /// remains after a round was written during it, so rounds continue until one is short or they stop
-/// getting shorter.
+/// getting shorter. The backlog of a long round would not fit into a cutover, so such rounds must
+/// fail to get shorter several times: a burst of writes prolongs only one or two.
 final class ChangeBacklog {
   private static final Limit SHORT_ROUND_NANOS =
       new Limit("jobs.short-round-nanos", 50_000_000, 0, 5_000_000);
+
+  private static final long LONG_ROUND_NANOS = Cutover.BUDGET_MIN.toNanos() / 2;
+  private static final Limit LONG_ROUND_STALLS = new Limit("jobs.long-round-stalls", 3, 1, 2);
 
   /// A round then starts again, because a replica that reported its end may have been lost.
   private static final long ROUND_NANOS_MAX = 30_000_000_000L;
@@ -28,6 +33,9 @@ final class ChangeBacklog {
 
   private long beganNanos;
   private long previousRoundNanos = Long.MAX_VALUE;
+
+  /// How many rounds have not been shorter than the one before.
+  private int stalls;
 
   ChangeBacklog(Turn turn, TableReader reader) {
     this.turn = turn;
@@ -45,12 +53,17 @@ final class ChangeBacklog {
     } else if (!reader.hasRead(target)) {
       end = roundNanos < ROUND_NANOS_MAX ? target : null;
       behind.run();
-    } else if (SHORT_ROUND_NANOS.isExceededBy(roundNanos)
-        && roundNanos < previousRoundNanos / 4 * 3) {
-      previousRoundNanos = roundNanos;
-      beginRound(close, behind);
     } else {
-      finish(close);
+      boolean isShorter = roundNanos < previousRoundNanos;
+      previousRoundNanos = roundNanos;
+      stalls += isShorter ? 0 : 1;
+      boolean isStalled =
+          !isShorter && (roundNanos < LONG_ROUND_NANOS || LONG_ROUND_STALLS.isReachedBy(stalls));
+      if (SHORT_ROUND_NANOS.isExceededBy(roundNanos) && !isStalled) {
+        beginRound(close, behind);
+      } else {
+        finish(close);
+      }
     }
   }
 
@@ -69,6 +82,7 @@ final class ChangeBacklog {
 
   private void finish(Runnable close) {
     end = null;
+    stalls = 0;
     previousRoundNanos = Long.MAX_VALUE;
     close.run();
   }

@@ -7,10 +7,8 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
-import dev.gamut.client.core.Call;
 import dev.gamut.jobs.copy.PartRequests.Answer;
 import dev.gamut.jobs.turn.Surroundings;
-import dev.gamut.jobs.turn.Turn;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Cutover.Step;
 import dev.gamut.model.LossReports;
@@ -20,7 +18,6 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
 import dev.gamut.wire.CatalogChange.CopyStep;
-import dev.gamut.wire.CatalogChange.ProceedCopy;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Result;
 import java.util.Collections;
@@ -40,10 +37,9 @@ import org.jspecify.annotations.Nullable;
 ///     replace    the catalog gives the copy the name, unless the attempt took too long
 ///
 /// Only the catalog decides. Whoever else fails in between, its leader aborts the attempt when the
-/// budget of the [Cutover] is used up or the heartbeats stop, and the table continues to serve.
+/// budget of the [Cutover] is used up, and the table continues to serve.
 final class CopySwitch {
   private static final long PAUSE_NANOS = 5_000_000;
-  private static final long HEARTBEAT_NANOS = 500_000_000;
   private static final RarePath ABORT = new RarePath("jobs.cutover-abort");
   private static final RarePath RESTART = new RarePath("jobs.copy-restart");
 
@@ -101,19 +97,8 @@ final class CopySwitch {
     if (attempt == 0 || !copying.maySwitch(table)) {
       requests.abort();
     } else {
-      surroundings.later(Cutover.BUDGET_MIN.toNanos(), this::sendHeartbeats);
       lock();
     }
-  }
-
-  /// Tells the catalog leader that a long attempt is still running.
-  private void sendHeartbeats() {
-    if (cutover == null || requests.isOver() || surroundings.nowNanos() >= untilNanos) {
-      return;
-    }
-    var heartbeat = new ProceedCopy(original.id(), CopyStep.EXTEND_BUDGET, 0);
-    surroundings.client().accept(new Call.Change(heartbeat, Turn.TIMEOUT_NANOS), _ -> {});
-    surroundings.later(HEARTBEAT_NANOS, this::sendHeartbeats);
   }
 
   /// A step that starts after the budget is used up is not the one that failed.

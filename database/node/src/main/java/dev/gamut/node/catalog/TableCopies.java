@@ -139,7 +139,8 @@ final class TableCopies {
         boolean isRecorded = catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
         yield change(catalog, version, table, state -> state.withLimit(attempt, isRecorded));
       }
-      case RAISE_LIMIT -> change(catalog, version, table, state -> state.withDefaultLimit(attempt));
+      case DEFAULT_LIMIT ->
+          change(catalog, version, table, state -> state.withDefaultLimit(attempt));
       case EXTEND_BUDGET ->
           change(catalog, version, table, state -> state.withBudgetAtLeast(attempt));
       case REPORT_FAILURE -> change(catalog, version, table, state -> state.failedAt(attempt));

@@ -107,7 +107,7 @@ final class TransactionsDuringMaintenanceTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1000,600000", "3500,600000", "8000,1200", "8000,3200"})
+  @CsvSource({"1000,600000", "3500,600000", "3500,1200", "3500,2800"})
   void slowOrAbortedCutover(int budgetMillis, int stallMillis) {
     ConvertingCluster cluster = new ConvertingCluster(3);
     TransactionStream stream = start(cluster, TABLE, 30);

@@ -144,8 +144,8 @@ final class AlterCommand extends DataCommand.OfTable {
       paramLabel = "SECONDS",
       description =
           "Maximum time that a cutover attempt may pause requests, from 1 to 300. On its own,"
-              + " changes the limit of a running migration. Default: 8, or 30 round trips"
-              + " between the nodes if that is longer.")
+              + " changes the limit of a running migration. Default: 3.5, plus 12 round trips"
+              + " between the nodes.")
   private @Nullable Double maxPauseSeconds;
 
   @Option(names = "--dry-run", description = "Show what would change, without changing anything.")

@@ -15,6 +15,7 @@ import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
+import dev.gamut.model.PauseLimit;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
@@ -53,12 +54,6 @@ final class CutRun {
   /// request, so a home that does not respond leaves the others time for the remaining steps.
   private static final long STEP_NANOS = 1_200_000_000;
 
-  /// With [#STEP_ROUND_TRIPS], the initial limit of that timeout, however slow the probe was. An
-  /// abandoned hold then expires early enough for the writes that it delays (guarantee 30).
-  private static final long STEP_LIMIT_NANOS = 2_400_000_000L;
-
-  private static final int STEP_ROUND_TRIPS = 8;
-
   private static final long PROBE_NANOS_MAX = 10_000_000_000L;
   private static final long STATUS_NANOS_MAX = 5_000_000_000L;
 
@@ -81,9 +76,6 @@ final class CutRun {
 
   /// Whether homes in other tables are waited for. They matter only if a transaction is in doubt.
   private boolean awaitsHomes;
-
-  /// Whether an attempt failed with a timeout below what its probe suggested, as under overload.
-  private boolean needsLongSteps;
 
   private CutRun(
       OperationDispatcher dispatcher,
@@ -186,8 +178,6 @@ final class CutRun {
     /// The time that the slowest leader took to respond to the probe.
     private long probeNanos;
 
-    private long stepLimitNanos = Long.MAX_VALUE;
-
     /// The first failure of each partition.
     private final Map<PartitionId, String> failures = new TreeMap<>();
 
@@ -233,11 +223,7 @@ final class CutRun {
       if (rejection != null || (mayImprove && !isLast)) {
         return rejection;
       }
-      if (!isLast && !needsLongSteps) {
-        stepLimitNanos = withRoundTrips(STEP_LIMIT_NANOS, STEP_ROUND_TRIPS);
-      }
       openHeld(viewed);
-      needsLongSteps |= stepLimitNanos < stepNanos() && !failures.isEmpty();
       Catalog after =
           ask(new Call.GetCatalog(Math.max(timeLeft(), stepNanos())))
                   instanceof Reply.CatalogIs(Catalog newest)
@@ -331,9 +317,12 @@ final class CutRun {
       return STEP_NANOS + 2 * probeNanos;
     }
 
-    /// Sends a step. It can outlast the call's deadline, because aborting would waste the hold.
+    /// Sends a step. It can outlast the call's deadline, because aborting would waste the hold. A
+    /// hold lasts for 5/3 of the timeout, which must fit the [PauseLimit] however slow the probe
+    /// was.
     private List<Reply> send(List<Partition> partitions, Function<Partition, Operation> step) {
-      long deadline = now() + Math.min(stepNanos(), stepLimitNanos);
+      long pauseNanos = withRoundTrips(PauseLimit.NANOS, PauseLimit.ROUND_TRIPS);
+      long deadline = now() + Math.min(stepNanos(), pauseNanos / 5 * 3);
       return steps.awaitAll(
           partitions, (each, answer) -> submit(each, step.apply(each), deadline, answer));
     }

@@ -13,6 +13,7 @@ import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.NameSafety;
+import dev.gamut.model.PauseLimit;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.PrepareNameChange;
@@ -38,13 +39,6 @@ import org.jspecify.annotations.Nullable;
 /// A table without a lock can lose a quorum between the probe and the commit. The change is then
 /// reported as not in force. Before [ClusterVersion#V0_6], no table is locked.
 final class NameChange {
-  /// With [#LOCK_ROUND_TRIPS], the duration of a lock. A request that waits for it must still
-  /// succeed within five seconds and 20 round trips (guarantee 30), which also have to cover the
-  /// release, up to one second of backoff, and the retry.
-  private static final long LOCK_NANOS = 3_500_000_000L;
-
-  private static final int LOCK_ROUND_TRIPS = 12;
-
   private static final long DEFAULT_TIMEOUT_NANOS = 15_000_000_000L;
   private static final int ROUND_TRIPS = 20;
 
@@ -85,7 +79,7 @@ final class NameChange {
       return;
     }
     long now = dispatcher.now();
-    long wanted = dispatcher.channels().withRoundTrips(LOCK_NANOS, LOCK_ROUND_TRIPS);
+    long wanted = dispatcher.channels().withRoundTrips(PauseLimit.NANOS, PauseLimit.ROUND_TRIPS);
     long nanos = Math.min(wanted, deadlineNanos() - now);
     long millis = Math.clamp(nanos / 1_000_000, 1L, PrepareNameChange.LOCK_MILLIS_MAX);
     Asked locked = asked.with(now + millis * 1_000_000, asked.done());

@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.transaction;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
+import dev.gamut.model.PauseLimit;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.node.apply.JudgedStep;
 import dev.gamut.node.statemachine.CommitRecord;
@@ -85,9 +86,11 @@ final class DecisionHold implements ViewOpener.Cuts {
   }
 
   /// Ends a hold. The request for the view extends it, because a retried hold request has little
-  /// time left, and the client may have waited for other homes.
+  /// time left, and the client may have waited for other homes. Only a client that is more distant
+  /// than the nodes extends it beyond their [PauseLimit].
   private final class Expiry {
     private final long cut;
+    private final long startNanos = host.monotonicNanos();
     private final long firstNanos;
     private Loop.Timer timer;
     private boolean isExtended;
@@ -98,7 +101,10 @@ final class DecisionHold implements ViewOpener.Cuts {
       timer = host.loop().schedule(atNanos, () -> release(cut));
     }
 
-    void extendOnce(long atNanos) {
+    void extendOnce(long holdNanos) {
+      long limitNanos = host.withRoundTrips(PauseLimit.NANOS, PauseLimit.ROUND_TRIPS);
+      long atNanos =
+          Math.min(host.monotonicNanos() + holdNanos, startNanos + Math.max(limitNanos, holdNanos));
       if (!isExtended && atNanos > firstNanos) {
         isExtended = true;
         timer.cancel();
@@ -127,7 +133,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     long holdNanos = Math.clamp(timeoutNanos / 3 * 5, HOLD_NANOS_MIN, HOLD_NANOS_MAX);
     Hold hold = holds.get(of.cut());
     if (hold != null && of.step().opensView()) {
-      hold.expiry().extendOnce(now + holdNanos);
+      hold.expiry().extendOnce(holdNanos);
     }
     if (hold != null || of.step() != CutStep.HOLD) {
       return;
