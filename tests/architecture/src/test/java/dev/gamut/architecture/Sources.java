@@ -26,6 +26,8 @@ final class Sources {
   /// Its manifest has the name of a JSON file, but is not text.
   private static final Path ENCRYPTED_SAMPLE = Path.of("backup", "archive-1");
 
+  private static final List<Source> ALL = readAll();
+
   private Sources() {}
 
   /// One file, by its path from the root, with its lines.
@@ -40,6 +42,10 @@ final class Sources {
   }
 
   static List<Source> all() {
+    return ALL;
+  }
+
+  private static List<Source> readAll() {
     List<Path> paths = new ArrayList<>();
     try {
       Files.walkFileTree(ROOT, new TextFiles(paths));
