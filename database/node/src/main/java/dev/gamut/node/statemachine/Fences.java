@@ -61,7 +61,11 @@ public final class Fences {
   /// Of the entry that is being applied.
   private Position position = Position.START;
 
-  private record Seen(String lock, long token) {}
+  /// The cache has every token that has changed after this entry; null before the first entry.
+  private @Nullable Position cachedAfter;
+
+  /// @param at the entry that raised the token, or the start of the log if it was read instead
+  private record Seen(String lock, long token, Position at) {}
 
   /// Creates the tokens of a convergent replica, which only retains them for a later migration.
   public Fences(Store store, PartitionDescriptor descriptor) {
@@ -155,6 +159,9 @@ public final class Fences {
   /// Caches the tokens that the entry at a position uses.
   public void fetch(List<String> wanted, Position at, Runnable done) {
     position = at;
+    if (cachedAfter == null && !at.equals(Position.START)) {
+      cachedAfter = at;
+    }
     List<String> missing = uncached(wanted);
     if (missing.isEmpty()) {
       done.run();
@@ -247,10 +254,32 @@ public final class Fences {
   /// @param at the last applied entry
   public void read(CopyRequest.ReadFences request, Position at, Consumer<FencePage> done) {
     long floor = header.floor();
+    SortedMap<String, Long> changes = cachedChanges(request);
+    if (changes != null) {
+      done.accept(new FencePage(new FencingTokens(floor, changes), Bytes.EMPTY, at));
+      return;
+    }
     records.page(
         request,
         new TreeMap<>(unwritten),
         (tokens, next) -> done.accept(new FencePage(new FencingTokens(floor, tokens), next, at)));
+  }
+
+  /// Returns all requested changes if the cache has them and they fit a page. A cutover then does
+  /// not scan the tokens while the table is locked.
+  private @Nullable SortedMap<String, Long> cachedChanges(CopyRequest.ReadFences request) {
+    if (!header.retainsAll() || cachedAfter == null || cachedAfter.isAfter(request.after())) {
+      return null;
+    }
+    SortedMap<String, Long> changes = new TreeMap<>();
+    long bytes = 0;
+    for (Seen each : lowestFirst) {
+      if (each.at().isAfter(request.after())) {
+        changes.put(each.lock(), each.token());
+        bytes += records.key(each.lock()).length() + Long.BYTES;
+      }
+    }
+    return bytes <= Math.min(request.sizeMax(), CopyRequest.ReadFences.SIZE_MAX) ? changes : null;
   }
 
   private String fault(String lock, long token, @Nullable Seen seen) {
@@ -272,8 +301,8 @@ public final class Fences {
     if (lock.isEmpty() || (seen != null && token <= seen.token())) {
       return;
     }
-    cache(lock, token);
     Position at = header.retainsAll() ? position : Position.START;
+    cache(new Seen(lock, token, at));
     Bytes record = new FenceRecords.Token(token, at).encode();
     batch.put(records.key(lock), record);
     unwritten.put(records.key(lock), record);
@@ -283,8 +312,11 @@ public final class Fences {
   }
 
   private void cache(String lock, long token) {
-    Seen next = new Seen(lock, token);
-    Seen before = locks.put(lock, next);
+    cache(new Seen(lock, token, Position.START));
+  }
+
+  private void cache(Seen next) {
+    Seen before = locks.put(next.lock(), next);
     if (before != null) {
       lowestFirst.remove(before);
     }
@@ -319,6 +351,7 @@ public final class Fences {
       Seen executor = locks.get(RedisItems.EXECUTOR_LOCK);
       locks.clear();
       lowestFirst.clear();
+      cachedAfter = position.equals(Position.START) ? null : position;
       if (executor != null) {
         cache(executor.lock(), executor.token());
       }
@@ -334,6 +367,7 @@ public final class Fences {
     locks.clear();
     lowestFirst.clear();
     unwritten.clear();
+    cachedAfter = null;
     records.header(
         stored -> {
           header = stored;

@@ -215,6 +215,29 @@ final class FencesTest {
   }
 
   @Test
+  void recentChangesAreReadWithoutAScanUntilTheCacheIsEmptied() throws MalformedException {
+    Replica replica = new Replica();
+    for (int token = 1; token <= 100; token++) {
+      assertApplied(replica.put("lock-" + token, token));
+    }
+    replica.restart();
+    Position copied = replica.read(Position.START, 200, Bytes.EMPTY).at();
+    assertApplied(replica.put("lock-1", 1));
+    assertApplied(replica.put("lock-99", 101));
+    replica.write();
+
+    FencePage changed = replica.read(copied, 200, Bytes.EMPTY);
+    assertEquals(Map.of("lock-99", 101L), changed.tokens().tokens());
+    assertEquals(Bytes.EMPTY, changed.next());
+
+    for (int token = 200; token < 200 + Fences.COUNT_MAX; token++) {
+      assertApplied(replica.put("more-" + token, token));
+    }
+    replica.write();
+    assertFalse(replica.read(copied, 200, Bytes.EMPTY).next().isEmpty());
+  }
+
+  @Test
   void beforeTheUpgradeTheLowestOfTooManyTokensBecomesTheFloor() {
     Replica replica = new Replica();
     replica.isUpgraded = false;
