@@ -119,7 +119,7 @@ public sealed interface Condition {
       case Absent() -> out.u8(1);
       case Present() -> out.u8(2);
       case VersionIs(Version version) -> version.write(out.u8(3));
-      case ValueIs(Value value) -> value.write(out.u8(4));
+      case ValueIs(Value value) -> value.withoutLongTtl().write(out.u8(4));
       case Seen(Context context) -> context.write(out.u8(5));
       case Fenced(String lock, long token, Condition and) ->
           and.write(out.u8(6).text(lock).varint(token));
@@ -147,7 +147,7 @@ public sealed interface Condition {
       case 1 -> new Absent();
       case 2 -> new Present();
       case 3 -> new VersionIs(Version.read(in));
-      case 4 -> new ValueIs(Value.read(in));
+      case 4 -> new ValueIs(Value.read(in, Limits.TTL_MILLIS_MAX));
       case 5 -> new Seen(Context.read(in));
       default -> throw new MalformedException("unknown condition");
     };

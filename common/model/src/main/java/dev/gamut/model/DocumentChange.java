@@ -385,7 +385,7 @@ public record DocumentChange(List<Step> steps, @Nullable Value initial, long ttl
       }
       return new DocumentChange(
           steps,
-          (flags & HAS_INITIAL) == 0 ? null : Value.read(in),
+          (flags & HAS_INITIAL) == 0 ? null : Value.read(in, Limits.TTL_MILLIS_MAX),
           (flags & HAS_TTL) != 0 && ttl == 0 ? Value.FOREVER : ttl);
     } catch (IllegalArgumentException e) {
       throw new MalformedException("invalid change: " + e.getMessage(), e);

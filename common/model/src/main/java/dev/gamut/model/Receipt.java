@@ -139,7 +139,7 @@ public record Receipt(
   ///
   /// @param millis the remaining TTL; a value that is not a valid TTL leaves the receipt unchanged
   public Receipt expiringIn(long millis) {
-    return millis <= 0 || millis > Limits.TTL_MILLIS_MAX
+    return millis <= 0 || millis > Value.STORED_TTL_MILLIS_MAX
         ? this
         : new Receipt(this, new Added(answered, rung, via, skipped, millis, seen));
   }

@@ -59,7 +59,7 @@ public final class RepeatedValues {
       throw new MalformedException("a value refers to a later sibling");
     }
     long ttl = in.varint();
-    if (ttl < 0 || ttl > Limits.TTL_MILLIS_MAX) {
+    if (ttl < 0 || ttl > Value.STORED_TTL_MILLIS_MAX) {
       throw new MalformedException("invalid TTL: " + ttl + " ms");
     }
     return earlier.get(reference - 1).value().withTtl(ttl);

@@ -23,6 +23,10 @@ public record Value(Kind kind, Bytes bytes, long ttlMillis) {
   /// The TTL of a written value that must not expire, even if the table has a default TTL.
   public static final long FOREVER = -1;
 
+  /// The maximum TTL of a stored value, about 292 million years. Only Redis commands specify more
+  /// than [Limits#TTL_MILLIS_MAX]. Adding a timestamp to it cannot overflow.
+  public static final long STORED_TTL_MILLIS_MAX = Long.MAX_VALUE - (1L << 49);
+
   /// The type of a value. The codes are part of the item format.
   public enum Kind {
     BYTES(0),
@@ -74,6 +78,16 @@ public record Value(Kind kind, Bytes bytes, long ttlMillis) {
   /// Returns whether this value has a TTL.
   public boolean expires() {
     return ttlMillis > 0;
+  }
+
+  /// Returns whether the TTL exceeds ten years, which releases up to 0.5.0 cannot read.
+  public boolean hasLongTtl() {
+    return ttlMillis > Limits.TTL_MILLIS_MAX;
+  }
+
+  /// Returns this value with a TTL of at most ten years.
+  public Value withoutLongTtl() {
+    return withTtl(Math.min(ttlMillis, Limits.TTL_MILLIS_MAX));
   }
 
   /// Returns whether this value is a tombstone. Reads never return tombstones.
@@ -132,12 +146,16 @@ public record Value(Kind kind, Bytes bytes, long ttlMillis) {
   }
 
   public static Value read(ByteReader in) throws MalformedException {
+    return read(in, STORED_TTL_MILLIS_MAX);
+  }
+
+  static Value read(ByteReader in, long ttlMillisMax) throws MalformedException {
     int code = in.u8();
     long ttl = 0;
     if (code != Kind.TOMBSTONE.code && (code & EXPIRES) != 0) {
       code -= EXPIRES;
       ttl = in.varint();
-      if (ttl < 1 || ttl > Limits.TTL_MILLIS_MAX) {
+      if (ttl < 1 || ttl > ttlMillisMax) {
         throw new MalformedException("invalid TTL: " + ttl + " ms");
       }
     }

@@ -32,7 +32,18 @@ public enum Intent {
   /// A [TransactionRequest.Batch] of Redis commands that need a single partition.
   ONE_PARTITION,
   /// A [TransactionRequest.Batch] of Redis commands that need a table with transactions.
-  TRANSACTIONAL_BATCH;
+  TRANSACTIONAL_BATCH,
+
+  /// A get of a Redis command. If the key is missing, the version in the receipt is that of its
+  /// last write, or an upper bound without a timestamp.
+  REVALIDATE,
+
+  /// As [#REVALIDATE], and the replica starts to track the key exactly.
+  WATCH,
+
+  /// A transaction of a Redis command that can also write one key at a time. From cluster version
+  /// 0.6, it may have as many keys as a [TransactionRequest.Batch].
+  DIVISIBLE;
 
   /// Returns whether a transaction with this intent is sent as a [TransactionRequest.Batch].
   public boolean isBatch() {

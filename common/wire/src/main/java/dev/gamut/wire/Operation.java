@@ -217,9 +217,10 @@ public sealed interface Operation
 
     /// Returns the value to store under a version stamp with the given time.
     public Value valueAt(long stampMillis) {
+      long ttlMax = value.hasLongTtl() ? Value.STORED_TTL_MILLIS_MAX : Limits.TTL_MILLIS_MAX;
       return expiresAtMillis == 0
           ? value
-          : value.withTtl(Math.clamp(expiresAtMillis - stampMillis, 1, Limits.TTL_MILLIS_MAX));
+          : value.withTtl(Math.clamp(expiresAtMillis - stampMillis, 1, ttlMax));
     }
 
     @Override

@@ -43,6 +43,9 @@ public final class RedisItems {
           .flatMap(key -> Stream.of(PartitionBy.HASH, PartitionBy.RANGE).map(key::place))
           .toList();
 
+  private static final Bytes HASHED_PREFIX = Key.of("@redis").place(PartitionBy.HASH);
+  private static final Bytes RANGED_PREFIX = Key.of("@redis").place(PartitionBy.RANGE);
+
   private static final int HEADER_BYTES_MAX = 1_024;
 
   private static final Pattern IGNORED_BY_WATCH = Pattern.compile("\"next\"\\s*:\\s*\\d+|\\s");
@@ -142,6 +145,12 @@ public final class RedisItems {
     return first != null
         && first.condition() instanceof Condition.Fenced fenced
         && fenced.lock().equals(EXECUTOR_LOCK);
+  }
+
+  /// Returns whether an encoded key, of either partitioning scheme, is that of an internal item.
+  public static boolean isInternal(Bytes encodedKey) {
+    Bytes prefix = encodedKey.startsWith(HASHED_PREFIX) ? HASHED_PREFIX : RANGED_PREFIX;
+    return encodedKey.startsWith(prefix) && encodedKey.length() > prefix.length();
   }
 
   /// Returns whether a scan reads only internal items.

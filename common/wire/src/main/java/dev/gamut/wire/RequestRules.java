@@ -56,7 +56,7 @@ public final class RequestRules {
     RequestShape shape = use.shape();
     return switch (use.intent()) {
       case EXPLICIT -> shape.kind().isScan() ? scan(shape, table) : admit(shape, table);
-      case ALL_ACKNOWLEDGED, INTERNAL, BATCH -> null;
+      case ALL_ACKNOWLEDGED, INTERNAL, BATCH, REVALIDATE, WATCH, DIVISIBLE -> null;
       case ONE_PARTITION -> onePartition(table);
       case TRANSACTIONAL_BATCH -> transactions(table);
       case REPLACE -> shape.kind() == Kind.PUT && hasCounters(table) ? counter(shape) : null;

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 ///          21      undated
 ///          22-25   intent      Intent
 ///          26-29   interface   ClientApi
-///          30-31   reserved, 0
+///          30      not part of the use, see LongTtls
+///          31      reserved, 0
 ///          32-63   release     Release.number
 ///
 /// @param shape as the caller stated it, which may differ from the requests that implement it
@@ -45,7 +46,7 @@ public record TableUse(ClientApi api, Release release, Intent intent, RequestSha
 
   /// Returns the [#code] of a request's use; 0 if it is no application's use of a table.
   public static long codeOf(Request request) {
-    long described = request.envelope().use();
+    long described = request.envelope().use() & ~LongTtls.READABLE;
     return described != 0
         ? described
         : new TableUse(ClientApi.JAVA, UNKNOWN_RELEASE, Intent.EXPLICIT, RequestShape.of(request))

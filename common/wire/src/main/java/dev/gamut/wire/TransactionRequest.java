@@ -7,7 +7,6 @@ import dev.gamut.base.Crc32c;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Condition;
-import dev.gamut.model.Limits;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionBy;
@@ -356,22 +355,15 @@ public sealed interface TransactionRequest {
   private static TransactionRequest read(int kind, List<Integer> fingerprints, ByteReader in)
       throws MalformedException {
     return switch (kind) {
-      case 1 -> new Commit(readSteps(in, Limits.TRANSACTION_KEY_COUNT_MAX));
-      case 10 -> new Batch(readSteps(in, BATCH_STEP_COUNT_MAX));
+      case 1 -> new Commit(readSteps(in));
+      case 10 -> new Batch(readSteps(in));
       case 2, 11 ->
           new Prepare(
-              readPartition(in),
-              in.i32(),
-              readSteps(in, BATCH_STEP_COUNT_MAX),
-              fingerprints,
-              kind == 2 ? 0 : in.i64());
+              readPartition(in), in.i32(), readSteps(in), fingerprints, kind == 2 ? 0 : in.i64());
       case 12 -> new Release(TransactionId.read(in), in.i64());
       case 3 ->
           new Decide(
-              readSteps(in, BATCH_STEP_COUNT_MAX),
-              in.list(1, TransactionRequest::readPartition),
-              in.i32(),
-              fingerprints);
+              readSteps(in), in.list(1, TransactionRequest::readPartition), in.i32(), fingerprints);
       case 4 -> {
         int request = in.i32();
         if (!(Outcome.read(in) instanceof Outcome.Aborted why)) {
@@ -387,9 +379,9 @@ public sealed interface TransactionRequest {
     };
   }
 
-  private static List<Step> readSteps(ByteReader in, int countMax) throws MalformedException {
+  private static List<Step> readSteps(ByteReader in) throws MalformedException {
     int count = in.count(5);
-    if (count > countMax) {
+    if (count > BATCH_STEP_COUNT_MAX) {
       throw new MalformedException("a transaction of " + count + " keys");
     }
     return in.repeated(count, Step::read);

@@ -1,6 +1,7 @@
 package dev.gamut.node;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Degradation;
@@ -34,6 +35,7 @@ import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindLatestWrite;
+import dev.gamut.wire.LongTtls;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.ReadChangedKeys;
@@ -327,6 +329,11 @@ final class Router {
         (table != null && TableCopy.isReplaced(table)) || replica.hasDroppedItems();
     if (isReplaced && !isForReplaced(call, descriptor)) {
       return Refusals.REPLACED;
+    }
+    if (!shard.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+        && LongTtls.areWrittenBy(call.request().operation())) {
+      return Result.Refused.forNow(
+          Result.Reason.RECOVERING, "a TTL above ten years requires that all nodes are upgraded");
     }
     boolean spansTables =
         call.request().operation()

@@ -1,7 +1,6 @@
 package dev.gamut.backup.item;
 
 import dev.gamut.model.Item;
-import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
 
 /// A value and when it is to be gone: to write it anew, later, without a change of that.
@@ -49,7 +48,7 @@ public record KeptValue(Value value, long deadlineMillis) {
     return value.withTtl(
         deadlineMillis == Long.MAX_VALUE
             ? Value.FOREVER
-            : Math.clamp(deadlineMillis - nowMillis, 1, Limits.TTL_MILLIS_MAX));
+            : Math.clamp(deadlineMillis - nowMillis, 1, Value.STORED_TTL_MILLIS_MAX));
   }
 
   /// Whether this was written anew there, by [#writtenAt]. Its time to live was reckoned when it

@@ -16,6 +16,7 @@ import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.request.TableTimes;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.wire.LongTtls;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
@@ -367,7 +368,7 @@ public final class ClientConnection {
     /// A status names keys, and whoever may see how the nodes are need not be allowed to read all.
     private Result visible(Result result) {
       if (!(result instanceof Result.StatusResult(NodeStatus status))) {
-        return result;
+        return LongTtls.readable(result, request);
       }
       Access access = host.chain().access();
       String principal = received.envelope().principal();

@@ -272,7 +272,7 @@ public final class RequestChain {
 
   private static Result.@Nullable Refused checkTransaction(
       Request request, TransactionRequest asked) {
-    String fault = WriteCheck.fault(asked);
+    String fault = WriteCheck.fault(asked, request.envelope().use());
     if (fault != null || !(asked instanceof TransactionRequest.Submitted transaction)) {
       return bad(fault);
     }

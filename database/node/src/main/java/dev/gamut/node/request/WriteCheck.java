@@ -14,9 +14,11 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
+import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.TableUse;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import java.util.HashSet;
@@ -30,13 +32,15 @@ public final class WriteCheck {
   private WriteCheck() {}
 
   /// What can be said without the catalog.
-  static @Nullable String fault(TransactionRequest request) {
+  static @Nullable String fault(TransactionRequest request, long useCode) {
     if (!(request instanceof TransactionRequest.Submitted transaction)) {
       return null;
     }
     List<Step> steps = transaction.steps();
+    TableUse use = TableUse.decode(useCode);
     String tooMany =
         request instanceof TransactionRequest.Batch
+                || (use != null && use.intent() == Intent.DIVISIBLE)
             ? null
             : Limit.TRANSACTION_COUNT.fault(steps.size());
     if (steps.isEmpty() || tooMany != null) {

@@ -23,12 +23,16 @@ public final class MigrationWatch {
   private final Bytes untilKey;
   private final RemovedWrites writes;
 
+  /// Receives the same writes, whether or not they are stored.
+  final RecentRemovals recent;
+
   /// The log time at which the records are deleted; 0 if there are none.
   private long untilMillis;
 
   public MigrationWatch(Store store, PartitionDescriptor descriptor) {
     this.store = store;
     this.table = descriptor.table();
+    this.recent = new RecentRemovals(descriptor.origin());
     // Snapshots contain these records as part of CopyMarks.range().
     this.untilKey = StoreKeys.state(descriptor, "copy/until");
     this.writes = new RemovedWrites(store, StoreKeys.state(descriptor, "copy/removed/"));
@@ -52,6 +56,7 @@ public final class MigrationWatch {
 
   /// See [RemovedWrites#add].
   void removed(Bytes encodedKey, Version write, Store.Batch batch) {
+    recent.add(encodedKey, write);
     if (untilMillis != 0) {
       writes.add(encodedKey, write, batch);
     }

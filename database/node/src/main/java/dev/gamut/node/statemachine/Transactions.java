@@ -51,6 +51,7 @@ public final class Transactions {
   private final RetryMatcher retries;
   private final Fences fences;
   private final ReplicaLimits limits;
+  private final RecentRemovals removals;
   private final EarlierTransactions earlier;
   private final TransactionLocks locks = new TransactionLocks();
   private final TreeMap<TransactionId, Prepared> prepared = new TreeMap<>();
@@ -71,8 +72,14 @@ public final class Transactions {
     this.retries = new RetryMatcher(descriptor, outcomes);
     this.fences = fences;
     this.limits = limits;
+    this.removals = writer.watch().recent;
     this.earlier = new EarlierTransactions(writer);
     this.steps = new TransactionSteps(items, writer, limits, earlier);
+  }
+
+  /// Returns the history by which readers validate missing keys.
+  public RecentRemovals removals() {
+    return removals;
   }
 
   public TransactionLocks locks() {
@@ -422,6 +429,7 @@ public final class Transactions {
   /// Forgets what is in memory, and reads it back from the store.
   void load(Store store, Runnable done) {
     locks.clear();
+    removals.clear();
     prepared.clear();
     decided.clear();
     earlier.clear();

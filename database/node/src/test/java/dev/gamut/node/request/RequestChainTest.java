@@ -106,7 +106,7 @@ final class RequestChainTest {
     Condition broken = new Condition.ValueIs(new Value(Value.Kind.DOCUMENT, Bytes.utf8("{broken")));
     for (Condition read : List.of(ALWAYS, fence, broken)) {
       Step step = new Step(0, new TableId(1), PLACE, read, null);
-      String fault = WriteCheck.fault(new TransactionRequest.Commit(List.of(step)));
+      String fault = WriteCheck.fault(new TransactionRequest.Commit(List.of(step)), 0);
       assertEquals(read.equals(ALWAYS), fault == null, String.valueOf(fault));
     }
   }

@@ -34,12 +34,6 @@ public sealed interface Job {
     return List.of();
   }
 
-  /// Returns whether the job is a transaction or a script.
-  default boolean isTransactional() {
-    return this instanceof Transaction
-        || (this instanceof Command only && only.command().isScript());
-  }
-
   /// Appends the job in the form that [#read] decodes.
   void write(ByteWriter out);
 

@@ -1,5 +1,6 @@
 package dev.gamut.redis.data;
 
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Item;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
@@ -12,16 +13,21 @@ public final class KeyClock {
   private final long stampLeadMillis;
   private final long tableTtlMillis;
 
+  /// Whether all nodes can store a TTL above ten years.
+  private boolean allowsLongTtls;
+
   /// The deadlines that commands gave as a TTL.
   private final Set<Long> relativeDeadlines = new HashSet<>();
 
   /// @param nowMillis since 1970, by the clock of this machine
   /// @param stampLeadMillis how far version stamps, and so expiration times, are ahead of that
   /// @param tableTtlMillis the TTL of new keys in the table; 0 for none
-  public KeyClock(long nowMillis, long stampLeadMillis, long tableTtlMillis) {
+  public KeyClock(
+      long nowMillis, long stampLeadMillis, long tableTtlMillis, ClusterVersion version) {
     this.nowMillis = nowMillis;
     this.stampLeadMillis = stampLeadMillis;
     this.tableTtlMillis = tableTtlMillis;
+    this.allowsLongTtls = version.isAtLeast(ClusterVersion.V0_6);
   }
 
   public long nowMillis() {
@@ -52,6 +58,8 @@ public final class KeyClock {
 
   /// When an item ends; 0 for never.
   long deadlineOf(Item.Sibling item) {
+    // This node may not know yet that the cluster version has risen.
+    allowsLongTtls |= item.value().hasLongTtl();
     return item.value().expires() ? item.deadlineMillis() - stampLeadMillis : 0;
   }
 
@@ -62,8 +70,7 @@ public final class KeyClock {
 
   /// As a put says an end.
   long ttlUntil(long deadline) {
-    return deadline == 0
-        ? Value.FOREVER
-        : Math.clamp(deadline - nowMillis, 1, Limits.TTL_MILLIS_MAX);
+    long ttlMax = allowsLongTtls ? Value.STORED_TTL_MILLIS_MAX : Limits.TTL_MILLIS_MAX;
+    return deadline == 0 ? Value.FOREVER : Math.clamp(deadline - nowMillis, 1, ttlMax);
   }
 }

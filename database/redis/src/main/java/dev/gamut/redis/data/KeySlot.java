@@ -81,7 +81,12 @@ public final class KeySlot {
   ///
   /// @param after null to delete the key
   public void replace(@Nullable RedisValue after, long until) {
-    value = after == null || after.isEmpty() ? null : keys.fit(after);
+    boolean deletes = after == null || after.isEmpty();
+    if (deletes) {
+      // A blind delete of a missing key would count as a change for `WATCH`.
+      var _ = version();
+    }
+    value = after == null || deletes ? null : keys.fit(after);
     deadline = value == null ? 0 : until;
     valueBytes = chargeGrowth(valueBytes, value == null ? 0 : ItemFormat.memoryOf(value));
     isDecoded = true;
@@ -140,9 +145,11 @@ public final class KeySlot {
     return isChanged;
   }
 
-  /// Returns whether the stored item must be put or deleted.
+  /// Returns whether the stored item must be put or deleted. Without an executor, only a delete
+  /// shows `WATCH` that a missing key was created and deleted again.
   public boolean needsWrite() {
-    return isChanged && !(isUsed && found == null && value == null);
+    boolean staysMissing = isUsed && found == null && value == null;
+    return isChanged && (!staysMissing || (isTouched && keys.database().restriction() != null));
   }
 
   /// Returns what must still hold for the stored item at the commit.

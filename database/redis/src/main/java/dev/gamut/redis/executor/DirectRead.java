@@ -140,9 +140,7 @@ public final class DirectRead {
       // A concurrent commit can be the cause. The executor reports any other.
       return List.of();
     }
-    boolean isValid =
-        isConsistent(keys.itemsRead(), source)
-            && !(source.hasUnprovenAbsence() && jobs.stream().anyMatch(Job::isTransactional));
+    boolean isValid = isConsistent(keys.itemsRead(), source) && !source.hasUnprovenAbsence();
     return isValid ? replies : List.of();
   }
 

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Defect;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
 import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
@@ -12,6 +14,7 @@ import dev.gamut.redis.data.Database;
 import dev.gamut.redis.data.Elements;
 import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.TableSnapshot;
 import dev.gamut.redis.data.WriteSet;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Resp;
@@ -35,7 +38,6 @@ final class GroupRun {
   private static final Limit TRIALS_MAX = new Limit("redis.trial-count", 6, 1, 2);
   private static final long CONTENDED_NANOS_MAX = 2_000_000_000L;
   private static final long UNCHECKED_NANOS_MAX = 5_000_000_000L;
-  private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000L;
   private static final Resp CONTENDED =
       new Resp.Fault("TRYAGAIN not executed: another interface keeps changing the same keys");
   private static final Resp UNCHECKED =
@@ -49,6 +51,7 @@ final class GroupRun {
   private final Map<Task, Resp> errors = new HashMap<>();
   private List<Task> tasks;
   private int conflicts;
+  private boolean hasTriedSnapshot;
   private GroupSource source;
 
   /// The attempt that is being committed.
@@ -188,7 +191,7 @@ final class GroupRun {
     }
     // A pop can take what the same group has pushed, and then only its reply is written.
     if (attempt.keys.changeCount() == 0 && !attempt.needsFence && !tasks.isEmpty()) {
-      return confirm(attempt, set) || conflict(attempt);
+      return confirm(attempt, set) || readAgain(attempt);
     }
     boolean isDiskFull = state.access.isDiskFull();
     if (isDiskFull && set.writes().stream().anyMatch(write -> write.value() != null)) {
@@ -208,25 +211,34 @@ final class GroupRun {
     };
   }
 
-  /// Returns whether the reads of an attempt were current. A transaction may need the log for this.
+  /// Returns whether the reads of an attempt were current. Missing keys may need the log for this.
   private boolean confirm(Attempt attempt, WriteSet set) {
-    return source.confirm(attempt.keys.itemsRead(), isDivisible(attempt))
-        && !(source.hasUnprovenAbsence()
-            && tasks.stream().limit(attempt.count).anyMatch(task -> task.job.isTransactional())
-            && set.size() + ItemWrite.OVERHEAD * 2 <= state.tuning.entryBytes()
-            && state.access.commit(List.of(), set.conditions())
-                instanceof TableAccess.Commit.Conflict);
+    return source.confirm(attempt.keys.itemsRead())
+        && (!source.hasUnprovenAbsence()
+            || (set.size() + ItemWrite.OVERHEAD * 2 <= state.tuning.entryBytes()
+                && state.access.commit(List.of(), set.conditions())
+                    instanceof TableAccess.Commit.Applied));
+  }
+
+  /// Handles a conflict of an attempt without writes. A task that keeps failing reads a snapshot.
+  private boolean readAgain(Attempt attempt) {
+    Map<Key, Item.@Nullable Sibling> items =
+        attempt.count == 1 && !hasTriedSnapshot && TableSnapshot.isDue(state.host, startNanos)
+            ? new SnapshotRead(state, database, reserve).read(attempt.keys.itemsRead().keySet())
+            : null;
+    if (items == null) {
+      return conflict(attempt);
+    }
+    hasTriedSnapshot = true;
+    tasks = tasks.subList(0, 1);
+    conflicts++;
+    source = newSource();
+    source.preload(items);
+    return false;
   }
 
   private static Resp notExecuted(TableAccess.Commit.Rejected rejected) {
     return new Resp.Fault("ERR not executed: " + rejected.reason());
-  }
-
-  private boolean isDivisible(Attempt attempt) {
-    return attempt.count == 1
-        && state.host.nanos() - startNanos > state.host.withRoundTrips(SNAPSHOT_NANOS_MAX, 6)
-        && tasks.getFirst().job instanceof Job.Command only
-        && only.command().isDivisible();
   }
 
   /// @param cleans whether records are rewritten only to remove acknowledged replies

@@ -38,6 +38,9 @@ final class GroupSource implements ItemSource {
   /// Retained for the group, even if the cache evicts them.
   private final Map<Key, ItemCache.Entry> fetched = new HashMap<>();
 
+  /// The fetched keys that are from one snapshot, and need no validation.
+  private Set<Key> snapshotKeys = Set.of();
+
   private long fetchedBytes;
   private boolean hasScanned;
   private boolean hasListedKeys;
@@ -60,6 +63,12 @@ final class GroupSource implements ItemSource {
     this.reserve = reserve;
     this.stampMillis = stampMillis;
     this.isStrict = isStrict;
+  }
+
+  /// Supplies the items of a snapshot that was taken since the group started.
+  void preload(Map<Key, Item.@Nullable Sibling> items) {
+    items.forEach((key, item) -> fetched.put(key, new ItemCache.Entry(item, true)));
+    snapshotKeys = items.keySet();
   }
 
   /// Makes reads collect the missing keys and throw [NotRead], instead of waiting.
@@ -176,10 +185,11 @@ final class GroupSource implements ItemSource {
 
   /// Returns whether the items that a read-only group has used form a consistent snapshot, taken
   /// since it started.
-  ///
-  /// @param isDivisible whether each item may have its own moment
-  boolean confirm(Map<Key, Item.@Nullable Sibling> used, boolean isDivisible) {
+  boolean confirm(Map<Key, Item.@Nullable Sibling> used) {
     if (used.isEmpty() || Defect.SKIP_REDIS_READ_CHECK.isPlanted()) {
+      return true;
+    }
+    if (!hasScanned && snapshotKeys.containsAll(used.keySet())) {
       return true;
     }
     List<Key> doubtful = new ArrayList<>(List.of(InternalKeys.PENDING));
@@ -201,7 +211,7 @@ final class GroupSource implements ItemSource {
       return true;
     }
     cache.reset(position);
-    return (isStrict && !hasScanned && isDivisible) || isSnapshot(used);
+    return isSnapshot(used);
   }
 
   /// Returns whether the items form a consistent snapshot, taken since they were requested.
@@ -225,9 +235,9 @@ final class GroupSource implements ItemSource {
         return false;
       }
     }
+    long first = again.stream().mapToLong(TableAccess.Read::position).min().orElseThrow();
     hasUnprovenAbsence =
-        again.stream().mapToLong(TableAccess.Read::position).distinct().count() > 1
-            && again.stream().anyMatch(read -> read.item() == null);
+        again.stream().anyMatch(read -> read.position() > first && read.mayHaveExistedSince(first));
     return true;
   }
 

@@ -29,6 +29,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.Value;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.ForeignWatch;
+import dev.gamut.redis.data.Absence;
 import dev.gamut.redis.data.InternalKeys;
 import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.ItemWrite;
@@ -93,7 +94,14 @@ final class TableAccess {
   Intent intent = Intent.BATCH;
 
   /// @param position of the log; the item is at least that new
-  record Read(Item.@Nullable Sibling item, long position) {}
+  /// @param lastWrite see [Absence]
+  record Read(Item.@Nullable Sibling item, long position, Version lastWrite) {
+
+    /// Returns whether the key was missing, and may have existed since an earlier position.
+    boolean mayHaveExistedSince(long earlier) {
+      return item == null && !new Absence(position, lastWrite).hasLastedSince(earlier);
+    }
+  }
 
   /// The outcome of a commit that is known.
   sealed interface Commit {
@@ -211,7 +219,7 @@ final class TableAccess {
 
   /// Reads items in order, and stops early once they amount to `bytesMax`.
   List<Read> read(List<Key> keys, Level level, long bytesMax) {
-    return read(keys, level, bytesMax, Intent.INTERNAL);
+    return read(keys, level, bytesMax, Intent.REVALIDATE);
   }
 
   /// Reads some keys of large collections, and declares that the table must keep its executor.
@@ -230,7 +238,10 @@ final class TableAccess {
         throw unreadable(reply);
       }
       reads.add(
-          new Read(item == null ? null : detached(item.latest().single()), receipt.position()));
+          new Read(
+              item == null ? null : detached(item.latest().single()),
+              receipt.position(),
+              receipt.version()));
     }
     return reads;
   }
@@ -240,7 +251,7 @@ final class TableAccess {
   }
 
   /// A cached slice would retain the whole frame in which it arrived.
-  private static Item.Sibling detached(Item.Sibling item) {
+  static Item.Sibling detached(Item.Sibling item) {
     Value value = item.value();
     return new Item.Sibling(
         item.version(), new Value(value.kind(), value.bytes().copy(), value.ttlMillis()));

@@ -9,14 +9,21 @@ import java.util.function.Consumer;
 /// A job for a table without an executor, with the keys that it works on.
 ///
 /// @param names each once
+/// @param isMerged whether a [KeyPipeline] has combined commands, which can also run separately
 /// @param done receives the reply once
 public record KeyJob(
-    String principal, String table, Set<KeyName> names, Job job, Consumer<Resp> done) {
+    String principal,
+    String table,
+    Set<KeyName> names,
+    Job job,
+    boolean isMerged,
+    Consumer<Resp> done) {
+
   public static KeyJob of(String principal, String table, Job job, Consumer<Resp> done) {
     Set<KeyName> names = new LinkedHashSet<>();
     job.keys().forEach(key -> names.add(new KeyName(table, key)));
     job.foreign().forEach(watch -> names.add(KeyName.of(watch)));
-    return new KeyJob(principal, table, names, job, done);
+    return new KeyJob(principal, table, names, job, false, done);
   }
 
   /// Returns whether its keys are read before it runs; otherwise only if it asks for them.
@@ -28,14 +35,12 @@ public record KeyJob(
 
   /// See [RedisCommand#isDivisible].
   public boolean isDivisible() {
-    return job instanceof Job.Command only
-        ? only.command().isDivisible()
-        : job instanceof Job.Watch;
+    return job instanceof Job.Command only && only.command().isDivisible();
   }
 
   /// Returns a copy that another thread can run, and that passes its result to `loop`.
   public KeyJob completingOn(Consumer<Runnable> loop) {
     return new KeyJob(
-        principal, table, names, job, result -> loop.accept(() -> done.accept(result)));
+        principal, table, names, job, isMerged, result -> loop.accept(() -> done.accept(result)));
   }
 }

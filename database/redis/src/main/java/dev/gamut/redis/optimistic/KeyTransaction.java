@@ -3,7 +3,7 @@ package dev.gamut.redis.optimistic;
 import static dev.gamut.redis.optimistic.TableClient.isDone;
 import static dev.gamut.redis.optimistic.TableClient.isFailed;
 
-import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
@@ -14,14 +14,17 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Outcome;
-import dev.gamut.model.Receipt;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.redis.command.Execution;
 import dev.gamut.redis.command.ForeignWatch;
+import dev.gamut.redis.command.Job;
+import dev.gamut.redis.data.Absence;
 import dev.gamut.redis.data.ItemSource;
+import dev.gamut.redis.data.ItemWrite;
 import dev.gamut.redis.data.KeySlot;
 import dev.gamut.redis.data.Keyspace;
+import dev.gamut.redis.data.TableSnapshot;
 import dev.gamut.redis.protocol.AttemptAborted;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.wire.Intent;
@@ -32,7 +35,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,14 +43,6 @@ import org.jspecify.annotations.Nullable;
 /// runs the commands, and writes what they changed on the condition that what they read is still
 /// there. If it is not, they run again. Commands that only replace values read nothing.
 public final class KeyTransaction {
-
-  /// Keys that are read at once: nobody knows beforehand how large their values are.
-  private static final Limit READ_COUNT = new Limit("redis.optimistic-read-count", 32, 1, 3);
-
-  private static final long READ_SIZE_MAX = 16 << 20;
-
-  /// After so long a divisible read of keys that keep changing answers with what it has.
-  private static final long SNAPSHOT_NANOS_MAX = 1_000_000_000;
 
   private static final Resp BUSY =
       new Resp.Fault(
@@ -65,15 +59,13 @@ public final class KeyTransaction {
   private final Runnable ended;
   private final long begunNanos;
 
-  /// The tables that the latest attempt did not find.
-  private final Set<String> missingTables = new HashSet<>();
+  private final KeyReader reader;
 
-  /// The log position at which the latest attempt last found each key missing.
-  private final Map<KeyName, Long> missingAt = new HashMap<>();
-
-  private long heldBytes;
   private int attempts;
   private boolean hasCreated;
+
+  /// Whether a partition has rejected a divisible command because of the values that it replaces.
+  private boolean isTooLarge;
 
   /// Of the latest attempt.
   private List<Resp> answers = List.of();
@@ -85,14 +77,13 @@ public final class KeyTransaction {
     this.first = jobs.getFirst();
     this.ended = ended;
     this.begunNanos = tables.host().nanos();
+    this.reader = new KeyReader(tables, first, this::leftNanos, this::fail);
   }
 
   public void begin() {
-    missingTables.clear();
-    missingAt.clear();
-    release();
+    reader.reset();
     if (first.reads() || first.names().isEmpty()) {
-      read(namesToRead(), this::run);
+      reader.read(namesToRead(), this::run);
     } else {
       run(null);
     }
@@ -117,7 +108,7 @@ public final class KeyTransaction {
       }
       next = commit(keys);
     } catch (ItemSource.NotRead _) {
-      next = () -> read(namesToRead(), this::run);
+      next = () -> reader.read(namesToRead(), this::run);
     } catch (AttemptAborted aborted) {
       next = () -> refuse(aborted.answer());
     } catch (RuntimeException e) {
@@ -136,93 +127,16 @@ public final class KeyTransaction {
   }
 
   private boolean watchesDroppedKey(KeyJob job) {
-    return !missingTables.isEmpty()
+    return !reader.missingTables.isEmpty()
         && job.job().foreign().stream()
-            .anyMatch(each -> each.existed() && missingTables.contains(each.table()));
+            .anyMatch(each -> each.existed() && reader.missingTables.contains(each.table()));
   }
 
   private List<ForeignWatch> watches() {
     List<ForeignWatch> all = first.job().foreign();
-    return missingTables.isEmpty()
+    return reader.missingTables.isEmpty()
         ? all
-        : all.stream().filter(each -> !missingTables.contains(each.table())).toList();
-  }
-
-  private void read(List<KeyName> names, Consumer<Map<KeyName, Item.Sibling>> done) {
-    read(names, new HashMap<>(), done);
-  }
-
-  private void read(
-      List<KeyName> left,
-      Map<KeyName, Item.Sibling> found,
-      Consumer<Map<KeyName, Item.Sibling>> done) {
-    if (left.isEmpty()) {
-      done.accept(found);
-      return;
-    }
-    List<KeyName> some = left.subList(0, READ_COUNT.cap(left.size()));
-    boolean wantsReceipt = first.names().size() > 1 && first.job().isTransactional();
-    ReadTerms terms = new ReadTerms(Level.linearizable(), wantsReceipt, leftNanos());
-    List<Call> calls = new ArrayList<>(some.size());
-    some.forEach(name -> calls.add(new Call.Get(name.table(), name.key(), terms)));
-    tables.askAll(
-        first.principal(),
-        calls,
-        this::hold,
-        replies -> {
-          Resp fault = take(some, replies, found);
-          if (fault == null) {
-            read(left.subList(some.size(), left.size()), found, done);
-          } else {
-            fail(fault);
-          }
-        });
-  }
-
-  /// What is read of one key is used at once; of several it is kept until all are there.
-  private Reply hold(Reply read) {
-    long size =
-        first.names().size() > 1 && read instanceof Reply.Read(Item item, _) && item != null
-            ? item.latest().single().value().bytes().length()
-            : 0;
-    if (!tables.holdRead(size)) {
-      return Reply.Failed.of(
-          Failure.Reason.OVERLOADED,
-          "not executed: too many large values are being read concurrently");
-    }
-    heldBytes += size;
-    return read;
-  }
-
-  private void release() {
-    tables.holdRead(-heldBytes);
-    heldBytes = 0;
-  }
-
-  /// Returns why the keys are not read; null if they are. A table that is not there is empty.
-  private @Nullable Resp take(
-      List<KeyName> names, List<Reply> replies, Map<KeyName, Item.Sibling> found) {
-    for (int i = 0; i < names.size(); i++) {
-      if (replies.get(i) instanceof Reply.Read(Item item, Receipt receipt)) {
-        if (item != null) {
-          found.put(names.get(i), item.latest().single());
-        } else if (receipt != null && first.job().isTransactional()) {
-          missingAt.put(names.get(i), receipt.position());
-        }
-      } else if (isFailed(replies.get(i), Failure.Reason.NO_SUCH_TABLE)) {
-        missingTables.add(names.get(i).table());
-      } else {
-        return tables.errorOf(replies.get(i));
-      }
-    }
-    long size = 0;
-    for (Item.Sibling each : found.values()) {
-      size += each.value().bytes().length();
-    }
-    return size <= READ_SIZE_MAX
-        ? null
-        : new Resp.Fault(
-            "ERR the values of one command are limited to 16 MiB in Gamut: use fewer keys");
+        : all.stream().filter(each -> !reader.missingTables.contains(each.table())).toList();
   }
 
   /// Returns what makes the attempt count.
@@ -233,10 +147,14 @@ public final class KeyTransaction {
     written.removeIf(slot -> !slot.needsWrite());
     List<ForeignWatch> foreign = watches();
     if (written.isEmpty()) {
-      return slots.size() <= (foreign.isEmpty() ? 1 : 0) ? this::answer : () -> validate(slots);
+      boolean isValid =
+          slots.size() <= (foreign.isEmpty() ? 1 : 0)
+              || reader.hasSnapshot()
+              || first.job() instanceof Job.Watch;
+      return isValid ? this::answer : () -> validate(slots);
     }
     // A watched key can be locked only in a table that exists.
-    for (String missing : missingTables) {
+    for (String missing : reader.missingTables) {
       if (!missing.equals(first.table())) {
         return () -> tables.create(first.principal(), missing, this::created);
       }
@@ -252,18 +170,30 @@ public final class KeyTransaction {
     if (slots.size() == 1) {
       KeySlot only = slots.getFirst();
       calls = List.of(only.toCall(only.condition(), terms));
-    } else if (first.isDivisible()
-        && (slots.size() > Limits.TRANSACTION_KEY_COUNT_MAX
-            || sizeOf(written) > Limits.TRANSACTION_SIZE_MAX
-            || !tables.hasTransactions(first.table()))) {
+    } else if (first.isDivisible() && !fitsTransaction(slots)) {
       calls = written.stream().<Call>map(plain).toList();
     } else {
       // A divisible command also works on a table without transactions.
-      Intent intent = first.isDivisible() ? Intent.INTERNAL : Intent.EXPLICIT;
+      Intent intent = first.isDivisible() || first.isMerged() ? Intent.DIVISIBLE : Intent.EXPLICIT;
       List<Call.Part> parts = slots.stream().map(slot -> part(slot, plain)).toList();
       calls = List.of(new Call.Transact(parts, terms.withIntent(intent)));
     }
     return () -> tables.askAll(first.principal(), calls, this::written);
+  }
+
+  /// Returns whether a divisible command can be atomic.
+  private boolean fitsTransaction(List<KeySlot> slots) {
+    long size =
+        slots.stream()
+            .mapToLong(
+                slot ->
+                    slot.needsWrite() ? slot.toWrite().size() : ItemWrite.sizeOf(name(slot).key()))
+            .sum();
+    return tables.hasTransactions(first.table())
+        && !isTooLarge
+        && size <= Limits.TRANSACTION_SIZE_MAX
+        && (slots.size() <= Limits.TRANSACTION_KEY_COUNT_MAX
+            || tables.host().catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6));
   }
 
   private int keyCountMax() {
@@ -350,10 +280,6 @@ public final class KeyTransaction {
         });
   }
 
-  private static long sizeOf(List<KeySlot> written) {
-    return written.stream().mapToLong(slot -> slot.toWrite().size()).sum();
-  }
-
   private KeyName name(KeySlot slot) {
     return new KeyName(first.table(), slot.key());
   }
@@ -365,27 +291,47 @@ public final class KeyTransaction {
   }
 
   /// If a second read finds the same versions, all keys had them at one moment between the two. A
-  /// missing key has no version, so the log of its partition must not have advanced.
+  /// missing key has no version, so it must not have been written in between.
   private void confirm(List<KeySlot> slots) {
-    Map<KeyName, Long> before = new HashMap<>(missingAt);
-    read(
+    Map<KeyName, Absence> before = new HashMap<>(reader.absences);
+    reader.read(
         slots.stream().map(this::name).toList(),
         again -> {
           boolean isSame = slots.stream().allMatch(slot -> slot.isAsRead(again.get(name(slot))));
-          if (isSame
-              && !before.equals(missingAt)
-              && slots.size() > 1
-              && slots.size() <= keyCountMax()) {
-            confirmInLog(slots);
-          } else if (isSame
-              || (first.isDivisible()
-                  && tables.host().nanos() - begunNanos
-                      > tables.host().withRoundTrips(SNAPSHOT_NANOS_MAX, 8))) {
+          if (isSame && (slots.size() == 1 || reader.haveAbsencesLasted(before))) {
             checkVersions(slots);
+          } else if (!tables.hasTransactions(first.table())) {
+            confirmWithoutTransactions(slots, isSame);
+          } else if (isSame && slots.size() <= keyCountMax()) {
+            confirmInLog(slots);
           } else {
-            again();
+            readAgain();
           }
         });
+  }
+
+  /// Such a table writes one key at a time, so a divisible command may also read them that way.
+  private void confirmWithoutTransactions(List<KeySlot> slots, boolean isSame) {
+    boolean isTracked = reader.absences.values().stream().allMatch(Absence::isTracked);
+    if (first.isDivisible()
+        ? isSame || TableSnapshot.isDue(tables.host(), begunNanos)
+        : isSame && !isTracked) {
+      checkVersions(slots);
+    } else {
+      again();
+    }
+  }
+
+  /// Watched keys of other databases are checked against current items, not against a snapshot.
+  private void readAgain() {
+    if (!first.isMerged()
+        && first.job().foreign().isEmpty()
+        && hasTime()
+        && TableSnapshot.isDue(tables.host(), begunNanos)) {
+      reader.openSnapshot(() -> reader.read(namesToRead(), this::run));
+    } else {
+      again();
+    }
   }
 
   private List<Call.Part> conditions(List<KeySlot> slots) {
@@ -403,7 +349,7 @@ public final class KeyTransaction {
           if (isDone(reply)) {
             checkVersions(slots);
           } else {
-            again();
+            readAgain();
           }
         });
   }
@@ -421,6 +367,12 @@ public final class KeyTransaction {
               "UNKNOWN some keys were written, and the outcome for the others is unknown"));
     } else if (isConflict(failed)) {
       again();
+    } else if (first.isDivisible()
+        && first.names().size() > Limits.TRANSACTION_KEY_COUNT_MAX
+        && !isTooLarge
+        && failed instanceof Reply.Written(Outcome.Aborted _, _)) {
+      isTooLarge = true;
+      begin();
     } else if (isRefused(failed)) {
       Resp fault = tables.errorOf(failed);
       boolean isForTransaction =
@@ -455,9 +407,13 @@ public final class KeyTransaction {
     }
   }
 
+  /// With less time, the outcome of a write could stay unknown.
+  private boolean hasTime() {
+    return leftNanos() >= tables.timeoutNanos() / 5;
+  }
+
   private void again() {
-    if (leftNanos() < tables.timeoutNanos() / 5) {
-      // With less time the outcome of a write could stay unknown.
+    if (!hasTime() || (first.isMerged() && first.names().size() > 1)) {
       fail(BUSY);
     } else if (attempts++ == 0) {
       begin();
@@ -486,7 +442,7 @@ public final class KeyTransaction {
   }
 
   private void answer() {
-    release();
+    reader.reset();
     for (int i = 0; i < jobs.size(); i++) {
       jobs.get(i).done().accept(answers.get(i));
     }

@@ -12,8 +12,8 @@ import dev.gamut.redis.data.ItemSource;
 import dev.gamut.redis.data.Keyspace;
 import dev.gamut.redis.protocol.Resp;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Gives a [KeyTransaction] access to the cluster. All calls and callbacks run on one event loop.
@@ -45,6 +45,9 @@ public interface TableClient {
   /// Runs a task after a random pause that grows with the attempts, so that nodes take turns.
   void afterPause(int attempts, Runnable again);
 
+  /// Returns a random number.
+  long random();
+
   /// Returns the error for a call that has failed, or whose outcome is unknown.
   Resp errorOf(Reply reply);
 
@@ -60,24 +63,23 @@ public interface TableClient {
 
   /// Sends calls concurrently, and returns their replies in order.
   default void askAll(String principal, List<Call> calls, Consumer<List<Reply>> done) {
-    askAll(principal, calls, reply -> reply, done);
+    sendAll(calls, (call, replied) -> ask(principal, call, replied), done);
   }
 
-  /// @param kept what is kept of each reply until the last one has come
-  default void askAll(
-      String principal, List<Call> calls, UnaryOperator<Reply> kept, Consumer<List<Reply>> done) {
-    Reply[] replies = new Reply[calls.size()];
-    int[] left = {calls.size()};
-    if (calls.isEmpty()) {
+  /// Sends requests of any kind concurrently, and returns their replies in order.
+  static <T> void sendAll(
+      List<T> requests, BiConsumer<T, Consumer<Reply>> send, Consumer<List<Reply>> done) {
+    Reply[] replies = new Reply[requests.size()];
+    int[] left = {requests.size()};
+    if (requests.isEmpty()) {
       done.accept(List.of());
     }
-    for (int i = 0; i < calls.size(); i++) {
-      int place = i;
-      ask(
-          principal,
-          calls.get(i),
+    for (int i = 0; i < requests.size(); i++) {
+      int index = i;
+      send.accept(
+          requests.get(i),
           reply -> {
-            replies[place] = kept.apply(reply);
+            replies[index] = reply;
             if (--left[0] == 0) {
               done.accept(List.of(replies));
             }

@@ -3,6 +3,7 @@ package dev.gamut.redis.data;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
@@ -30,7 +31,7 @@ final class CountedTreeTest implements ItemSource, Meter {
             new Database.Layout(0, 0, pageCount),
             Database.COMMAND_BYTES_MAX);
     return new Elements(
-        new Keyspace(database, new KeyClock(0, 0, 0), this, () -> 0, this),
+        new Keyspace(database, new KeyClock(0, 0, 0, ClusterVersion.LATEST), this, () -> 0, this),
         1,
         Bytes.utf8("key"),
         nextNumber);

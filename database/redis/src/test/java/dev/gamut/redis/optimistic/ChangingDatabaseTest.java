@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
@@ -56,7 +57,8 @@ final class ChangingDatabaseTest implements Meter {
                 new KeyName("redis", Bytes.utf8("large")),
                 new Item.Sibling(
                     new Version(HybridTime.ZERO, new Dot(1, 1)), Value.document(HEADER))));
-    Keyspace keys = new Keyspace(database, new KeyClock(0, 0, 0), items, () -> 0, this);
+    Keyspace keys =
+        new Keyspace(database, new KeyClock(0, 0, 0, ClusterVersion.LATEST), items, () -> 0, this);
     CommandTable commands = new CommandTable();
     Job job = commands.job(Stream.of(line.split(" ", -1)).map(Bytes::utf8).toList());
     Execution execution = new Execution(keys, commands, Execution.Environment.NONE, null);

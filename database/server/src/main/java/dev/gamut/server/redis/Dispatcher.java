@@ -50,7 +50,7 @@ final class Dispatcher {
     return multi.isOpen()
         ? name.equals("reset")
             || (name.equals("exec")
-                && (multi.spansTables(session.table()) || !multi.deferred.isEmpty()))
+                && (multi.takesSeveralSteps(session.table()) || !multi.deferred.isEmpty()))
         : EXCLUSIVE.contains(name)
             || TableCommands.ARITIES.containsKey(name)
             || PubSubCommands.ARITIES.containsKey(name);
@@ -132,7 +132,7 @@ final class Dispatcher {
         multi = new MultiBlock();
         done.accept(Resp.OK);
       }
-      default -> multi.runWatching(router, session.table(), job, received.size(), done);
+      default -> router.submit(session.table(), job, received.size(), done);
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.gamut.server.redis;
 
-import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Right;
 import dev.gamut.redis.Privileges;
@@ -8,18 +7,22 @@ import dev.gamut.redis.cluster.Ticket;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
 import dev.gamut.redis.optimistic.KeyJob;
+import dev.gamut.redis.optimistic.KeyPipeline;
+import dev.gamut.redis.optimistic.MissingWatches;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Sends the jobs of one connection to the executor of their database or, if it has none, to this
 /// node's key queues. Confined to the connection's event loop.
 final class JobRouter {
+  private static final HeldReply FAILURE = new HeldReply(Ticket.Hold.FAILURE, _ -> {});
+
   private final RedisNode node;
   private final RedisSession session;
+  private final KeyPipeline pipeline;
 
   /// The jobs without a reply on each path.
   private int forwardedCount;
@@ -40,6 +43,7 @@ final class JobRouter {
   JobRouter(RedisNode node, RedisSession session) {
     this.node = node;
     this.session = session;
+    this.pipeline = new KeyPipeline(node.tables, job -> node.shared.queues.add(job, node.tables));
   }
 
   /// Returns whether the next job must wait, because earlier ones are on the other path.
@@ -54,20 +58,15 @@ final class JobRouter {
     return node.tables.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
-  /// Returns whether a command behaves the same in a transaction that also reads its keys.
-  boolean canRunInTransaction(String table, Job.Command job) {
-    RedisCommand command = job.command();
-    return !command.mayBlock()
-        && (!command.writes()
-            || !node.tables.lacksExecutor(table)
-            || job.keys().size() == 1
-            || (!command.isDivisible() && node.tables.hasTransactions(table)));
+  /// See [MissingWatches#add].
+  void track(
+      MissingWatches missing, String table, List<Job.Watched> keys, Consumer<@Nullable Resp> done) {
+    missing.add(node.tables, session.principal(), table, keys, done);
   }
 
-  /// Returns the command `EXISTS` for some keys.
-  Job.Command exists(List<Bytes> keys) {
-    return node.shared.commands.job(
-        Stream.concat(Stream.of(Bytes.utf8("exists")), keys.stream()).toList());
+  /// See [MissingWatches#check].
+  void check(MissingWatches missing, Consumer<@Nullable Resp> done) {
+    missing.check(node.tables, session.principal(), done);
   }
 
   int queuedCount() {
@@ -121,16 +120,17 @@ final class JobRouter {
       return;
     }
     queuedCount++;
-    node.shared.queues.add(
+    pipeline.add(
         KeyJob.of(
             session.principal(),
             table,
             job,
             reply -> {
               queuedCount--;
+              held = KeyPipeline.isFailure(reply) ? FAILURE : null;
               done.accept(reply);
-            }),
-        node.tables);
+              held = null;
+            }));
   }
 
   private final class Forwarded implements Ticket.Listener {

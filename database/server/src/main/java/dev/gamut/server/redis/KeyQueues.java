@@ -1,6 +1,5 @@
 package dev.gamut.server.redis;
 
-import dev.gamut.base.Defect;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.optimistic.KeyJob;
 import dev.gamut.redis.optimistic.KeyName;
@@ -47,7 +46,7 @@ final class KeyQueues {
 
   /// @param tables of the calling event loop
   void add(KeyJob job, Tables tables) {
-    if (job.names().isEmpty() || Defect.REORDER_REDIS_PIPELINE.isPlanted()) {
+    if (job.names().isEmpty()) {
       new KeyTransaction(tables, List.of(job), () -> {}).begin();
       return;
     }

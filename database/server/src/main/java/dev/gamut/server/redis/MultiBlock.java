@@ -7,6 +7,7 @@ import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
 import dev.gamut.redis.command.Scripts;
 import dev.gamut.redis.lua.LuaScript;
+import dev.gamut.redis.optimistic.MissingWatches;
 import dev.gamut.redis.protocol.Arguments;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
@@ -16,11 +17,9 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// The transaction of a connection: the keys that it watches, and its commands since `MULTI`.
 final class MultiBlock {
@@ -39,7 +38,7 @@ final class MultiBlock {
   /// The keys of other tables that `EXEC` has found unchanged so far.
   private final List<ForeignWatch> foreign = new ArrayList<>();
 
-  private boolean hasSeenChange;
+  private final MissingWatches missing = new MissingWatches();
   private boolean isOpen;
   private boolean isSpoiled;
   private long size;
@@ -90,14 +89,17 @@ final class MultiBlock {
     isSpoiled |= size + received.size() > SIZE_MAX;
     grow(received.size());
     List<Bytes> keys = new Arguments(received.words()).rest();
+    Consumer<Resp> failed =
+        error -> {
+          failedWatches.add(table, keys, isUnnoticed.getAsBoolean());
+          done.accept(error);
+        };
     Consumer<Resp> replied =
         reply -> {
           if (reply instanceof Resp.Bulk(Bytes versions)) {
-            Job.Watch.result(versions.copy()).forEach(each -> addWatched(table, each));
-            done.accept(Resp.OK);
+            track(router, table, Job.Watch.result(versions.copy()), failed, done);
           } else {
-            failedWatches.add(table, keys, isUnnoticed.getAsBoolean());
-            done.accept(reply);
+            failed.accept(reply);
           }
         };
     try {
@@ -108,62 +110,41 @@ final class MultiBlock {
     }
   }
 
+  private void track(
+      JobRouter router,
+      String table,
+      List<Job.Watched> states,
+      Consumer<Resp> failed,
+      Consumer<Resp> done) {
+    router.track(
+        missing,
+        table,
+        states,
+        error -> {
+          if (error == null) {
+            states.forEach(each -> addWatched(table, each));
+            done.accept(Resp.OK);
+          } else {
+            failed.accept(error);
+          }
+        });
+  }
+
   private void addWatched(String table, Job.Watched state) {
     failedWatches.remove(table, state.key());
     watched.computeIfAbsent(table, _ -> new LinkedHashMap<>()).putIfAbsent(state.key(), state);
   }
 
-  /// Runs a command before `MULTI`, and notes whether it finds a key that was watched as missing.
-  /// That key may be deleted again before `EXEC`, which would not notice the change.
-  void runWatching(
-      JobRouter router, String table, Job.Command job, long jobSize, Consumer<Resp> done) {
-    Map<Bytes, Job.Watched> states = watched.get(table);
-    RedisCommand command = job.command();
-    List<Bytes> missing =
-        states == null || !router.canRunInTransaction(table, job)
-            ? List.of()
-            : job.keys().stream().filter(key -> isMissing(states.get(key))).toList();
-    if (missing.isEmpty()) {
-      router.submit(table, job, jobSize, done);
-    } else if (command.name().equals("mget")) {
-      // As a transaction, it could fail under contention.
-      router.submit(
-          table,
-          job,
-          jobSize,
-          reply -> {
-            List<Resp> values =
-                reply instanceof Resp.Aggregate(_, List<Resp> all) ? all : List.of();
-            for (int i = 0; i < values.size(); i++) {
-              hasSeenChange |=
-                  values.get(i) instanceof Resp.Bulk
-                      && isMissing(Objects.requireNonNull(states).get(job.words().get(i + 1)));
-            }
-            done.accept(reply);
-          });
-    } else {
-      Job both = new Job.Transaction(List.of(), List.of(router.exists(missing), job));
-      router.submit(
-          table,
-          both,
-          jobSize,
-          reply -> {
-            if (reply instanceof Resp.Aggregate(_, List<Resp> replies)) {
-              hasSeenChange |= replies.getFirst() instanceof Resp.Int(long count) && count > 0;
-              done.accept(replies.getLast());
-            } else {
-              done.accept(reply);
-            }
-          });
-    }
+  private static boolean isMissing(Job.Watched state) {
+    return state.version().equals(Version.NONE);
   }
 
-  private static boolean isMissing(Job.@Nullable Watched state) {
-    return state != null && state.version().equals(Version.NONE);
+  /// Returns whether `EXEC` takes further requests: for missing keys, or those of another table.
+  boolean takesSeveralSteps(String table) {
+    return !missing.isEmpty() || spansTables(table);
   }
 
-  /// Returns whether keys of another table are watched, which takes a job of its own to check.
-  boolean spansTables(String table) {
+  private boolean spansTables(String table) {
     return watched.size() > (watched.containsKey(table) ? 1 : 0);
   }
 
@@ -175,10 +156,18 @@ final class MultiBlock {
       throw new RedisError(
           "EXECABORT Transaction discarded because WATCH failed: repeat it from WATCH");
     }
-    if (hasSeenChange) {
-      done.accept(Resp.NIL_ARRAY);
-      return;
-    }
+    router.check(
+        missing,
+        reply -> {
+          if (reply == null) {
+            commit(router, table, done);
+          } else {
+            done.accept(reply);
+          }
+        });
+  }
+
+  private void commit(JobRouter router, String table, Consumer<Resp> done) {
     if (spansTables(table) && foreign.isEmpty() && canCheckAfterward(table)) {
       Job own = new Job.Transaction(takeWatched(table), queued);
       router.submit(table, own, size, reply -> checkAfterward(router, reply, done));
@@ -202,7 +191,7 @@ final class MultiBlock {
           size,
           reply -> {
             if (reply instanceof Resp.Aggregate) {
-              exec(router, table, done);
+              commit(router, table, done);
             } else {
               done.accept(reply);
             }

@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.redis.cluster.Ticket;
+import dev.gamut.redis.optimistic.KeyPipeline;
 import dev.gamut.redis.protocol.Arguments;
 import dev.gamut.redis.protocol.Resp;
 import io.netty.buffer.ByteBuf;
@@ -31,7 +32,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
 
   private static final int RUNNING_COUNT_MAX = 1_024;
 
-  /// Of those, without an executor: each may read a large value at the same time.
+  /// Of those, without an executor: as many as run together in one transaction.
   private static final int QUEUED_COUNT_MAX = 128;
 
   /// Some clients send a whole pipeline before they read: so much of its answers is kept for them.
@@ -396,7 +397,7 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
           isAlone &= !runsAlone;
           node.shared.counters.replied(reply);
           session.audit(name, reply);
-          if (runsAlone && !isClosed && isFailure(reply)) {
+          if (runsAlone && !isClosed && KeyPipeline.isFailure(reply)) {
             endPipeline();
           }
           boolean isOff =
@@ -408,11 +409,6 @@ final class RedisConnection extends ChannelInboundHandlerAdapter {
               name.equals("hello") ? session.isResp3 : wasResp3,
               mayBlock);
         });
-  }
-
-  private static boolean isFailure(Resp reply) {
-    return reply instanceof Resp.Fault(String text)
-        && (text.startsWith("TRYAGAIN") || text.startsWith("UNKNOWN"));
   }
 
   /// The rest of a pipeline must not run without a command that has failed.

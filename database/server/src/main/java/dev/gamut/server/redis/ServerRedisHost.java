@@ -201,7 +201,8 @@ final class ServerRedisHost implements RedisHost, Meter, AutoCloseable {
 
   @Override
   public KeyClock clock(TableSpec table) {
-    return new KeyClock(System.currentTimeMillis(), stampLeadMillis, table.ttlMillis());
+    return new KeyClock(
+        System.currentTimeMillis(), stampLeadMillis, table.ttlMillis(), catalog().clusterVersion());
   }
 
   @Override

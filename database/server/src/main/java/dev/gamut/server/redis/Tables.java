@@ -153,6 +153,11 @@ final class Tables implements TableClient, AutoCloseable {
   }
 
   @Override
+  public long random() {
+    return ThreadLocalRandom.current().nextLong();
+  }
+
+  @Override
   public Resp errorOf(Reply reply) {
     return fault(reply);
   }

@@ -2,13 +2,15 @@ package dev.gamut.server.redis;
 
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.base.Version;
+import dev.gamut.client.Table;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
+import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
@@ -99,26 +101,83 @@ final class RedisTransactionsTest {
 
   /// Database 2 has no executor.
   @ParameterizedTest
-  @CsvSource({
-    "redis, 0, get brief",
-    "redis, 0, mget other brief",
-    "carts, 2, strlen brief",
-    "redis, 0, eval return(redis.call(unpack(ARGV))) 1 brief get brief",
-    "carts, 2, getex brief"
-  })
-  void aWatchedKeyThatWasReadWhileItExistedIsAConflict(String table, int database, String read)
+  @CsvSource({"redis, 0, 0", "carts, 2, 2", "redis, 0, 2", "carts, 2, 0"})
+  void aWatchedKeyThatWasCreatedAndDeletedIsAConflict(String name, int watched, int written)
       throws IOException {
-    List<String> exec = List.of("multi", "set copy 1", "exec");
+    List<String> watch = List.of("select " + watched, "watch brief");
+    List<String> exec = List.of("select " + written, "multi", "set copy 1", "exec");
     try (RespClient client = node.connect()) {
-      client.pipeline(List.of("select " + database, "watch brief"));
-      assertEquals(lastReply("select " + database, read), client.ask(read));
+      client.pipeline(watch);
+      Table table = node.gamut().table(name);
+      assertTrue(table.put("other", "1").isApplied());
+      assertTrue(table.delete("other").isApplied());
       assertEquals("[+OK]", client.pipeline(exec).getLast());
-      client.ask("watch brief");
-      assertTrue(node.gamut().table(table).put("brief", "1").isApplied());
-      assertEquals(lastReply("select " + database, read), client.ask(read));
-      assertTrue(node.gamut().table(table).delete("brief").isApplied());
+      client.pipeline(watch);
+      assertTrue(table.put("brief", "1").isApplied());
+      assertTrue(table.delete("brief").isApplied());
       assertEquals(CONFLICT, client.pipeline(exec).getLast());
+      client.pipeline(watch);
+      assertEquals(
+          "[:1 :1]", lastReply("select " + watched, "multi", "incr brief", "del brief", "exec"));
+      assertEquals(CONFLICT, client.pipeline(exec).getLast());
+      client.pipeline(watch);
+      assertEquals("+OK", lastReply("select " + watched, "set brief 1 px 1"));
+      while (!table.get("brief").siblings().isEmpty()) {
+        Thread.onSpinWait();
+      }
+      assertEquals(CONFLICT, client.pipeline(exec).getLast());
+      client.pipeline(watch);
+      assertEquals("[+OK]", client.pipeline(exec).getLast());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"redis, 0", "carts, 2"})
+  void aTtlAboveTenYearsIsNotReduced(String table, int database) throws IOException {
+    try (RespClient client = node.connect()) {
+      client.pipeline(List.of("select " + database, "set far 1 ex 2147483647", "incr far"));
+      assertTrue(client.number("ttl far") > Integer.MAX_VALUE - 60);
+      for (long time : List.of(253402300799000L, 9_000_000_000_000_000_000L)) {
+        client.pipeline(List.of("pexpireat far " + time, "append far 0", "rename far moved"));
+        client.pipeline(List.of("rename moved far", "incr far"));
+        assertEquals(time, client.number("pexpiretime far"));
+        Item.Sibling stored = node.gamut().table(table).get("far").siblings().getFirst();
+        assertTrue(Math.abs(stored.deadlineMillis() - time) < 60_000, "expires at " + time);
+      }
+      assertEquals(":1", client.ask("pexpireat far " + Long.MAX_VALUE));
+      assertTrue(client.number("pttl far") > 9_200_000_000_000_000_000L);
+    }
+  }
+
+  @Test
+  void aWriteOfManyKeysIsOneTransaction() throws IOException {
+    String keys = IntStream.range(0, 3_000).mapToObj(i -> " many" + i + " 1").collect(joining());
+    assertEquals("+OK", lastReply("select 2", "mset" + keys));
+    Table table = node.gamut().table("carts");
+    long versions =
+        IntStream.range(0, 20)
+            .mapToObj(i -> table.get("many" + 150 * i).siblings().getFirst().version())
+            .distinct()
+            .count();
+    assertEquals(2, versions, "one log entry in each partition");
+    assertEquals(":3000", lastReply("select 2", "del" + keys));
+  }
+
+  @Test
+  void aPipelineWithoutAnExecutorRunsInOrderAcrossKeys() throws IOException {
+    // The first command reads its keys in several rounds before it writes.
+    String pairs = IntStream.range(0, 300).mapToObj(i -> " data" + i + " 1").collect(joining());
+    assertEquals(
+        "\"2\"", lastReply("select 2", "msetnx" + pairs, "set ready 1", "incr ready", "get ready"));
+    Table table = node.gamut().table("carts");
+    Version ready = table.get("ready").siblings().getFirst().version();
+    Version data =
+        IntStream.range(0, 20)
+            .mapToObj(i -> table.get("data" + i).siblings().getFirst().version())
+            .filter(each -> each.dot().origin() == ready.dot().origin())
+            .findFirst()
+            .orElseThrow();
+    assertTrue(data.dot().sequence() < ready.dot().sequence(), data + " follows " + ready);
   }
 
   @ParameterizedTest
@@ -214,15 +273,17 @@ final class RedisTransactionsTest {
   }
 
   @Test
-  void aWriteWithoutAnExecutorCreatesAWatchedTable(@TempDir Path directory) throws IOException {
+  void aMissingKeyCannotBeCheckedAfterItsTableIsDropped(@TempDir Path directory)
+      throws IOException {
     try (RealRedisNode own = RealRedisNode.start(directory);
         RespClient client = own.connect()) {
       own.gamut().createTable(TableSpec.consensus("carts").withPartitions(2));
       own.gamut().createTable(TableSpec.consensus("cache").withPartitions(2));
       client.pipeline(List.of("select 1", "watch w", "select 2", "multi", "set k 1"));
+      assertTrue(own.gamut().table("cache").put("w", "1").isApplied());
       own.gamut().dropTable("cache");
-      assertEquals("[+OK]", client.ask("exec"));
-      assertNotNull(own.node().catalog().table("cache"));
+      String reply = client.ask("exec");
+      assertTrue(reply.startsWith("-TRYAGAIN"), reply);
     }
   }
 

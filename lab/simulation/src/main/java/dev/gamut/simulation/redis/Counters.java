@@ -128,6 +128,14 @@ final class Counters {
           "a transaction reads a snapshot: %s",
           answer);
     }
+    RedisCaller.Answer count =
+        caller.submit(
+            RedisRun.TABLES.getLast(),
+            caller.command("exists token:0 token:1 token:2 token:created"));
+    Invariant.check(
+        count.isFailure() || count.number() == 0 || count.number() == 2,
+        "EXISTS reads a snapshot: %s",
+        count);
   }
 
   /// Writes or reads a batch of keys that must always have the same value.

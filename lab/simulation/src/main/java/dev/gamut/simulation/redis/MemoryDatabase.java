@@ -1,6 +1,7 @@
 package dev.gamut.simulation.redis;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Dot;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
@@ -76,7 +77,9 @@ final class MemoryDatabase implements ItemSource, Meter {
   }
 
   private Keyspace run(OwnKeys own, Job job) {
-    Keyspace attempt = new Keyspace(database, new KeyClock(NOW_MILLIS, 0, 0), this, random, this);
+    Keyspace attempt =
+        new Keyspace(
+            database, new KeyClock(NOW_MILLIS, 0, 0, ClusterVersion.LATEST), this, random, this);
     Resp reply = new Execution(attempt, commands, Execution.Environment.NONE, null).run(job);
     own.compare(job, new RedisCaller.Answer(reply, true));
     Version version = new Version(HybridTime.ofMillis(NOW_MILLIS), new Dot(1, ++position));

@@ -6,11 +6,13 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.redis.command.Job;
+import dev.gamut.redis.optimistic.MissingWatches;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisCaller.Answer;
 import dev.gamut.simulation.redis.model.ModelDatabase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -78,8 +80,7 @@ final class ModelClient {
           OwnKeys.jobOf(
               keys.nextCommands(
                   caller.commands, random.chance(0.6) ? 1 : 2 + random.below(10), mayWrite)));
-    } while (keys.hasExecutor
-        && random.chance(0.7)
+    } while (random.chance(0.7)
         && !(jobs.getLast() instanceof Job.Command last && last.command().mayBlock()));
     String text =
         jobs.stream()
@@ -123,8 +124,10 @@ final class ModelClient {
     List<Job.Watched> states = names.isEmpty() ? List.of() : caller.watch(watched.table, names);
     List<Job.Watched> own = isOwn ? states : caller.watch(keys.table, List.of(ownKey));
     watched.model.watch(names);
+    MissingWatches missing = new MissingWatches();
     if (states.isEmpty()
         || own.isEmpty()
+        || !caller.track(missing, watched.table, states)
         || watched.run(caller, List.of(between)).getFirst().isFailure()) {
       return;
     }
@@ -139,6 +142,15 @@ final class ModelClient {
     }
 
     caller.sleep(random.below(RedisRun.SECOND / 3));
+    Optional<Resp> early = caller.check(missing);
+    if (early.isPresent()) {
+      Answer answer = new Answer(early.get(), true);
+      watched.requireNone(
+          (answer.reply() instanceof Resp.Nil ? change.isWrite() : answer.isFailure())
+              ? null
+              : Text.format("EXEC returned %s after change %s of %s", answer, change, states));
+      return;
+    }
     Job.Transaction exec =
         new Job.Transaction(own, commands, isOwn ? List.of() : caller.foreign(table, states));
     watched.requireNone(execute(caller, keys, exec, change));
@@ -157,8 +169,7 @@ final class ModelClient {
             || switch (change) {
               case NONE -> !isAborted;
               case GROUPS -> !isAborted || (isOwn && !hasSameExecutor(caller, keys, own));
-              case REVERTED -> isAborted || !isOwn || own.stream().allMatch(it -> it.mark() == 0);
-              case WRITTEN -> isAborted;
+              case REVERTED, WRITTEN -> isAborted;
             };
     return isAllowed
         ? null

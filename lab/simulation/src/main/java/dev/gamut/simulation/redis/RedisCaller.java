@@ -13,14 +13,18 @@ import dev.gamut.redis.command.CommandTable;
 import dev.gamut.redis.command.ForeignWatch;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.optimistic.KeyJob;
+import dev.gamut.redis.optimistic.KeyPipeline;
 import dev.gamut.redis.optimistic.KeyTransaction;
+import dev.gamut.redis.optimistic.MissingWatches;
 import dev.gamut.redis.optimistic.TableClient;
 import dev.gamut.redis.protocol.Resp;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// A connection to the Redis service of a simulated node, without the socket. It ends with the
 /// node's process. Its methods are work of several steps.
@@ -36,6 +40,7 @@ final class RedisCaller {
   final Progress progress;
 
   private final TableClient tables;
+  private final KeyPipeline pipeline;
 
   /// @param wasReceived false if the client left before it read the reply of a pop
   record Answer(Resp reply, boolean wasReceived) {
@@ -91,6 +96,8 @@ final class RedisCaller {
     this.service = node.service();
     this.commands = node.commands();
     this.tables = node;
+    this.pipeline =
+        new KeyPipeline(node, job -> new KeyTransaction(node, List.of(job), () -> {}).begin());
     this.progress = progress;
     this.id = id;
     this.entropy = RandomSource.seeded(host.entropy().nextLong());
@@ -137,6 +144,24 @@ final class RedisCaller {
   List<Job.Watched> watch(String table, List<String> keys) {
     Answer answer = submit(table, new Job.Watch(keys.stream().map(Bytes::utf8).toList()));
     return answer.isFailure() ? List.of() : Job.Watch.result(((Resp.Bulk) answer.reply()).bytes());
+  }
+
+  /// Tracks the missing keys of a `WATCH` as a gateway does, and returns false if that fails.
+  boolean track(MissingWatches missing, String table, List<Job.Watched> states) {
+    return await(done -> missing.add(tables, RedisHost.NODE, table, states, done)).isEmpty();
+  }
+
+  /// Returns the reply with which a gateway would end an `EXEC` because of missing keys, if any.
+  Optional<Resp> check(MissingWatches missing) {
+    return await(done -> missing.check(tables, RedisHost.NODE, done));
+  }
+
+  private Optional<Resp> await(Consumer<Consumer<@Nullable Resp>> request) {
+    return host.steps()
+        .await(
+            done ->
+                request.accept(
+                    reply -> host.loop().post(() -> done.accept(Optional.ofNullable(reply)))));
   }
 
   /// Returns the watches of another database. Sometimes it adds missing keys, which can exceed a
@@ -232,14 +257,13 @@ final class RedisCaller {
 
               @Override
               public void rerouted() {
-                KeyJob own =
+                pipeline.add(
                     KeyJob.of(
                             RedisHost.NODE,
                             table,
                             job,
                             reply -> done.accept(new Answer(reply, true)))
-                        .completingOn(host.loop()::post);
-                new KeyTransaction(tables, List.of(own), () -> {}).begin();
+                        .completingOn(host.loop()::post));
               }
             });
     service.submit(ticket[0]);

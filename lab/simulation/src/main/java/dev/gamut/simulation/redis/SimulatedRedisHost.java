@@ -166,7 +166,8 @@ final class SimulatedRedisHost implements RedisHost, Meter {
 
   @Override
   public KeyClock clock(TableSpec table) {
-    return new KeyClock(process.clock().wall().latestMillis(), 0, table.ttlMillis());
+    return new KeyClock(
+        process.clock().wall().latestMillis(), 0, table.ttlMillis(), catalog().clusterVersion());
   }
 
   @Override

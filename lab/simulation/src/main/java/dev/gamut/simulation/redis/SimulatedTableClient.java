@@ -60,6 +60,11 @@ record SimulatedTableClient(SimulatedRedisHost host, RedisService service, Comma
   }
 
   @Override
+  public long random() {
+    return host.entropy().nextLong();
+  }
+
+  @Override
   public Resp errorOf(Reply reply) {
     String code =
         switch (reply) {

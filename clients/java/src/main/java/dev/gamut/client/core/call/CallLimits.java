@@ -17,6 +17,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Value;
+import dev.gamut.wire.Intent;
 import dev.gamut.wire.TransactionRequest;
 import java.util.HashSet;
 import java.util.Map;
@@ -73,13 +74,17 @@ final class CallLimits {
 
   private static Reply.@Nullable Failed check(Call.Update update) {
     Reply.Failed wrong = check(update.key(), update.change().initial(), update.condition());
-    wrong = wrong != null ? wrong : checkTtl(update.change().ttlMillis());
+    Value initial = update.change().initial();
+    long ttl = update.change().ttlMillis();
+    ttl = initial != null && initial.hasLongTtl() ? initial.ttlMillis() : ttl;
+    wrong = wrong != null ? wrong : checkTtl(ttl, Limits.TTL_MILLIS_MAX);
     return wrong != null ? wrong : check(Limit.CHANGE, update.change().size());
   }
 
   private static Reply.@Nullable Failed check(Call.Transact transact, ClientConfig config) {
+    Intent intent = transact.terms().intent();
     boolean isBatch =
-        transact.terms().intent().isBatch()
+        (intent.isBatch() || intent == Intent.DIVISIBLE)
             && transact.parts().size() <= TransactionRequest.BATCH_STEP_COUNT_MAX;
     Reply.Failed tooMany = isBatch ? null : check(Limit.TRANSACTION_COUNT, transact.parts().size());
     if (tooMany != null) {
@@ -172,12 +177,12 @@ final class CallLimits {
     }
     String fault = value.fault();
     return fault == null
-        ? checkTtl(value.ttlMillis())
+        ? checkTtl(value.ttlMillis(), Value.STORED_TTL_MILLIS_MAX)
         : Reply.Failed.of(Failure.Reason.BAD_REQUEST, "not sent: the value is " + fault);
   }
 
-  private static Reply.@Nullable Failed checkTtl(long millis) {
-    return millis >= Value.FOREVER && millis <= Limits.TTL_MILLIS_MAX
+  private static Reply.@Nullable Failed checkTtl(long millis, long millisMax) {
+    return millis >= Value.FOREVER && millis <= millisMax
         ? null
         : Reply.Failed.of(
             Failure.Reason.BAD_REQUEST,

@@ -30,6 +30,7 @@ import dev.gamut.model.WriteName;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.LongTtls;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
@@ -119,6 +120,20 @@ final class OperationAttempt extends ChannelRequest {
     }
   }
 
+  /// A node of release 0.5.0 would record [LongTtls#READABLE] alone as a use of the table.
+  private long use() {
+    long code = pending.use().code();
+    if (!(pending.operation instanceof Operation.Read
+        || pending.operation instanceof Operation.NodeRead)) {
+      return code;
+    }
+    CatalogView view = pending.dispatcher.catalog().view();
+    return code != 0
+            || (view != null && view.catalog().clusterVersion().isAtLeast(ClusterVersion.V0_6))
+        ? code | LongTtls.READABLE
+        : code;
+  }
+
   private Envelope envelope(long requestId, long nowNanos) {
     SessionView session = pending.terms.session();
     PartitionId partition = route == null ? PartitionId.CATALOG : route.partition();
@@ -134,7 +149,7 @@ final class OperationAttempt extends ChannelRequest {
         pending.operation.isUrgent() ? Priority.CONTROL : pending.dispatcher.config().priority(),
         Math.max(0, pending.deadlineNanos - nowNanos),
         id,
-        statesFormat ? Catalog.LAST_FORMAT : pending.use().code(),
+        statesFormat ? Catalog.LAST_FORMAT : use(),
         pending.terms.level(),
         session == null ? Bytes.EMPTY : withCausalPast(need(session, partition), session),
         partition,

@@ -3,12 +3,10 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.NodeId;
-import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
-import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
@@ -17,6 +15,7 @@ import dev.gamut.model.Value;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.LocalIndexes;
+import dev.gamut.node.statemachine.RecentRemovals;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.ChangeFeedReader.FeedProgress;
 import dev.gamut.storage.Store;
@@ -25,14 +24,12 @@ import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TrackedChanges;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Serves reads from applied state, once a strategy has made sure that the state is what the
@@ -55,6 +52,7 @@ public final class AppliedStateReader {
   private final @Nullable ChangeFeedReader changes;
   private final Applied applied;
   private final ViewOpener views;
+  private @Nullable RecentRemovals removals;
 
   /// The state as it is now.
   ///
@@ -94,6 +92,11 @@ public final class AppliedStateReader {
         feed == null
             ? null
             : new ChangeFeedReader(host, feed, FeedProgress.ofLog(applied.position()));
+  }
+
+  /// Enables the reports of [dev.gamut.wire.Intent#REVALIDATE].
+  void reportRemovals(RecentRemovals history) {
+    removals = history;
   }
 
   public ViewOpener views() {
@@ -167,13 +170,13 @@ public final class AppliedStateReader {
       return;
     }
     if (expired == null || given.level() != Level.Kind.LINEARIZABLE) {
-      call.answer(result, receipt(call, given, result));
+      call.answer(result, receipt(call, given, result, expired));
       return;
     }
     Runnable respond =
         () -> {
           expiry.reportOmitted(expired.encodedKey(), expired.item());
-          call.answer(result, receipt(call, given, result));
+          call.answer(result, receipt(call, given, result, expired));
         };
     if (expiry.isSettled(expired.item())) {
       respond.run();
@@ -222,6 +225,9 @@ public final class AppliedStateReader {
 
   /// More of the log is applied.
   void applied() {
+    if (removals != null && !applied.present().get().getAsBoolean()) {
+      removals.reached(applied.position().getAsLong());
+    }
     if (changes != null) {
       changes.applied();
     }
@@ -425,6 +431,11 @@ public final class AppliedStateReader {
 
   @Nullable
   public Receipt receipt(NodeCall call, Given given, Result result) {
+    return receipt(call, given, result, null);
+  }
+
+  private @Nullable Receipt receipt(
+      NodeCall call, Given given, Result result, Result.@Nullable EncodedItem expired) {
     if (!call.request().envelope().receiptWanted()) {
       return null;
     }
@@ -437,7 +448,10 @@ public final class AppliedStateReader {
             given.answered().get(),
             List.of(),
             given.position(),
-            version(result))
+            result instanceof Result.Missing && removals != null && !given.isGone().getAsBoolean()
+                ? ReceiptVersions.ofMissing(
+                    call.request(), expired, removals, applied.position().getAsLong())
+                : ReceiptVersions.of(result))
         .seeing(seen(call, given))
         .expiringIn(
             result instanceof Result.Found(Item item) ? item.deadlineMillis() - expiry.now() : 0);
@@ -453,36 +467,6 @@ public final class AppliedStateReader {
     return need == null || (need.mark() == null && mayBeStale)
         ? SessionMark.NONE
         : given.seen().get();
-  }
-
-  private static Version version(Result result) {
-    return switch (result) {
-      case Result.Found(Item item) -> item.siblings().getFirst().version();
-      case Result.Written(Outcome outcome) -> version(outcome);
-      case Result.Page(List<Result.EncodedItem> items, _) ->
-          latest(items.stream().map(Result.EncodedItem::item));
-      case Result.Matches matches -> latest(matches.items().stream().map(Result.Match::item));
-      default -> Version.NONE;
-    };
-  }
-
-  private static Version version(Outcome outcome) {
-    return switch (outcome) {
-      case Outcome.Applied(Version version) -> version;
-      case Outcome.Changed(Version version, _) -> version;
-      case Outcome.Rejected(Version current) -> current;
-      case Outcome.Impossible(Version current, _) -> current;
-      case Outcome.Aborted _, Outcome.Unknown _ -> Version.NONE;
-    };
-  }
-
-  /// What a session writes is stamped later than all that it has seen.
-  private static Version latest(Stream<Item> items) {
-    return items
-        .flatMap(item -> item.siblings().stream())
-        .map(Item.Sibling::version)
-        .max(Comparator.naturalOrder())
-        .orElse(Version.NONE);
   }
 
   private static Bytes max(Bytes a, Bytes b) {

@@ -60,6 +60,9 @@ public final class OrderedItems {
             changes,
             new AppliedStateReader.Applied(
                 () -> appliers.get().position().index(), () -> appliers.get()::isClosed));
+    if (transactions != null) {
+      reader.reportRemovals(transactions.removals());
+    }
     this.maintenance =
         indexes == null
             ? null

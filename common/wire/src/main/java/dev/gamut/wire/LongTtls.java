@@ -1,0 +1,114 @@
+package dev.gamut.wire;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.ChangeRecord;
+import dev.gamut.model.Item;
+import dev.gamut.model.LostValue;
+import dev.gamut.model.Value;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps TTLs above ten years from releases up to 0.5.0, which reject them as malformed. See
+/// [Value#hasLongTtl].
+public final class LongTtls {
+  /// The bit of [Envelope#use] by which a client declares that it reads them.
+  public static final long READABLE = 1L << 30;
+
+  private LongTtls() {}
+
+  /// Returns whether an operation stores such a TTL, which requires cluster version 0.6.
+  public static boolean areWrittenBy(Operation operation) {
+    return switch (operation) {
+      case Operation.Put put -> put.value().hasLongTtl();
+      case Operation.OfTransaction(TransactionRequest.Submitted transaction) ->
+          transaction.steps().stream()
+              .anyMatch(step -> step.write() instanceof Operation.Put put && areWrittenBy(put));
+      case Operation.OfCopy(CopyRequest.Adopt adopt) ->
+          adopt.items().stream().anyMatch(each -> areIn(each.item()));
+      default -> false;
+    };
+  }
+
+  private static boolean areIn(@Nullable Item item) {
+    return item != null && item.siblings().stream().anyMatch(each -> each.value().hasLongTtl());
+  }
+
+  /// Returns a result in a form that the request's client can read.
+  public static Result readable(Result result, Request request) {
+    if ((request.envelope().use() & READABLE) != 0
+        || request.operation() instanceof Operation.ScanStored) {
+      return result;
+    }
+    return switch (result) {
+      case Result.Found(Item item) -> areIn(item) ? new Result.Found(limit(item)) : result;
+      case Result.Page page -> limit(page);
+      case Result.ReplicaPage of ->
+          new Result.ReplicaPage(limit(of.page()), of.known(), of.isSettled());
+      case TrackedChanges of ->
+          new TrackedChanges(of.state(), limit(of.page()), of.position(), of.isSettled());
+      case Result.Matches of ->
+          new Result.Matches(map(of.items(), LongTtls::limit), of.next(), of.examined());
+      case Result.ChangesResult of ->
+          new Result.ChangesResult(map(of.records(), LongTtls::limit), of.next(), of.isGone());
+      case Result.ConflictsResult of ->
+          new Result.ConflictsResult(
+              map(of.conflicts(), LongTtls::limit), of.below(), of.dropped(), of.droppedMillis());
+      default -> result;
+    };
+  }
+
+  private static <T> List<T> map(List<T> all, UnaryOperator<T> change) {
+    return all.stream().map(change).toList();
+  }
+
+  private static Item.Sibling limit(Item.Sibling sibling) {
+    return new Item.Sibling(sibling.version(), sibling.value().withoutLongTtl(), sibling.name());
+  }
+
+  private static Item limit(Item item) {
+    return areIn(item) ? new Item(map(item.siblings(), LongTtls::limit), item.context()) : item;
+  }
+
+  private static Result.Page limit(Result.Page page) {
+    return new Result.Page(
+        map(page.items(), each -> new Result.EncodedItem(each.encodedKey(), limit(each.item()))),
+        page.next());
+  }
+
+  private static Result.Match limit(Result.Match match) {
+    return new Result.Match(match.entry(), match.encodedKey(), limit(match.item()));
+  }
+
+  private static Result.ConflictEntry limit(Result.ConflictEntry entry) {
+    LostValue value = entry.value();
+    return new Result.ConflictEntry(
+        entry.millis(), new LostValue(value.place(), limit(value.lost()), value.winner()));
+  }
+
+  private static ChangeRecord.ItemChange limit(ChangeRecord.ItemChange change) {
+    Item before = change.before();
+    Item after = change.after();
+    return new ChangeRecord.ItemChange(
+        change.encodedKey(),
+        before == null ? null : limit(before),
+        after == null ? null : limit(after));
+  }
+
+  private static Result.EncodedChange limit(Result.EncodedChange encoded) {
+    try {
+      ChangeRecord record = ChangeRecord.decode(encoded.record());
+      if (record.changes().stream().noneMatch(it -> areIn(it.before()) || areIn(it.after()))) {
+        return encoded;
+      }
+      List<ChangeRecord.ItemChange> changes = map(record.changes(), LongTtls::limit);
+      Bytes limited =
+          new ChangeRecord(record.time(), changes, record.hasMore(), record.seen()).encode();
+      return new Result.EncodedChange(encoded.position(), limited);
+    } catch (MalformedException unused) {
+      // The client reports the damaged record.
+      return encoded;
+    }
+  }
+}

@@ -1,0 +1,82 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.Version;
+import dev.gamut.model.Token;
+import dev.gamut.wire.RedisItems;
+import java.util.LinkedHashMap;
+
+/// Bounds the last write of each missing key of an ordered replica, so that Redis commands can
+/// detect a key that was created and deleted again. It is exact for watched keys, and approximate
+/// for the others. It is in memory only, and no log entry depends on it.
+public final class RecentRemovals {
+  private static final Limit WATCHED_MAX = new Limit("state.watched-count", 16_384, 16, 64);
+  private static final int BUCKET_COUNT = 1_024;
+  private static final long[] NO_BUCKETS = {};
+
+  private final long origin;
+
+  /// By the hash of the key, least recently watched first.
+  private final LinkedHashMap<Long, Version> watched = new LinkedHashMap<>();
+
+  /// The log index of the last removed write in each bucket of keys.
+  private long[] buckets = NO_BUCKETS;
+
+  /// All removals after this log index are recorded; -1 until it is known.
+  private long floor = -1;
+
+  RecentRemovals(long origin) {
+    this.origin = origin;
+  }
+
+  /// Reports the position of the applied state. The first one starts the known history.
+  public void reached(long index) {
+    floor = floor < 0 ? index : floor;
+  }
+
+  /// Records the last write of a key that is now missing.
+  void add(Bytes encodedKey, Version write) {
+    if (write.dot().origin() != origin || RedisItems.isInternal(encodedKey)) {
+      return;
+    }
+    long hash = Token.of(encodedKey);
+    int bucket = Math.floorMod(hash, BUCKET_COUNT);
+    buckets = buckets.length == 0 ? new long[BUCKET_COUNT] : buckets;
+    buckets[bucket] = Math.max(buckets[bucket], write.dot().sequence());
+    if (!watched.isEmpty()) {
+      watched.replace(hash, write);
+    }
+  }
+
+  /// Returns the last write of a missing key, or an upper bound without a timestamp.
+  ///
+  /// @param expired the version of its item if that is still stored, or [Version#NONE]
+  /// @param watches whether to record the key's later removals exactly
+  public Version lastWrite(Bytes encodedKey, Version expired, boolean watches) {
+    long hash = Token.of(encodedKey);
+    long removed = buckets.length == 0 ? 0 : buckets[Math.floorMod(hash, BUCKET_COUNT)];
+    Version bound = new Version(HybridTime.ZERO, new Dot(origin, Math.max(floor, removed)));
+    Version last = watched.getOrDefault(hash, bound);
+    if (watches) {
+      watched.putLast(hash, last);
+      if (WATCHED_MAX.isExceededBy(watched.size())) {
+        watched.pollFirstEntry();
+      }
+    }
+    return expired.dot().origin() == origin && !isLaterWrite(last, expired) ? expired : last;
+  }
+
+  private static boolean isLaterWrite(Version write, Version other) {
+    return !write.time().equals(HybridTime.ZERO) && write.dot().sequence() > other.dot().sequence();
+  }
+
+  /// Forgets the history, because the state is replaced.
+  void clear() {
+    watched.clear();
+    buckets = NO_BUCKETS;
+    floor = -1;
+  }
+}
