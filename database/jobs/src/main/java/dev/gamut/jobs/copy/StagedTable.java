@@ -10,7 +10,6 @@ import dev.gamut.client.core.Call;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
-import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
@@ -51,7 +50,7 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
     long ttl =
         deadlineMillis == Long.MAX_VALUE
             ? 0
-            : Math.min(deadlineMillis - millis(), Limits.TTL_MILLIS_MAX);
+            : Math.min(deadlineMillis - millis(), Value.STORED_TTL_MILLIS_MAX);
     Dot dot = new Dot(TableRestore.origin(table.spec()), number);
     return new Item.Sibling(new Version(HybridTime.ofMillis(millis()), dot), value.withTtl(ttl));
   }

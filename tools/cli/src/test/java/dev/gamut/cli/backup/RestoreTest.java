@@ -2,6 +2,7 @@ package dev.gamut.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,11 +23,13 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RestoreTest {
   private static final Duration WAIT = Duration.ofSeconds(30);
+  private static final Condition ALWAYS = new Condition.Always();
 
   private final RestoreFixture on = new RestoreFixture(EmbeddedConfig.inMemory().withNodes(3));
   private String backups = "";
@@ -78,14 +82,19 @@ final class RestoreTest {
     Table table = create(strategy, strategy);
     var _ = table.putJson("large", "{\n \"text\": \"" + "x".repeat(2_000) + "\"\n}");
     on.run("put", strategy, "brief", "1", "--ttl", "1h");
+    // Redis commands can set a TTL above ten years.
+    Value century = Value.text("1").withTtl(Duration.ofDays(36_500).toMillis());
+    Call put = new Call.Put(strategy, Key.of("long"), century, ALWAYS, WAIT.toNanos());
+    assertInstanceOf(Reply.Written.class, on.client().call(put));
     on.run("table", "alter", strategy, "--max-value-size", "100");
     on.run("backup", backups, strategy);
     String copy = strategy + "-copy";
     on.run("restore", backups, strategy, "--as", copy);
 
     assertEquals(on.items(strategy), on.items(copy));
-    assertEquals(
-        stored(strategy, "brief").deadlineMillis(), stored(copy, "brief").deadlineMillis());
+    for (String key : List.of("brief", "long")) {
+      assertEquals(stored(strategy, key).deadlineMillis(), stored(copy, key).deadlineMillis());
+    }
     Table restored = on.client().table(copy);
     assertEquals(table.spec().named(copy), TableCopy.forNew(restored.spec()));
     var _ = restored.put("later", "1");
