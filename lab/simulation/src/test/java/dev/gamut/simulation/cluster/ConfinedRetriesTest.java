@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -174,6 +175,7 @@ final class ConfinedRetriesTest {
   }
 
   /// The site answers the lookup of a later attempt, but is isolated before that write arrives.
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "multi-leader, siblings, 1, true",

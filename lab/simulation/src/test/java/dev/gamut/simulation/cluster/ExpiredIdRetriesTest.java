@@ -18,6 +18,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,6 +97,7 @@ final class ExpiredIdRetriesTest {
   }
 
   /// The outcomes of a leaderless table expire by the log's time, even if no later ID writes.
+  @Tag("slow")
   @Test
   void anOrderedTableDoesNotRepeatAnInheritedWriteAfterDays() {
     cluster.create(LEADERLESS.withPartitions(1));

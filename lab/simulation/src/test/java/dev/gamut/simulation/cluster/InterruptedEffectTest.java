@@ -21,10 +21,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// The node that executes an effect is partitioned before it can report the outcome to its peers.
+@Tag("slow")
 final class InterruptedEffectTest {
   enum Kind {
     LEADERLESS,

@@ -3,10 +3,12 @@ package dev.gamut.simulation.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Sloppy quorums while the network is split, at a size that a test can have; `gamut simulate
 /// split` does it at any.
+@Tag("slow")
 final class NetworkPartitionRunTest {
   private static final long SECOND = 1_000_000_000L;
 

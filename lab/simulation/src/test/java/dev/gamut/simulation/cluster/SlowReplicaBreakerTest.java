@@ -15,11 +15,13 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Slow responses or cut links open the circuit breakers of two replicas for up to 30 s. The third
 /// one responds promptly, but is cut off from the others.
+@Tag("slow")
 final class SlowReplicaBreakerTest {
   private static final Key KEY = Key.of("k");
   private static final ReadTerms TERMS = ReadTerms.within(5 * SECOND);

@@ -49,6 +49,7 @@ class NemesisTest {
     return FaultMix.quiet().with(kind, isSeldom ? 60 : kind.rateMax());
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @EnumSource(FaultKind.class)
   void everyKindFiresAndIsCounted(FaultKind kind) {

@@ -7,10 +7,12 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SimulationFailure;
 import dev.gamut.simulation.event.TraceEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// A run that works endlessly without advancing simulated time fails.
+@Tag("slow")
 final class LivelockLimitTest {
   private final SimulatedWorld world =
       new SimulatedWorld(1, FaultMix.drawn(RandomSource.seeded(1)));
