@@ -19,7 +19,9 @@ final class ChangeBacklog {
   private static final Limit SHORT_ROUND_NANOS =
       new Limit("jobs.short-round-nanos", 50_000_000, 0, 5_000_000);
 
-  private static final long LONG_ROUND_NANOS = Cutover.BUDGET_MIN.toNanos() / 2;
+  private static final Limit LONG_ROUND_NANOS =
+      new Limit("jobs.long-round-nanos", Cutover.BUDGET_MIN.toNanos() / 2, 0, 5_000_000);
+
   private static final Limit LONG_ROUND_STALLS = new Limit("jobs.long-round-stalls", 3, 1, 2);
 
   /// A round then starts again, because a replica that reported its end may have been lost.
@@ -57,8 +59,8 @@ final class ChangeBacklog {
       boolean isShorter = roundNanos < previousRoundNanos;
       previousRoundNanos = roundNanos;
       stalls += isShorter ? 0 : 1;
-      boolean isStalled =
-          !isShorter && (roundNanos < LONG_ROUND_NANOS || LONG_ROUND_STALLS.isReachedBy(stalls));
+      boolean isLong = LONG_ROUND_NANOS.isReachedBy(roundNanos);
+      boolean isStalled = !isShorter && (LONG_ROUND_STALLS.isReachedBy(stalls) || !isLong);
       if (SHORT_ROUND_NANOS.isExceededBy(roundNanos) && !isStalled) {
         beginRound(close, behind);
       } else {

@@ -28,6 +28,8 @@ final class ScarcePoints {
           "jobs.index-cleared-rows",
           "jobs.index-rebuild",
           "jobs.left-over-rows",
+          "jobs.long-round-nanos",
+          "jobs.long-round-stalls",
           "jobs.lost-lease",
           "jobs.parallel-partitions",
           "jobs.short-entry",
