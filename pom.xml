@@ -106,7 +106,8 @@
     <module.name>dev.gamut</module.name>
     <surefire.argLine/>
     <surefire.pages/>
-    <forkCount>2</forkCount>
+    <!-- Modules whose tests take longer than the start of a second JVM set this to 2. -->
+    <forkCount>1</forkCount>
     <!-- Most test classes end before the optimizing compiler has paid for itself: with it they take
          up to twice the processor time. Modules with long searches have it. -->
     <surefire.compiler>-XX:TieredStopAtLevel=1</surefire.compiler>
@@ -494,8 +495,8 @@
           <configuration>
             <!-- This collector takes a tenth less processor time than the usual one. -->
             <argLine>${surefire.compiler} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${surefire.pages} ${surefire.argLine} -XX:+UseSerialGC -Dgamut.testMode=true -ea -Xmx2g --enable-native-access=ALL-UNNAMED  -Dsun.misc.unsafe.memory.access=allow</argLine>
-            <!-- Two classes at a time, each alone in its JVM: what one plants or clogs there, no
-                 other sees. In an order that is the same everywhere. -->
+            <!-- Each JVM runs one class at a time, so injected bugs affect no other class. The order
+                 is the same everywhere. -->
             <forkCount>${forkCount}</forkCount>
             <!-- A test that hangs fails the run instead of blocking it. -->
             <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>

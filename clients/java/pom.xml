@@ -14,6 +14,7 @@
     <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.client</module.name>
     <javadoc.skip>false</javadoc.skip>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
   <properties>
     <java.release>${client.java.release}</java.release>
     <module.name>dev.gamut.real</module.name>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

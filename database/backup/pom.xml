@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>dev.gamut.backup</module.name>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

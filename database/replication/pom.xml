@@ -13,6 +13,7 @@
   <properties>
     <module.name>dev.gamut.protocol</module.name>
     <surefire.compiler/>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -12,6 +12,7 @@
 
   <properties>
     <module.name>dev.gamut.server</module.name>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@
     <surefire.compiler/>
     <!-- A locale with digits and a calendar of its own, and a time zone that is no whole hour. -->
     <surefire.argLine>-Duser.language=fa -Duser.country=IR -Duser.timezone=Asia/Kathmandu</surefire.argLine>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -13,6 +13,7 @@
   <properties>
     <module.name>dev.gamut.checker</module.name>
     <surefire.compiler/>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

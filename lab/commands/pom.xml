@@ -13,6 +13,7 @@
   <properties>
     <module.name>dev.gamut.lab</module.name>
     <libraries.phase>package</libraries.phase>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

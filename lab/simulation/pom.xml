@@ -14,6 +14,7 @@
     <module.name>dev.gamut.simulation</module.name>
     <!-- Lets these tests run apart from the other modules; see tools/launcher/test.sh. -->
     <simulation.skip>${maven.test.skip}</simulation.skip>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

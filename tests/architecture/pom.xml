@@ -13,6 +13,7 @@
   <properties>
     <!-- The imported classes would otherwise grow the heap through repeated full collections. -->
     <surefire.argLine>-Xms2g</surefire.argLine>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -30,7 +30,7 @@ static_checks() {
 }
 
 # Compiles two modules at a time. Tests that depend on real time must run one module at a time,
-# because each module starts two JVMs.
+# because a module can start two JVMs.
 compile_tests() {
   stamp=$out/tests-compiled
   if is_newest "$stamp" && [ -z "$(find "$home"/*/*/src/test -newer "$stamp" | head -n 1)" ]; then

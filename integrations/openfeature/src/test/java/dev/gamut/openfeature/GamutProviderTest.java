@@ -159,6 +159,7 @@ final class GamutProviderTest {
   }
 
   /// The cluster comes up after the program, goes away, and comes back.
+  @Tag("slow")
   @Test
   void itGetsReadyByItselfAndSaysWhenItIsOutdated() throws Exception {
     OpenFeatureAPI api = OpenFeatureAPI.getInstance();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,6 +68,7 @@ final class MutationTest {
     assertEquals(1, sample.results().size());
   }
 
+  @Tag("slow")
   @Test
   void mutantsAreClassifiedByTheirEffectOnPassingSeeds() throws Exception {
     List<ReferenceRun> runs = references();

@@ -14,6 +14,7 @@ import dev.gamut.model.TableSpec;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ final class AsyncShutdownTest {
   }
 
   /// The last node to stop must not find that its followers are gone.
+  @Tag("slow")
   @Test
   void aClusterReplicatesItsWritesBeforeAnyNodeCloses() {
     int last = SITES.size();
@@ -56,6 +58,7 @@ final class AsyncShutdownTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void anInterruptedThreadClosesTheClusterCompletely() {
     try (EmbeddedCluster cluster = start(EmbeddedConfig.onDisk(folder))) {

@@ -31,6 +31,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -108,6 +109,7 @@ final class ConcurrentUpdatesTest {
 
   /// Buyers of one article, while each node stops once: what is left and what was sold are all that
   /// there was, and nothing is sold twice.
+  @Tag("slow")
   @Test
   void aStockIsSoldOnceWhileNodesStop(
       EmbeddedCluster cluster,

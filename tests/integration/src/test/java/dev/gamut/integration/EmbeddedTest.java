@@ -49,6 +49,7 @@ final class EmbeddedTest {
     }
   }
 
+  @Tag("slow")
   @Test
   void aUsedPortIsReportedAsABindFailure(@TempDir Path directory) throws IOException {
     EmbeddedConfig config = EmbeddedConfig.onDisk(directory).withHttp();

@@ -21,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Nodes read again whatever the options of their tables allow them to store.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("slow")
 final class GreatestOptionsTest {
   private static final int NODES = 4;
   private static final Duration TEN_YEARS = Duration.ofMillis(Limits.TTL_MILLIS_MAX);

@@ -26,12 +26,14 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Flags and what tables give up, as programs use them.
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class SettingsTest {
+  @Tag("slow")
   @Test
   void aFlagReachesOtherProgramsAndOutlivesTheCluster() throws InterruptedException {
     EmbeddedConfig three = EmbeddedConfig.inMemory().withNodes(3);

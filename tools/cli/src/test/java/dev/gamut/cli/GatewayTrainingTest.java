@@ -9,8 +9,10 @@ import dev.gamut.model.TableSpec;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 final class GatewayTrainingTest {
   @Test
   void aNodeAcceptsTheHandWrittenRequests() throws IOException {

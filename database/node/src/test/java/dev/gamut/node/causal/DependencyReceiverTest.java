@@ -56,6 +56,7 @@ final class DependencyReceiverTest {
     }
   }
 
+  @Tag("slow")
   @Test
   @Tag("randomized")
   void aFrameWaitsForTheReplacementsOfItsDependencies() {

@@ -10,15 +10,18 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.testing.Cases;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Compares a tree with a list, across attempts that read what earlier ones have written.
+@Tag("randomized")
 final class CountedTreeTest implements ItemSource, Meter {
   private final Map<Key, Bytes> stored = new HashMap<>();
 
@@ -52,10 +55,11 @@ final class CountedTreeTest implements ItemSource, Meter {
     RandomSource random = RandomSource.seeded(pageCount);
     List<Bytes> model = new ArrayList<>();
     long nextNumber = 1;
-    for (int attempt = 0; attempt < 400 || !model.isEmpty(); attempt++) {
+    int attempts = Cases.count(400);
+    for (int attempt = 0; attempt < attempts || !model.isEmpty(); attempt++) {
       Elements elements = open(nextNumber, pageCount);
       CountedTree tree = new CountedTree(elements, 0, model.size());
-      for (int i = random.below(20); i > 0 && attempt < 400; i--) {
+      for (int i = random.below(20); i > 0 && attempt < attempts; i--) {
         Bytes entry =
             Elements.name(0, random.chance(0.3) ? 1_000L * attempt : random.below(400_000));
         int rank = TreePage.countBelow(model, each -> each.compareTo(entry) < 0);

@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Ports that are taken after a new embedded cluster has chosen them.
 final class PortRetryTest {
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"2, false", "1, true"})
   void aNewClusterOnDiskMovesToFreePorts(int nodes, boolean isHttp, @TempDir Path directory)

@@ -255,6 +255,7 @@ final class RedisGatewayTest {
     assertEquals(List.of(":1", ":3"), answers.subList(3, 5));
   }
 
+  @Tag("slow")
   @Test
   void aScriptThatTakesTooMuchChangesNothing() throws IOException {
     for (String endless :

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -199,6 +200,7 @@ final class RedisQueuesTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -245,6 +247,7 @@ final class RedisQueuesTest {
     assertEquals(List.of("+OK", ":3"), List.of(client.next(), client.ask("incr quiet")));
   }
 
+  @Tag("slow")
   @Test
   void theMemoryLimitOfAScriptIgnoresTemporaryValues() throws IOException {
     assertEquals(

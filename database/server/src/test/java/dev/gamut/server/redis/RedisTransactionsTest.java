@@ -287,6 +287,7 @@ final class RedisTransactionsTest {
     }
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "500, false, set big 1, [+OK]",

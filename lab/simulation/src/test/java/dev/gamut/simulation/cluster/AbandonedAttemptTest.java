@@ -28,6 +28,7 @@ import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ final class AbandonedAttemptTest {
   private List<NodeId> nodes = List.of();
   private List<ProgramClient> clients = List.of();
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "ADD_WINS, true, 2, 2, 0",

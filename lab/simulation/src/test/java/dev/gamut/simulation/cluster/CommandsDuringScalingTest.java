@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A node joins or leaves while a distant client waits for the nodes to confirm a command.
+@Tag("slow")
 final class CommandsDuringScalingTest {
   private static final long MILLISECOND = SECOND / 1000;
   private static final NodeId LEAVING = new NodeId(4);

@@ -120,6 +120,7 @@ final class ConvergentOperationIdsTest {
         assertInstanceOf(Reply.Failed.class, reply, reply::toString).failure().reason());
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"multi-leader", "sloppy", "one copy"})
   void aPutStaysDeletedOnAKeyWithManyMarkers(String kind) {

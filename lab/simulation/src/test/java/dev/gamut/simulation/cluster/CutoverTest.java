@@ -99,6 +99,7 @@ final class CutoverTest {
     assertEquals("between attempts", cluster.read("t", "k"));
   }
 
+  @Tag("slow")
   @Test
   void manyOutcomesAreTransferredBeforeTheLock() {
     cluster.create(CONSENSUS.withPartitions(1));
@@ -120,6 +121,7 @@ final class CutoverTest {
     assertBacklogIsCopiedBeforeTheLock(CONSENSUS.withPartitions(1));
   }
 
+  @Tag("slow")
   @Test
   void aLeaderlessTableIsNotLockedWithABacklogOfLargeValues() {
     assertBacklogIsCopiedBeforeTheLock(LEADERLESS.withPartitions(1));

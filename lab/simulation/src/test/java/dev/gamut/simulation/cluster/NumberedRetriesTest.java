@@ -315,6 +315,7 @@ final class NumberedRetriesTest {
         Outcome.Unknown.class, outcome(cluster.call(new Call.Named(add(table), foreign))));
   }
 
+  @Tag("slow")
   @Test
   void retriesAreToldFromNewWritesAfterTheHistoryHasOverflowed() {
     assertInstanceOf(Outcome.Changed.class, outcome(send(add("b"), 1)));

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -36,6 +37,7 @@ final class InterruptedSnapshotTest {
     world.end();
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"consensus", "single-leader", "leaderless"})
   void aSnapshotDoesNotWaitForANodeThatItDoesNotNeed(String strategy) {

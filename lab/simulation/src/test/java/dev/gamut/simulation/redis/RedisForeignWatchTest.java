@@ -89,6 +89,7 @@ final class RedisForeignWatchTest {
         new Job.Transaction(List.of(), List.of(node.command(words)), watches));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @CsvSource({
     "async, 1, 1, 1",

@@ -31,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -114,6 +115,7 @@ final class RedisScenariosTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void aLargeCommitWaitsForDiskSpaceAndNamesTheRemedy() {
     RedisScenario.run(
@@ -339,6 +341,7 @@ final class RedisScenariosTest {
         });
   }
 
+  @Tag("slow")
   @Test
   void undeliveredPopsDoNotDelayOtherCommands() {
     RedisScenario.run(

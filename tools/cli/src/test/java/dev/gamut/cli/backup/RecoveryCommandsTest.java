@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,6 +170,7 @@ final class RecoveryCommandsTest {
     assertEquals(Map.of("k", "changed"), on.items("gap"));
   }
 
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"dropped", "renamed", "undone", "returned", "recreated"})
   void readersAndConsumersAreToldThatChangesAreGone(String name) {

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -309,6 +310,7 @@ final class RestoreTest {
     assertEquals(Map.of("k", "saved", "later", "1"), on.items("orders-before-restore-2"));
   }
 
+  @Tag("slow")
   @Test
   void aTableWithALostPartitionIsReplacedOnlyWithoutItsFences() {
     Table table = on.client().createTable(TableSpec.consensus("frail").withPartitions(1));

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// covers many more schemas than `RoundTripPropertiesTest`. `-Dseed=N` replays one seed, and
 /// `-Dseeds=N` runs the first N.
 @Tag("randomized")
+@Tag("slow")
 final class GeneratedDocumentsTest {
   private final List<Value> documents = new ArrayList<>();
 

@@ -18,6 +18,7 @@ import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,7 +75,7 @@ final class CanceledMoveTest {
       var drain = new CatalogChange.SetMemberState(handoff, Member.State.DRAINING);
       var _ = cluster.client().call(new Call.Change(drain, 10_000_000_000L));
       for (int i = 0; i < 600 && !isWithdrawing(cluster); i++) {
-        Thread.sleep(50);
+        LockSupport.parkNanos(50_000_000);
       }
       NodeId from = requireNonNull(partition(cluster).peers().move()).from();
 

@@ -24,6 +24,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -87,6 +88,7 @@ final class MarkerGrowthTest {
   }
 
   /// The client writes other keys between the puts, at regular or irregular intervals.
+  @Tag("slow")
   @ParameterizedTest
   @ValueSource(ints = {1, 100})
   void aWeekOfOverwritesFitsIntoAnItem(int variation) {

@@ -22,16 +22,19 @@ import dev.gamut.model.NameDots;
 import dev.gamut.model.PackedDots;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
+import dev.gamut.testing.Cases;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// Compares items with markers against a model in which each write replaces a set of writes.
+@Tag("randomized")
 final class MarkerMergeTest {
   private static final Bytes KEY = Bytes.utf8("k");
   private static final int REPLICAS = 3;
@@ -143,7 +146,7 @@ final class MarkerMergeTest {
   @EnumSource(names = {"SIBLINGS", "ADD_WINS", "COUNTER"})
   void mergingIsCommutativeAssociativeAndIdempotent(ConflictPolicy policy)
       throws MalformedException {
-    for (long seed = 1; seed <= 300; seed++) {
+    for (long seed = 1; seed <= Cases.count(300); seed++) {
       History history = history(policy, seed);
       for (int i = 0; i < 10; i++) {
         Item a = history.anyState();
@@ -161,7 +164,7 @@ final class MarkerMergeTest {
   @ParameterizedTest
   @EnumSource(names = {"SIBLINGS", "COUNTER"})
   void aDeleteReplacesExactlyTheWritesInItsView(ConflictPolicy policy) {
-    for (long seed = 1; seed <= 500; seed++) {
+    for (long seed = 1; seed <= Cases.count(500); seed++) {
       History history = history(policy, seed);
       Item merged = history.items.stream().reduce(Item.NOTHING, Item::merge);
       Item collected = merged.withoutTombstones(history.assigned);
