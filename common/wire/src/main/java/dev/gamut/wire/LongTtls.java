@@ -5,13 +5,12 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
-import dev.gamut.model.Value;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps TTLs above ten years from releases up to 0.5.0, which reject them as malformed. See
-/// [Value#hasLongTtl].
+/// [dev.gamut.model.Value#hasLongTtl].
 public final class LongTtls {
   /// The bit of [Envelope#use] by which a client declares that it reads them.
   public static final long READABLE = 1L << 30;

@@ -3,9 +3,9 @@ package dev.gamut.redis.data;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Receipt;
-import dev.gamut.wire.Intent;
 
-/// What a read with [Intent#REVALIDATE] or [Intent#WATCH] reports about a missing key.
+/// What a read with [dev.gamut.wire.Intent#REVALIDATE] or [dev.gamut.wire.Intent#WATCH] reports
+/// about a missing key.
 ///
 /// @param position of the partition's log at the read
 /// @param lastWrite of the key; without a timestamp, only an upper bound
