@@ -110,7 +110,10 @@ public final class TableCopy {
   /// The attempt for which a replica must have had everything, or it may have a part of the table
   /// only; 0 for a table that was not filled from another one.
   public static long wholeFrom(TableSpec table) {
-    return isCopy(table) ? Long.MAX_VALUE : number(table, SWITCHED);
+    // A replaced table no longer records the attempt that completed its own migration.
+    boolean wasTarget =
+        isReplaced(table) && replaced(table) != null && TableRestore.restoredMillis(table) == 0;
+    return isCopy(table) ? Long.MAX_VALUE : wasTarget ? 1 : number(table, SWITCHED);
   }
 
   private static boolean has(TableSpec table, String option) {

@@ -18,6 +18,7 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
@@ -71,6 +72,16 @@ final class MigratedFeedTest {
     put("after", "v");
     Reply reply = mirror.poll(near, saved);
     assertInstanceOf(Reply.Failed.class, reply, reply::toString);
+  }
+
+  @Test
+  void aReplacedTableStillRequiresItsReplicasToHaveBeenOpened() {
+    sites.create(CONSENSUS);
+    sites.convert(CONSENSUS.withPartitions(2));
+    TableSpec second = sites.table("t").spec();
+    sites.convert(CONSENSUS);
+    TableSpec replaced = TableCopy.replaced(second, sites.table("t").id(), "old", Long.MAX_VALUE);
+    assertEquals(1, TableCopy.wholeFrom(replaced));
   }
 
   @Test
