@@ -107,13 +107,23 @@ public final class TableCopy {
     return with(with(left, REPLACES, number(table, REPLACES)), UNTIL, untilMillis);
   }
 
-  /// The attempt for which a replica must have had everything, or it may have a part of the table
-  /// only; 0 for a table that was not filled from another one.
+  /// Adds to a replaced table what its lagging replicas need to know about the migration or restore
+  /// that had filled it. Release 0.5.0 discards these options.
+  public static TableSpec retainingInheritance(TableSpec replaced, TableSpec table) {
+    TableSpec retained = with(replaced, SWITCHED, number(table, SWITCHED));
+    return with(retained, ORIGINS, number(table, ORIGINS));
+  }
+
+  /// Returns the cutover attempt for which a replica must have been opened to be complete, or 0 if
+  /// the table was not filled by a migration or restore.
   public static long wholeFrom(TableSpec table) {
-    // A replaced table no longer records the attempt that completed its own migration.
+    if (isCopy(table)) {
+      return Long.MAX_VALUE;
+    }
+    // If the table was replaced before cluster version 0.6, the attempt's number is unknown.
     boolean wasTarget =
         isReplaced(table) && replaced(table) != null && TableRestore.restoredMillis(table) == 0;
-    return isCopy(table) ? Long.MAX_VALUE : wasTarget ? 1 : number(table, SWITCHED);
+    return Math.max(number(table, SWITCHED), wasTarget ? 1 : 0);
   }
 
   private static boolean has(TableSpec table, String option) {

@@ -267,6 +267,9 @@ final class TableCopies {
     long until = entry.time().millis() + keptMillis;
     TableSpec changes =
         TableCopy.replaced(table.spec(), copy.id(), name("replaced_", next, table.id()), until);
+    if (catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      changes = TableCopy.retainingInheritance(changes, table.spec());
+    }
     return next.with(version, table.with(changes).with(List.of()), next.counters());
   }
 

@@ -146,6 +146,21 @@ class ConvertingCluster {
     }
   }
 
+  /// Returns whether a frame between nodes has a message for a partition of the table.
+  static boolean hasMessageOf(Table table, Bytes frame) {
+    try {
+      for (ByteReader in = new ByteReader(frame); in.remaining() > 0; ) {
+        long channel = new ByteReader(MessageBatch.next(in)).varint();
+        if (table.partitions().stream().anyMatch(each -> each.id().value() == channel)) {
+          return true;
+        }
+      }
+      return false;
+    } catch (MalformedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   Reply call(Call call) {
     return client.await(call);
   }

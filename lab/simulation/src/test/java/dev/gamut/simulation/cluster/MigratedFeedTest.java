@@ -18,13 +18,14 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CopyRequest;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +46,7 @@ final class MigratedFeedTest {
   private final ThreeSites sites = new ThreeSites();
   private final ProgramClient near = sites.clientOf(NEAR);
   private final FeedMirror mirror = new FeedMirror(sites.world);
+  private final List<Reply> writesAfterAbort = new ArrayList<>();
 
   private static TableSpec withFeed(TableSpec table) {
     return table.withReplicas(3).withPartitions(1).withChanges(Duration.ofHours(1));
@@ -74,14 +76,58 @@ final class MigratedFeedTest {
     assertInstanceOf(Reply.Failed.class, reply, reply::toString);
   }
 
-  @Test
-  void aReplacedTableStillRequiresItsReplicasToHaveBeenOpened() {
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1})
+  void aReplicaThatMissedTheCutoverOfAReplacedTableDoesNotStartItsFeed(int abortedAttempts) {
     sites.create(CONSENSUS);
-    sites.convert(CONSENSUS.withPartitions(2));
-    TableSpec second = sites.table("t").spec();
+    put("before", "v");
+    ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
+    NetworkPartition cut = isolateDuringCutover(CONSENSUS.withPartitions(2), abortedAttempts);
+    Table second = sites.table("t");
+    put("between", "v");
     sites.convert(CONSENSUS);
-    TableSpec replaced = TableCopy.replaced(second, sites.table("t").id(), "old", Long.MAX_VALUE);
-    assertEquals(1, TableCopy.wholeFrom(replaced));
+    put("after", "v");
+
+    // The node receives the catalog, but not the log of the second table.
+    sites.world.network().dropFrames(frame -> ConvertingCluster.hasMessageOf(second, frame));
+    sites.heal(cut);
+    for (int i = 0; i < 3; i++) {
+      if (mirror.poll(near, saved) instanceof Reply.Changes page) {
+        page.changes().forEach(mirror::apply);
+        saved = page.position();
+      }
+    }
+    sites.world.network().dropFrames(_ -> false);
+    sites.world.runFor(15 * SECOND);
+
+    var _ = mirror.catchUp(near, saved);
+    assertEquals(Set.of("before", "between", "after"), mirror.items.keySet());
+    assertEquals(3 + writesAfterAbort.size(), mirror.changeCount);
+  }
+
+  /// Migrates the table, and isolates [#NEAR] once it has been opened for the aborted attempts.
+  private NetworkPartition isolateDuringCutover(TableSpec target, int abortedAttempts) {
+    Set<Long> attempts = new HashSet<>();
+    List<NetworkPartition> cuts = new ArrayList<>();
+    sites.workerReplies =
+        (call, reply) -> {
+          if (!(call instanceof TableBoundCall(_, CopyCall.AskOfCopy ask)) || !cuts.isEmpty()) {
+            return reply;
+          }
+          if (ask.request() instanceof CopyRequest.LockAll lock
+              && attempts.add(lock.attempt())
+              && attempts.size() > abortedAttempts) {
+            cuts.add(sites.isolate(NEAR, near));
+          }
+          if (!(ask.request() instanceof CopyRequest.Open)) {
+            return reply;
+          }
+          Call again = ConvertingCluster.put("t", "before", "w", new Condition.Always());
+          sites.client.submit(again, writesAfterAbort::add);
+          return Reply.Failed.of(Failure.Reason.BAD_REQUEST, "aborted by the test");
+        };
+    sites.convert(target);
+    return cuts.getFirst();
   }
 
   @Test
