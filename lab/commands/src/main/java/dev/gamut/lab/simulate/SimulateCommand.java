@@ -12,7 +12,6 @@ import dev.gamut.lab.simulate.SimulationFormatter.CampaignTexts;
 import dev.gamut.simulation.cluster.BranchCoverage;
 import dev.gamut.simulation.cluster.Campaign;
 import dev.gamut.simulation.cluster.LinearizabilityFailure;
-import dev.gamut.simulation.cluster.RunKind;
 import dev.gamut.simulation.cluster.RunOptions;
 import dev.gamut.simulation.cluster.RunReport;
 import dev.gamut.simulation.cluster.Simulation;
@@ -100,7 +99,18 @@ public final class SimulateCommand implements Callable<Integer> {
   private static final double MINUTES_MAX = 7 * 24 * 60;
 
   private static final List<String> CAMPAIGN_OPTIONS =
-      List.of("--seeds", "--first-seed", "--minutes", "--pairs", "--resume");
+      List.of("--seeds", "--first-seed", "--minutes", "--resume");
+
+  /// Options that neither select runs nor request a check.
+  private static final List<String> STEADY_OPTIONS =
+      List.of(
+          "--steady",
+          "--output",
+          "--workers",
+          "--failures",
+          "--stop-at-first",
+          "--pairs",
+          "--branches");
 
   @Spec private CommandSpec spec = CommandSpec.create();
   @Mixin private OutputOptions output = new OutputOptions();
@@ -242,7 +252,7 @@ public final class SimulateCommand implements Callable<Integer> {
   /// Rejects options that would be ignored, because exit code 0 must cover all requested runs.
   private void requireApplicable() {
     for (String option : givenOptions(spec)) {
-      if (steady != null && !option.equals("--steady") && !option.equals("--output")) {
+      if (steady != null && !STEADY_OPTIONS.contains(option)) {
         throw CommandException.usage(
             "--steady cannot be combined with " + option, "Omit " + option + ", or omit --steady.");
       }
@@ -251,11 +261,6 @@ public final class SimulateCommand implements Callable<Integer> {
             option + " applies only to a campaign, but --seed runs a single seed",
             "Omit " + option + ", or use --first-seed instead of --seed.");
       }
-    }
-    RunKind kind = selection.toOptions().kind();
-    if (withPairs && kind != null && kind != RunKind.CLUSTER) {
-      throw CommandException.usage(
-          "--pairs applies only to cluster runs", "Omit it, or specify --kind cluster.");
     }
   }
 

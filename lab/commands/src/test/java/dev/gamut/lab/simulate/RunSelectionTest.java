@@ -76,12 +76,10 @@ final class RunSelectionTest {
 
   @Test
   void optionsThatWouldBeIgnoredAreUsageErrors() {
-    for (String option :
-        List.of("--seeds=3", "--first-seed=3", "--minutes=1", "--pairs", "--resume=file")) {
+    for (String option : List.of("--seeds=3", "--first-seed=3", "--minutes=1", "--resume=file")) {
       assertRejected("applies only to a campaign", "--seed 1 " + option);
     }
     assertRejected("--steady cannot be combined with --fault", "--steady 1 --fault paused");
-    assertRejected("--pairs applies only to cluster runs", "--seeds 1 --kind redis --pairs");
     assertRejected("--seeds has no effect before a subcommand", "--seeds 100 contract");
   }
 }
