@@ -8,6 +8,8 @@ from .documents import canonical, loads, reject_if
 from .patterns import AnyOrder, Json, Pattern, Rows, Time, require
 
 TTL_MS_MAX = 3650 * 86_400_000
+# A value that was read can be written again, even with the longest TTL that Redis can set.
+STORED_TTL_MS_MAX = 2**63 - 1 - 2**49
 
 
 @dataclass
@@ -37,20 +39,20 @@ def item_put(db, table, key, value, quorum=0, if_value=None):
     return database.put(db, table, key, value)
 
 
-def ttl_option(ttl_ms):
+def ttl_option(ttl_ms, ttl_ms_max):
     """Converts the TTL of a value or a change, where 0 selects the default and -1 none."""
-    reject_if(not -1 <= ttl_ms <= TTL_MS_MAX)
+    reject_if(not -1 <= ttl_ms <= ttl_ms_max)
     return "never" if ttl_ms == -1 else ttl_ms
 
 
 @operation
 def item_put_expiring(db, ttl_ms, **item):
-    return database.put(db, **item, ttl=ttl_option(ttl_ms))
+    return database.put(db, **item, ttl=ttl_option(ttl_ms, STORED_TTL_MS_MAX))
 
 
 @operation
 def item_change_expiring(db, ttl_ms, **item):
-    return database.change(db, **item, initial="{}", ttl=ttl_option(ttl_ms))
+    return database.change(db, **item, initial="{}", ttl=ttl_option(ttl_ms, TTL_MS_MAX))
 
 
 @operation

@@ -5,7 +5,7 @@ of them reaches all, whatever the seed.
 """
 
 from ..generator import Generator, scenario
-from ..java_operations import TTL_MS_MAX
+from ..java_operations import STORED_TTL_MS_MAX, TTL_MS_MAX
 from .java import JAVA, new_table, text_key
 
 ALTERNATIVES_MAX = 4
@@ -87,7 +87,7 @@ def ttl_of_values_and_changes(g: Generator) -> None:
     item = {"table": g.table("hashed"), "key": text_key(g)}
     document = item | {"key": (b"expiring", b"")}
     steps = [{"op": "add", "field": "count", "amount": "1"}]
-    for ttl_ms in (-1, 0, 3_600_000, TTL_MS_MAX, TTL_MS_MAX + 1, -2):
+    for ttl_ms in (-1, 0, 3_600_000, TTL_MS_MAX, TTL_MS_MAX + 1, STORED_TTL_MS_MAX + 1, -2):
         g.call("item_put_expiring", **item, value={"bytes": b"%d" % ttl_ms}, ttl_ms=ttl_ms)
         g.call("get", **item)
         g.call("item_change_expiring", **document, steps=steps, ttl_ms=ttl_ms)

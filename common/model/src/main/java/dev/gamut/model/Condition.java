@@ -119,7 +119,8 @@ public sealed interface Condition {
       case Absent() -> out.u8(1);
       case Present() -> out.u8(2);
       case VersionIs(Version version) -> version.write(out.u8(3));
-      case ValueIs(Value value) -> value.withoutLongTtl().write(out.u8(4));
+      case ValueIs(Value value) ->
+          value.withTtl(Math.min(value.ttlMillis(), Limits.TTL_MILLIS_MAX)).write(out.u8(4));
       case Seen(Context context) -> context.write(out.u8(5));
       case Fenced(String lock, long token, Condition and) ->
           and.write(out.u8(6).text(lock).varint(token));

@@ -57,7 +57,8 @@ public record Value(Kind kind, Bytes bytes, long ttlMillis) {
     return withTtl(ttl.isZero() ? FOREVER : ttlMillis(ttl));
   }
 
-  /// Returns a copy of this value with the given TTL in milliseconds.
+  /// Returns a copy of this value with the given TTL in milliseconds. A put accepts up to
+  /// [#STORED_TTL_MILLIS_MAX], so that any value that was read can be written again.
   public Value withTtl(long millis) {
     return millis == ttlMillis ? this : new Value(kind, bytes, millis);
   }
@@ -83,11 +84,6 @@ public record Value(Kind kind, Bytes bytes, long ttlMillis) {
   /// Returns whether the TTL exceeds ten years, which releases up to 0.5.0 cannot read.
   public boolean hasLongTtl() {
     return ttlMillis > Limits.TTL_MILLIS_MAX;
-  }
-
-  /// Returns this value with a TTL of at most ten years.
-  public Value withoutLongTtl() {
-    return withTtl(Math.min(ttlMillis, Limits.TTL_MILLIS_MAX));
   }
 
   /// Returns whether this value is a tombstone. Reads never return tombstones.

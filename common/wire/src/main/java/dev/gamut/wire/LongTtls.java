@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.Item;
+import dev.gamut.model.Limits;
 import dev.gamut.model.LostValue;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -63,7 +64,8 @@ public final class LongTtls {
   }
 
   private static Item.Sibling limit(Item.Sibling sibling) {
-    return new Item.Sibling(sibling.version(), sibling.value().withoutLongTtl(), sibling.name());
+    long millis = Math.min(sibling.value().ttlMillis(), Limits.TTL_MILLIS_MAX);
+    return new Item.Sibling(sibling.version(), sibling.value().withTtl(millis), sibling.name());
   }
 
   private static Item limit(Item item) {
