@@ -40,8 +40,21 @@ record Era(Timeline timeline, @Nullable Exchange opening, @Nullable Exchange clo
   /// Returns whether a write can have been applied to this era's table. A retry can reach an exempt
   /// node although the first attempt went to the next table.
   boolean mayContain(Access write) {
-    return (opening == null || opening.start() < write.end)
+    return (opening == null || opening.start() < write.end || mayBeRepeated(write, opening))
         && write.attempts.stream().anyMatch(this::mayPrecedeEnd);
+  }
+
+  /// Trade-off 5: if all copies of a write were lost before a restore, so was its operation ID. A
+  /// later retry without an age is then indistinguishable from a new write.
+  private boolean mayBeRepeated(Access write, Exchange restore) {
+    return timeline.durability().protectedUntil(write.call) < restore.end()
+        && write.attempts.stream()
+            .anyMatch(
+                retry ->
+                    restore.start() < retry.end()
+                        && retry.request() instanceof Request.Write sent
+                        && sent.attempt() instanceof Request.Attempt(_, _, long age)
+                        && age < 0);
   }
 
   /// Returns whether a read can have been served by this era's table.

@@ -1,10 +1,13 @@
 package dev.gamut.contract.check;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Request.Path;
 import dev.gamut.contract.driver.Request.Verb;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
+import dev.gamut.contract.history.Exchange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -105,6 +108,28 @@ final class CommandRulesTest {
     script.cutFrom("n2", "n3");
     script.node = "n2";
     script.add(new Request.Command("t", verb, forced), Result.confirmed(List.of("n1")), null);
+  }
+
+  @Test
+  void onlyARetryWithoutAnAgeMayRepeatALostWriteAfterARestore() {
+    assertEquals(List.of(), retryAfterRestore(true, -1).violations());
+    assertEquals(Report.Verdict.VIOLATED, retryAfterRestore(true, 9).verdict(Guarantee.NAMES));
+    assertEquals(Report.Verdict.VIOLATED, retryAfterRestore(false, -1).verdict(Guarantee.NAMES));
+  }
+
+  private static Report retryAfterRestore(boolean isDiskLost, long ageMillis) {
+    Script local = new Script("strategy=local", "replicas=1");
+    Exchange backup = local.readAll(Path.SNAPSHOT, "id");
+    local.attempt = new Request.Attempt("x", 1, -1);
+    local.put("a");
+    if (isDiskLost) {
+      local.loseDisk();
+    }
+    local.add(new Request.Command("t", Verb.RESTORE, Map.of()), Result.of(Status.OK, ""), backup);
+    local.attempt = new Request.Attempt("x", 1, ageMillis);
+    local.put("a");
+    local.get("", "a");
+    return local.check();
   }
 
   @Test
