@@ -212,9 +212,9 @@ public record Item(List<Sibling> siblings, Frontier context) {
     return new Item(kept, context.join(other.context));
   }
 
-  /// Of two dots of the same write, the first is shown, and who has seen it has seen both: a retry
-  /// that took effect beside its first attempt did not take effect twice. They are kept apart until
-  /// both are superseded, because a replica may see what supersedes the one before it sees the one.
+  /// Shows one attempt of each write: the first of those that expire last, because the value exists
+  /// until then. The context covers the others. All attempts stay stored until they are superseded,
+  /// because a replica can receive the replacement of one before that attempt itself.
   private Item withoutRepetitions() {
     if (siblings.size() < 2) {
       return this;
@@ -222,14 +222,10 @@ public record Item(List<Sibling> siblings, Frontier context) {
     List<Sibling> kept = new ArrayList<>(siblings.size());
     Frontier superseded = context;
     for (Sibling sibling : siblings) {
-      boolean repeated = false;
-      for (Sibling earlier : kept) {
-        repeated |= sibling.isRepetitionOf(earlier);
-      }
-      if (repeated) {
-        superseded = superseded.with(sibling.dot());
-      } else {
+      if (sibling.name().isNone() || lastExpiring(sibling).dot().equals(sibling.dot())) {
         kept.add(sibling);
+      } else {
+        superseded = superseded.with(sibling.dot());
       }
     }
     if (kept.size() == siblings.size()) {
@@ -242,9 +238,24 @@ public record Item(List<Sibling> siblings, Frontier context) {
       return distinct;
     }
     // The timestamp of an earlier attempt must not make the latest write lose.
-    kept.replaceAll(each -> each.isRepetitionOf(winner) ? winner : each);
+    long deadline = lastExpiring(winner).deadlineMillis();
+    long ttl = deadline == Long.MAX_VALUE ? 0 : deadline - winner.version().time().millis();
+    Sibling lasting = new Sibling(winner.version(), winner.value().withTtl(ttl), winner.name());
+    kept.replaceAll(each -> each.isRepetitionOf(winner) ? lasting : each);
     kept.sort(BY_DOT);
     return new Item(kept, seen());
+  }
+
+  /// Returns the first of the attempts of a write that expire last.
+  private Sibling lastExpiring(Sibling write) {
+    Sibling last = null;
+    for (Sibling each : siblings) {
+      if (each.isRepetitionOf(write)
+          && (last == null || each.deadlineMillis() > last.deadlineMillis())) {
+        last = each;
+      }
+    }
+    return last == null ? write : last;
   }
 
   /// Returns an item that contains only the sibling with the latest version, which supersedes the

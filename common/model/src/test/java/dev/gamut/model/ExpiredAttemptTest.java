@@ -32,6 +32,28 @@ final class ExpiredAttemptTest {
     assertEquals(Frontier.EMPTY, BOTH.expiredAt(5_000));
   }
 
+  /// Migrations and change feeds show an item without removing its expired values first.
+  @Test
+  void theAttemptThatExpiresLastIsShown() {
+    assertEquals(List.of(RETRY), BOTH.shown().siblings());
+    assertEquals(BOTH.seen(), BOTH.shown().seen());
+  }
+
+  @Test
+  void theLatestAttemptWinsUntilTheLastOneExpires() {
+    Item.Sibling other =
+        new Item.Sibling(new Version(HybridTime.ofMillis(2), new Dot(3, 1)), Value.text("other"));
+    Item.Sibling brief =
+        new Item.Sibling(
+            new Version(HybridTime.ofMillis(3), new Dot(4, 1)), FIRST.value(), FIRST.name());
+
+    Item.Sibling winner =
+        new Item(List.of(RETRY, other, brief), Frontier.EMPTY).shown().latest().single();
+
+    assertEquals(brief.version(), winner.version());
+    assertEquals(RETRY.deadlineMillis(), winner.deadlineMillis());
+  }
+
   @Test
   void allAttemptsAreRemovedWithTheLast() {
     assertEquals(BOTH.seen(), BOTH.expiredAt(10_000));
