@@ -77,6 +77,13 @@ public record GuaranteedCopies(
     return Math.max(table.quorums().write(), state.isForced ? 0 : state.formerWrite);
   }
 
+  /// Returns the W on which the nodes that missed a forced change may base their reads, or 0. A
+  /// write with fewer copies must remain in the causal past of sessions, which can reach them.
+  public static int assumedByExemptNodes(TableSpec table) {
+    GuaranteedCopies state = of(table);
+    return state.isForced ? state.formerWrite : 0;
+  }
+
   /// Returns the nodes whose sloppy writes were discarded since the partition was synchronized.
   public static List<NodeId> discarded(TableSpec table, PartitionId partition) {
     String prefix = partition.value() + ":";

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.Reply;
@@ -27,6 +28,7 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
+import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
@@ -37,6 +39,7 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,31 @@ final class CausalReadsTest extends CausalScenario {
     assertEquals("missing", reader.readCause());
     reader.observe(node, KEY);
     assertWaitsForCause();
+  }
+
+  @Test
+  void aNodeThatMissedAForcedLowerQuorumDoesNotMissTheCause() {
+    isolate(1, leaderless("effects", 1));
+    heal();
+    alterCauses(3);
+    cut();
+    alterCauses(2);
+    assertInstanceOf(
+        Reply.CatalogIs.class, author.call(MAJORITY, new Call.GetCatalog(TIMEOUT_NANOS)));
+    author.put(MAJORITY, "causes", KEY);
+    author.put(MAJORITY, "effects", Key.of("confirming"));
+    author.put(ISOLATED, "effects", KEY);
+    reader.observe(ISOLATED, KEY);
+    assertEquals("UNAVAILABLE", reader.get(ISOLATED, "causes", KEY, Level.causal()));
+  }
+
+  private void alterCauses(int write) {
+    var quorums = TableAlteration.parse(Map.of("readQuorum", 4 - write, "writeQuorum", write));
+    Reply reply =
+        cluster.call(
+            new AdminCall(new CatalogChange.AlterTable("causes", quorums), true, TIMEOUT_NANOS));
+    assertInstanceOf(Reply.Confirmed.class, reply, reply::toString);
+    world.runFor(10 * SECOND);
   }
 
   @Test

@@ -241,11 +241,12 @@ final class OperationAttempt extends ChannelRequest {
     }
     Table table = receipt.seen().isEmpty() ? null : view.catalog().table(partition.table());
     if (table != null) {
-      int assumed = GuaranteedCopies.assumedByReads(table.spec());
+      int exempt = GuaranteedCopies.assumedByExemptNodes(table.spec());
+      int assumed = Math.max(exempt, GuaranteedCopies.assumedByReads(table.spec()));
       // The coordinator of such a write knows whether a lowered W applies yet.
       boolean isDefault =
           pending.operation instanceof Operation.Write && pending.terms.quorum() == 0;
-      int quorum = isDefault ? table.spec().quorums().write() : assumed;
+      int quorum = isDefault ? Math.max(exempt, table.spec().quorums().write()) : assumed;
       SessionMark unconfirmed =
           SessionHolders.record(
               session, partition, quorum, pending.operation, receipt, hasEarlierWrite);

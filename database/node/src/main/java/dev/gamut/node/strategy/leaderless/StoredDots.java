@@ -5,6 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The writes that a leaderless replica has stored durably.
 ///
-/// @param writeQuorum the table's W, as the replica knows it
+/// @param writeQuorum the highest W on which any read may rely, as the replica knows it
 /// @param isComplete false if its items can contain other writes too
 public record StoredDots(long epoch, int writeQuorum, boolean isComplete, Frontier dots) {
   /// Returns null unless the replica is leaderless and has recovered. Runs on the replica's loop.
@@ -25,7 +26,9 @@ public record StoredDots(long epoch, int writeQuorum, boolean isComplete, Fronti
     return replica instanceof LeaderlessReplica open && open.calls.isOpen()
         ? new StoredDots(
             open.epoch(),
-            open.calls.terms().writeQuorum(),
+            Math.max(
+                open.calls.terms().writeQuorum(),
+                GuaranteedCopies.assumedByExemptNodes(open.calls.terms().table())),
             !open.machine.hasUnlistedDots(),
             open.machine.seen())
         : null;
