@@ -52,6 +52,8 @@ final class ScarcePoints {
           "marker.sealed-bytes",
           "paxos.finishing-keys",
           "raft.chunks-resent",
+          "redis.early-snapshot",
+          "redis.snapshot-read-count",
           "replica.oversized-changed-item",
           "replica.short-key-list-page",
           "replica.short-query-page",
