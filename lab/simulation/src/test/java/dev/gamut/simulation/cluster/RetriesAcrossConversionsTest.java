@@ -17,6 +17,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
+import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
@@ -346,6 +347,22 @@ final class RetriesAcrossConversionsTest {
     var other =
         ThreeSites.expect(Reply.Failed.class, pinned, new Call.Named(put("k", "two"), id, age));
     assertEquals(Failure.Reason.OPERATION_ID_REUSED, other.failure().reason());
+  }
+
+  @Test
+  void aRetryThatBeganAfterTheCutoverDoesNotNeedTheReplacedTable() {
+    Quorums counters = new Quorums(1, 2, false, ConflictPolicy.COUNTER);
+    cluster.create(hashed(TableSpec.leaderless("a"), 1).with(counters));
+    cluster.convert(hashed(TableSpec.consensus("a"), 1));
+    cluster.stop(new NodeId(3));
+    cluster.world.runFor(20 * ConvertingCluster.SECOND);
+    OperationId id = new OperationId(client.client(), 1, 1, client.expires());
+    AttemptAge age = AttemptAge.repeated(5 * ConvertingCluster.SECOND);
+
+    Reply reply = cluster.call(new Call.Named(add("a", "k", 4), id, age));
+
+    assertInstanceOf(Outcome.Changed.class, outcomes(reply).getFirst());
+    assertEquals("4", cluster.read("a", "k"));
   }
 
   @Test

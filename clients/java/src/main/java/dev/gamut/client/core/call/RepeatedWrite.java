@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 ///
 /// The copy of a leaderless table was told what the replicas remembered, but only they know whether
 /// that was all. They are asked first, and report that the write was applied, that it was not, or
-/// that they cannot tell. A write whose site token is later than the cutover needs no such lookup.
+/// that they cannot tell. A write that provably began after the cutover needs no such lookup.
 final class RepeatedWrite {
   /// As long as such a table stays at least, and more than clocks differ.
   private static final long ASKED_MILLIS = 60_000;
@@ -147,6 +147,15 @@ final class RepeatedWrite {
     return dispatcher.channels().clock().wall().earliestMillis() - age.nanos() / 1_000_000;
   }
 
+  /// Returns whether this client had seen the cutover before a write's first attempt. Unlike a
+  /// comparison with the time of the cutover, this does not depend on wall clocks.
+  private boolean wasKnownBefore(TableView table, AttemptAge age) {
+    CatalogView view = dispatcher.catalog().view();
+    long nowNanos = dispatcher.now();
+    long knownNanos = view == null ? 0 : nowNanos - view.firstSeenNanos(table.table(), nowNanos);
+    return knownNanos - MARGIN_MILLIS * 1_000_000 > age.nanos();
+  }
+
   /// Answers a write that the table before this one may have taken, and lets all others go on.
   void lookUp(ClientCore.Asked asked, Call.Named named, TableView table, Runnable otherwise) {
     AttemptAge age = age(asked, named);
@@ -154,6 +163,7 @@ final class RepeatedWrite {
     if (!isRetry(age)
         || !(named.write() instanceof Call.ItemWrite write)
         || !TableCopy.wasLeaderless(spec)
+        || wasKnownBefore(table, age)
         || (asked.scope() != null && asked.scope().includes(table.table()))) {
       otherwise.run();
       return;

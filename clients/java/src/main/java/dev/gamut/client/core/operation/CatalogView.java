@@ -52,6 +52,10 @@ public final class CatalogView {
 
   private final Map<TableId, Table> byId = new HashMap<>();
   private final Map<String, List<TableHistory.Event>> departures = new HashMap<>();
+
+  /// The monotonic time at which the client first saw each table under its present name.
+  private final Map<TableId, Long> firstSeenNanos = new HashMap<>();
+
   private final Route catalogRoute;
 
   /// A table with the routes to its partitions, in their order.
@@ -89,7 +93,10 @@ public final class CatalogView {
       }
     }
     List<RequestChannel> members = List.copyOf(members());
+    long nowNanos = peers.clock().monotonicNanos();
     for (Table table : catalog.tables().values()) {
+      firstSeenNanos.put(
+          table.id(), older == null ? nowNanos : older.firstSeenNanos(table, nowNanos));
       Table shown = catalog.withGlobalIndexes(table);
       tables.put(table.name(), new TableView(shown, routes(table, members, older)));
       generations.put(table.id(), NameGeneration.of(table.spec()));
@@ -109,6 +116,15 @@ public final class CatalogView {
     if (older != null) {
       catalogRoute.learnFrom(older.catalogRoute);
     }
+  }
+
+  /// Returns the monotonic time since which the client has known a table under its present name, or
+  /// `nowNanos` if this version of the catalog does not have it under that name.
+  public long firstSeenNanos(Table table, long nowNanos) {
+    Table known = byId.get(table.id());
+    return known != null && known.name().equals(table.name())
+        ? firstSeenNanos.getOrDefault(table.id(), nowNanos)
+        : nowNanos;
   }
 
   private void addDeparture(TableHistory.Event event) {
