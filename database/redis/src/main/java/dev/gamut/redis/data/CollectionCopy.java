@@ -71,7 +71,12 @@ public final class CollectionCopy {
   /// Returns the header of the copy.
   public Value header() {
     return new CollectionHeader(
-            original.type(), id, original.count(), original.next(), original.counters())
+            original.type(),
+            id,
+            original.count(),
+            original.next(),
+            original.counters(),
+            original.revision())
         .write()
         .withTtl(ttlMillis);
   }

@@ -22,8 +22,15 @@ import tools.jackson.core.ObjectReadContext;
 ///
 /// @param next see [Elements#takeNumber]
 /// @param counters null unless it is a stream
+/// @param revision counts the commits that have changed a stream for `WATCH`, so that its
+///   [ItemFormat#streamDigest] never recurs; 0 for other types
 record CollectionHeader(
-    String type, long id, long count, long next, StreamValue.@Nullable Counters counters) {
+    String type,
+    long id,
+    long count,
+    long next,
+    StreamValue.@Nullable Counters counters,
+    long revision) {
   private static final Bytes START = Bytes.utf8("\"@redis\"");
   private static final int START_OFFSET_MAX = 16;
   private static final List<String> TYPES = List.of("hash", "set", "zset", "list", "stream");
@@ -34,7 +41,12 @@ record CollectionHeader(
         elements.id(),
         value.size(),
         elements.nextNumber(),
-        value instanceof StreamValue stream ? stream.counters() : null);
+        value instanceof StreamValue stream ? stream.counters() : null,
+        value instanceof StreamValue stream ? stream.revision() : 0);
+  }
+
+  CollectionHeader revised() {
+    return new CollectionHeader(type, id, count, next, counters, revision + 1);
   }
 
   RedisValue open(Keyspace keys, Bytes key) {
@@ -44,7 +56,7 @@ record CollectionHeader(
       case "set" -> new RedisValue.Members(new StoredDictionary(elements, count));
       case "zset" -> new StoredSortedSet(elements, count);
       case "list" -> new StoredList(elements, count);
-      default -> new StreamValue(elements, count, requireNonNull(counters));
+      default -> new StreamValue(elements, count, requireNonNull(counters), revision);
     };
   }
 
@@ -69,6 +81,7 @@ record CollectionHeader(
             + ",\"next\":"
             + next
             + ofStream
+            + (revision == 0 ? "" : ",\"revision\":" + revision)
             + "}}");
   }
 
@@ -111,6 +124,7 @@ record CollectionHeader(
     if (!field.apply("format").equals("1") || !TYPES.contains(type)) {
       return null;
     }
+    String revision = field.apply("revision");
     return new CollectionHeader(
         type,
         Long.parseUnsignedLong(field.apply("id"), 16),
@@ -121,6 +135,7 @@ record CollectionHeader(
                 StreamId.parse(field.apply("last"), 0),
                 Long.parseLong(field.apply("added")),
                 StreamId.parse(field.apply("deleted"), 0))
-            : null);
+            : null,
+        revision.isEmpty() ? 0 : Long.parseLong(revision));
   }
 }

@@ -16,6 +16,8 @@ public final class KeyClock {
   /// Whether all nodes can store a TTL above ten years.
   private boolean allowsLongTtls;
 
+  private final boolean revisesStreams;
+
   /// The deadlines that commands gave as a TTL.
   private final Set<Long> relativeDeadlines = new HashSet<>();
 
@@ -28,6 +30,12 @@ public final class KeyClock {
     this.stampLeadMillis = stampLeadMillis;
     this.tableTtlMillis = tableTtlMillis;
     this.allowsLongTtls = version.isAtLeast(ClusterVersion.V0_6);
+    this.revisesStreams = version.isAtLeast(ClusterVersion.V0_6);
+  }
+
+  /// Returns whether all nodes maintain [CollectionHeader#revision].
+  boolean revisesStreams() {
+    return revisesStreams;
   }
 
   public long nowMillis() {

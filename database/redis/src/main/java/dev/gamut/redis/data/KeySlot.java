@@ -145,11 +145,11 @@ public final class KeySlot {
     return isChanged;
   }
 
-  /// Returns whether the stored item must be put or deleted. Without an executor, only a delete
-  /// shows `WATCH` that a missing key was created and deleted again.
+  /// Returns whether the stored item must be put or deleted. Only a delete shows the replicas, and
+  /// thus `WATCH`, that a missing key was created and deleted again.
   public boolean needsWrite() {
     boolean staysMissing = isUsed && found == null && value == null;
-    return isChanged && (!staysMissing || (isTouched && keys.database().restriction() != null));
+    return isChanged && (!staysMissing || isTouched);
   }
 
   /// Returns what must still hold for the stored item at the commit.
@@ -172,12 +172,15 @@ public final class KeySlot {
     }
     // Escapes can make a document six times as large as its strings.
     keys.requireFits(value.inlineBytes());
-    Value stored = ItemFormat.write(value);
+    KeyClock clock = keys.clock();
+    Value stored =
+        isTouched && clock.revisesStreams() && value instanceof StreamValue stream
+            ? CollectionHeader.of(stream, stream.elements()).revised().write()
+            : ItemFormat.write(value);
     keys.requireFits(stored.bytes().length());
     if (!(value instanceof RedisValue.Scalar)) {
       encodedBytes = chargeGrowth(encodedBytes, stored.bytes().length());
     }
-    KeyClock clock = keys.clock();
     return new ItemWrite(
         Key.of(key), stored.withTtl(clock.ttlUntil(deadline)), clock.expirationTime(deadline));
   }

@@ -18,6 +18,7 @@ public final class StreamValue implements RedisValue {
 
   private final Elements elements;
   private final CountedTree ids;
+  private final long revision;
   private Counters counters;
 
   /// Null until they are read.
@@ -37,15 +38,16 @@ public final class StreamValue implements RedisValue {
   /// @param maxDeleted the highest ID that `XDEL` has deleted
   public record Counters(StreamId last, long added, StreamId maxDeleted) {}
 
-  StreamValue(Elements elements, long size, Counters counters) {
+  StreamValue(Elements elements, long size, Counters counters, long revision) {
     this.elements = elements;
     this.ids = new CountedTree(elements, 0, size);
     this.counters = counters;
+    this.revision = revision;
   }
 
   static StreamValue empty(Elements elements) {
     var _ = elements.takeNumber();
-    return new StreamValue(elements, 0, new Counters(StreamId.MIN, 0, StreamId.MIN));
+    return new StreamValue(elements, 0, new Counters(StreamId.MIN, 0, StreamId.MIN), 0);
   }
 
   @Override
@@ -66,6 +68,11 @@ public final class StreamValue implements RedisValue {
   @Override
   public Elements elements() {
     return elements;
+  }
+
+  /// Returns the [CollectionHeader#revision] that was read.
+  long revision() {
+    return revision;
   }
 
   public Counters counters() {

@@ -189,7 +189,6 @@ final class GroupRun {
     if (attempt.count > 1 && CONFLICT.isTaken()) {
       return conflict(attempt);
     }
-    // A pop can take what the same group has pushed, and then only its reply is written.
     if (attempt.keys.changeCount() == 0 && !attempt.needsFence && !tasks.isEmpty()) {
       return confirm(attempt, set) || readAgain(attempt);
     }
