@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
@@ -45,7 +46,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A quorum scan returns every acknowledged write while a leaderless replica moves.
+/// Quorum scans, deletes and conditions see every acknowledged write while a leaderless replica
+/// moves.
 final class ScanDuringMoveTest {
   private static final Call SCAN = scan(new ReadTerms(Level.regular(), false, TIMEOUT_NANOS));
 
@@ -53,6 +55,8 @@ final class ScanDuringMoveTest {
 
   /// The request for the changed keys of the outgoing replica, as [#staleReader] would send it.
   private @Nullable Call staleChangedKeys;
+
+  private @Nullable NetworkPartition staleCut;
 
   private static Call scan(ReadTerms terms) {
     return new Call.Scan("t", new ScanRange.All(), PageRequest.first(1_000), terms);
@@ -127,7 +131,7 @@ final class ScanDuringMoveTest {
     before.replicas().subList(0, read).forEach(node -> stale.add(cluster.machine(node)));
     List<SimulatedMachine> others = new ArrayList<>(cluster.world.machines());
     others.removeAll(stale);
-    cut(stale, others);
+    staleCut = cluster.world.network().partition(stale, others);
     cluster.world.runFor(10 * SECOND);
     cluster.change(new CatalogChange.AdvanceMove(before.id(), partition().stage(), false));
     put("k");
@@ -148,6 +152,30 @@ final class ScanDuringMoveTest {
             assertFalse(
                 assertInstanceOf(Reply.MergedPage.class, reader.await(mergedScan())).isComplete(),
                 "backup"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1", "2, 1, 2"})
+  void deleteOnTheOutgoingReplicaRemovesTheWritesOfItsSuccessor(int replicas, int read, int write) {
+    Call delete = new Call.Delete("t", Key.of("k"), new Condition.Always(), TIMEOUT_NANOS);
+    Reply reply = awaitHealed(staleReader(replicas, read, write), delete);
+    assertTrue(NodeClient.isApplied(reply), reply::toString);
+    assertNull(cluster.read("t", "k"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 1", "2, 1, 2"})
+  void conditionOnTheOutgoingReplicaSeesTheWritesOfItsSuccessor(int replicas, int read, int write) {
+    Call create = ConvertingCluster.put("t", "k", "other", new Condition.Absent());
+    Reply reply = awaitHealed(staleReader(replicas, read, write), create);
+    assertFalse(NodeClient.isApplied(reply), reply::toString);
+    assertEquals("v", cluster.read("t", "k"));
+  }
+
+  /// Starts a call just before the network partition of a [#staleReader] ends.
+  private Reply awaitHealed(ProgramClient client, Call call) {
+    cluster.world.after(SECOND / 100, () -> cluster.world.network().mend(requireNonNull(staleCut)));
+    return client.await(call);
   }
 
   /// Holds a move and a rebuild of a table with W = 1, and returns the rebuilding replica.

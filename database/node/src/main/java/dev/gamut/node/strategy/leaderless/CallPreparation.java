@@ -239,7 +239,7 @@ final class CallPreparation {
       call.answer(WriteAttempts.NEEDS_AGE, null);
       return;
     }
-    QuorumRounds.Goal readers = replica.terms().deleteReaders(call);
+    QuorumRounds.Goal readers = replica.terms().deleteReaders(call, replica.rounds());
     new DeleteViews(host, core, replica.terms(), replica.rounds(), this::deleteIfConverged)
         .read(call, delete.encodedKey(), readers);
   }

@@ -281,7 +281,7 @@ final class LeaderlessCalls {
           ? recall(viewed, viewed.doubt() == DeleteViews.Doubt.RETRIED, false)
           : put(call, draft, viewed.context(host.wallMillis()));
     }
-    QuorumRounds.Goal readers = terms.deleteReaders(call);
+    QuorumRounds.Goal readers = terms.deleteReaders(call, rounds);
     DeleteViews views = new DeleteViews(host, core, terms, rounds, firstTime);
     if (readers == null && !views.mayBeAbandoned(call)) {
       return put(call, draft, null);

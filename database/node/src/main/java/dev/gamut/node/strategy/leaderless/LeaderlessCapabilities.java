@@ -104,11 +104,14 @@ record LeaderlessCapabilities(
 
   /// Returns the replicas that a delete without a context reads; null if it needs no others. Under
   /// last-writer-wins, its timestamp determines what it replaces.
-  QuorumRounds.@Nullable Goal deleteReaders(NodeCall call) {
+  QuorumRounds.@Nullable Goal deleteReaders(NodeCall call, QuorumRounds rounds) {
     Quorums quorums = table.quorums();
     int wanted = hasRegularReads() ? regularReaders() : quorums.read();
-    return quorums.conflict() == ConflictPolicy.LAST_WRITER_WINS
-            || (wanted == 1 && descriptor.replicas().contains(self))
+    boolean isLocal =
+        hasRegularReads()
+            ? rounds.isQuorumAlone(wanted)
+            : wanted == 1 && descriptor.replicas().contains(self);
+    return quorums.conflict() == ConflictPolicy.LAST_WRITER_WINS || isLocal
         ? null
         : new QuorumRounds.Goal(quorums.sloppy() ? 0 : writeQuorum(call), wanted);
   }
@@ -118,6 +121,14 @@ record LeaderlessCapabilities(
     Quorums quorums = table.quorums();
     int wanted = quorums.sloppy() || quorums.conditionalOnly() ? 1 : regularReaders();
     return new QuorumRounds.Goal(isRead ? wanted : majority(), wanted);
+  }
+
+  /// Returns whether a Paxos operation needs the unconditional writes of other replicas.
+  boolean mayLackWrites(QuorumRounds rounds) {
+    Quorums quorums = table.quorums();
+    return !quorums.sloppy()
+        && !quorums.conditionalOnly()
+        && !rounds.isQuorumAlone(regularReaders());
   }
 
   /// Returns the replicas that store the result of a Paxos operation before it responds.

@@ -88,7 +88,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     attempt.patience = host.loop().schedule(call.deadlineNanos(), () -> expired(id));
     boolean isRead = ConditionEvaluator.isRead(call);
     QuorumRounds.Goal readers = terms.decisionReaders(isRead);
-    boolean mayLackWrites = readers.wanted() > 1;
+    boolean mayLackWrites = terms.mayLackWrites(home.rounds());
     if (readers.wanted() > terms.majority()
         || (mayLackWrites && !isRead && proposer.mayContinue(encodedKey))) {
       home.rounds().read(encodedKey, readers, call.deadlineNanos(), read -> afterRead(id, read));

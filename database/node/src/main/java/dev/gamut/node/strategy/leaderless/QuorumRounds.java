@@ -76,6 +76,12 @@ final class QuorumRounds {
     return replicas.isQuorum(nodes, quorum, false);
   }
 
+  /// Returns whether this replica alone is a quorum. One that is being replaced is not, because its
+  /// successor may already acknowledge writes.
+  boolean isQuorumAlone(int quorum) {
+    return isQuorum(List.of(host.self()), quorum);
+  }
+
   /// Returns this node and the replicas of its site that it currently reaches.
   List<NodeId> reachable() {
     List<NodeId> reachable = new ArrayList<>(replicas.nearOthers());
