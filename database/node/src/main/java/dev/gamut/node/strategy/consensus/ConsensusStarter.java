@@ -102,7 +102,8 @@ public final class ConsensusStarter {
     }
     LogCompaction.Kept kept = kept();
     if (group != null && group.damaged()) {
-      rebuild("has damaged records", kept, done);
+      // A blank replica has no records until its first snapshot is installed.
+      rebuild(group.isLost() && behind ? "was being rebuilt" : "has damaged records", kept, done);
       return;
     }
     if (installing != null) {
