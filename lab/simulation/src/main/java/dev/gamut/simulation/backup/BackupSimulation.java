@@ -368,7 +368,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     long healedMillis = world.wallMillis();
     boolean hasPoint =
         world.runUntil(
-            () -> !schedule.isContinuous() || checks.lastPointMillis() > healedMillis,
+            () -> !schedule.isContinuous() || checks.lastReportedMillis() > healedMillis,
             world.nowNanos() + 60 * SECOND);
     Invariant.check(
         hasPoint, "liveness: the schedule archives a restore point: %s", latestCatalog().backups());

@@ -52,6 +52,8 @@ final class RepositoryChecks {
   /// The start of each reported restore point, by its time.
   private final NavigableMap<Long, Long> points = new TreeMap<>();
 
+  private long lastReportedMillis;
+
   /// The time before which the schedule may delete what later times do not need.
   private final LongSupplier horizon;
 
@@ -74,7 +76,12 @@ final class RepositoryChecks {
     policy = new Retention.Policy(next.keep(), forgotten, Set.of());
   }
 
-  long lastPointMillis() {
+  /// Returns when the last reported restore point started, even if a prune may delete it.
+  long lastReportedMillis() {
+    return lastReportedMillis;
+  }
+
+  private long lastPointMillis() {
     return points.isEmpty() ? 0 : points.lastEntry().getValue();
   }
 
@@ -108,7 +115,11 @@ final class RepositoryChecks {
   void pointReported(long millis) {
     require(
         () -> {
-          if (millis > 0 && !points.containsKey(millis) && isRetained(startOf(millis))) {
+          if (millis == 0 || points.containsKey(millis)) {
+            return;
+          }
+          lastReportedMillis = startOf(millis);
+          if (isRetained(lastReportedMillis)) {
             Selection point = at(millis);
             points.put(millis, point.startedMillis());
             checkContents(point);
