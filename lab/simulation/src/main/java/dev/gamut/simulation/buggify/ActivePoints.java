@@ -23,6 +23,11 @@ public final class ActivePoints implements Buggify.Controller {
   private static final double FIRST_PROBABILITY = 0.5;
   private static final double[] PATH_PROBABILITIES = {0.01, 0.05, 0.25};
 
+  /// A feed reader repeats changes after each failover, so this path can prevent all progress.
+  private static final String FEED_FAILOVER = "client.feed-other-replica";
+
+  private static final int FEED_FAILOVER_CALLS_MAX = 2_000;
+
   private final SeededRandom random;
   private final List<String> prefixes;
   private final double share;
@@ -93,6 +98,9 @@ public final class ActivePoints implements Buggify.Controller {
   public boolean takes(RarePath path) {
     State state = stateOf(path);
     if (state.probability == 0 || !isInjectingFaults.getAsBoolean()) {
+      return false;
+    }
+    if (state.calls == FEED_FAILOVER_CALLS_MAX && path.name().equals(FEED_FAILOVER)) {
       return false;
     }
     // A run may reach a path only once or twice, so the first calls are more likely to take it.
