@@ -147,6 +147,10 @@ public final class Load {
             LogicalProcess.client(process, config, dialer(process, Feature.LIBRARY)),
             entropy);
     loop.post(() -> begin(seat, creates, addresses));
+    if (shape.hasNodesThatJoin(world)) {
+      // Like an application's client, it polls the catalog, or all nodes that it knows could leave.
+      loop.post(seat.core()::prepare);
+    }
   }
 
   private ClientConfig config(List<String> addresses) {
