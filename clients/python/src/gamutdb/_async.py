@@ -1,23 +1,22 @@
 """The asyncio API. It mirrors the blocking API."""
 
 import asyncio
-import time
 from collections.abc import AsyncIterator, Awaitable, Callable, Coroutine, Iterable, Mapping
 from contextlib import AbstractAsyncContextManager, closing, nullcontext, suppress
-from itertools import count
 from math import inf
 from typing import Any, Self, TypeVar, Unpack
 
+from ._client import BaseClient
 from ._config import Config, ConnectOptions
 from ._errors import GamutError
-from ._http import AsyncPool, Attempt, NoResponse
+from ._http import AsyncPool
 from ._iterators import AsyncioIterator
-from ._locks import Lease
-from ._race import Race
+from ._locks import Lease, Leases, Schedule
 from ._responses import Response
-from ._retry import Cluster, Operation, Session
+from ._retry import Cluster, Session
+from ._steps import Attempt, NoResponse, Operation, Race
 from ._tables import TableOperations, create_table
-from ._transactions import NamedTable, TransactionBuffer
+from ._transactions import NamedTable, Retries, TransactionBuffer
 from ._values import (
     BatchOptions,
     Change,
@@ -67,13 +66,18 @@ def _start(cleanup: Coroutine[Any, Any, None]) -> asyncio.Task[None]:
     return task
 
 
-class AsyncClient:
+class AsyncClient(BaseClient):
     """A client of a cluster. Use it from one event loop."""
 
-    def __init__(self, cluster: Cluster, pool: AsyncPool, session: Session | None):
-        self._cluster = cluster
+    def __init__(
+        self,
+        cluster: Cluster,
+        pool: AsyncPool,
+        session: Session | None,
+        leases: Leases | None = None,
+    ):
+        super().__init__(cluster, session, leases)
         self._pool = pool
-        self._session = session
         self._lock = asyncio.Lock()
         self._loop: asyncio.AbstractEventLoop | None = None
 
@@ -93,31 +97,25 @@ class AsyncClient:
 
     def session(self, token: str | None = None) -> "AsyncClient":
         """Returns a view of this client whose calls read their own writes on any node."""
-        return AsyncClient(self._cluster, self._pool, Session(token or "new"))
-
-    @property
-    def session_token(self) -> str | None:
-        """The token with which another process resumes this session, or None outside a session."""
-        return self._session.token if self._session else None
+        return AsyncClient(self._cluster, self._pool, Session(token or "new"), self._leases)
 
     async def transaction(self, body: Callable[["AsyncTransaction"], Awaitable[T]]) -> T:
         """Runs `body` in a serializable transaction, and returns its result.
 
         After a conflict, `body` runs again, so it should have no other side effects.
         """
-        deadline = time.monotonic() + self._cluster.timeout
-        for failures in count():
+        retries = Retries(self._cluster)
+        while True:
             transaction = AsyncTransaction(self)
             try:
                 result = await transaction._execute(body)
             except Exception as error:
-                if await self._run(transaction._runs_again(error, deadline, failures)):
+                if await self._run(transaction._runs_again(error, retries)):
                     continue
                 raise
             transaction._check_executed(body, result)
-            if await self._run(transaction._commit(deadline, failures)):
-                break
-        return result
+            if await self._run(transaction._commit(retries)):
+                return result
 
     def lock(
         self, name: str, *, lease: float = 10, wait: float = 60, owner: str | None = None
@@ -128,13 +126,12 @@ class AsyncClient:
     async def close(self) -> None:
         """Releases this client's locks and closes its connections. Has no effect on a session."""
         if self._session is None:
-            self._cluster.is_closed = True
-            deadline = time.monotonic() + self._cluster.timeout
+            deadline = self._begin_close()
             self._pool.abort()
             await _complete(lambda: self._close(deadline))
 
     async def _close(self, deadline: float) -> None:
-        releases = [lease._revoke(deadline) for lease in self._cluster.leases]
+        releases = self._leases.revoke_all(deadline)
         try:
             await asyncio.gather(*map(self._run_concurrently, releases))
         finally:
@@ -172,7 +169,7 @@ class AsyncClient:
                 if isinstance(step, Attempt):
                     result = await self._pool.send(step)
                 elif isinstance(step, Race):
-                    result = await step.run_async(self._pool)
+                    result = await self._pool.race(step)
                 else:
                     await asyncio.sleep(step)
 
@@ -232,6 +229,7 @@ class AsyncTable:
     async def scan_page(
         self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
     ) -> Page:
+        """Returns one page of a scan. Pass its `token` to read the next page."""
         return await self._client._run(self._operations.scan_page(limit, token, options))
 
     def query(self, index: str, **options: Unpack[QueryOptions]) -> AsyncIterator[Item]:
@@ -278,7 +276,7 @@ class AsyncLock(Lease):
     def __init__(
         self, client: AsyncClient, name: str, lease: float, wait: float, owner: str | None
     ):
-        super().__init__(client._cluster, name, lease, wait, owner)
+        super().__init__(client._leases, name, lease, wait, owner)
         self.lost: asyncio.Event = asyncio.Event()
         """Set when the lock is lost."""
         self._run = client._run_concurrently
@@ -290,8 +288,7 @@ class AsyncLock(Lease):
         except GeneratorExit:
             raise  # The event loop no longer runs this coroutine.
         except BaseException as error:
-            if not isinstance(error, GamutError):
-                self._run_in_background(self._release_again())
+            self._release_again_if_cancelled(error)
             await self._withdraw()
             raise
         self._keeper = asyncio.create_task(self._keep())
@@ -301,31 +298,28 @@ class AsyncLock(Lease):
         _start(self._run(operation))
 
     async def _wait_for_lock(self) -> None:
-        renewals = asyncio.create_task(self._keep_place())
+        renewals = asyncio.create_task(self._run_schedule(self._waiting_renewals()))
         try:
             await self._run(self._acquire())
         finally:
             if not renewals.get_loop().is_closed():
                 renewals.cancel()
 
-    async def _keep_place(self) -> None:
-        while self._wait > 0:
-            await asyncio.sleep(self._until_waiting_renewal())
-            await self._run(self._renew_waiting())
+    async def _run_schedule(self, schedule: Schedule) -> None:
+        for pause, operation in schedule:
+            await asyncio.sleep(pause)
+            await self._run(operation)
 
     async def _withdraw(self) -> None:
         self._valid_until = 0
         await _complete(lambda: self._run(self._release()))
 
     async def _keep(self) -> None:
-        while self.is_held:
-            await asyncio.sleep(self._until_renewal())
-            await self._run(self._renew())
+        await self._run_schedule(self._renewals())
         self.lost.set()
 
     async def __aexit__(self, error: type[BaseException] | None, *_: object) -> None:
         was_held = self.is_held
         self._keeper.cancel()
         await self._withdraw()
-        if not was_held and error is None:
-            raise self._lost_error()
+        self._report_loss(was_held, error)

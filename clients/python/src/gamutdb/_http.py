@@ -4,9 +4,10 @@ import asyncio
 import os
 import select
 import socket
+import threading
 from collections import defaultdict
 from contextlib import suppress
-from dataclasses import dataclass
+from queue import SimpleQueue
 from time import monotonic
 from typing import cast
 
@@ -15,6 +16,7 @@ from httptools import HttpParserError, HttpParserUpgrade
 from ._config import Address, Config
 from ._errors import is_interruption
 from ._responses import Reader, Response
+from ._steps import Attempt, NoResponse, Race
 
 # Each call in progress occupies a connection. Further calls of the asyncio client wait.
 _CALLS_MAX = 128
@@ -22,24 +24,6 @@ _FAILURES = (OSError, HttpParserError, HttpParserUpgrade)
 # After this status, the pools read the credentials again, and close the idle connections because
 # each of them is bound to a client certificate.
 UNAUTHENTICATED = 401
-
-
-@dataclass(slots=True)
-class Attempt:
-    address: Address
-    data: memoryview
-    """Unlike bytes, a view does not reveal the token in tracebacks with local variables."""
-    timeout: float
-    outlasts_close: bool
-    """Whether the attempt continues when the client is closed, because its outcome matters."""
-    expects_timeout: bool
-    """Otherwise, a timeout suggests that the idle connections to the address are dead too."""
-
-
-@dataclass(slots=True)
-class NoResponse:
-    cause: Exception
-    was_sent: bool
 
 
 def _is_readable(connection: socket.socket) -> bool:
@@ -94,6 +78,26 @@ class Pool:
                 connection.close()
             if response is not None and response.status == UNAUTHENTICATED:
                 self._close_idle()
+
+    def race(self, race: Race) -> Response | NoResponse:
+        results: SimpleQueue[tuple[int, Response | NoResponse]] = SimpleQueue()
+
+        def send(index: int) -> None:
+            try:
+                results.put((index, self.send(race.attempts[index])))
+            except Exception as error:
+                results.put((index, NoResponse(error, was_sent=False)))
+
+        for index in range(len(race.attempts)):
+            threading.Thread(target=send, args=(index,), daemon=True).start()
+        failures = {}
+        for _ in race.attempts:
+            index, result = results.get()
+            if isinstance(result, Response):
+                race.winner = index
+                return result
+            failures[index] = result
+        return failures[0]
 
     def _reuse(self, address: Address) -> tuple[socket.socket, Reader] | None:
         if self._pid != os.getpid():
@@ -235,6 +239,21 @@ class AsyncPool:
             for idle in self._idle.pop(address, []):
                 idle.transport.abort()
         return result
+
+    async def race(self, race: Race) -> Response | NoResponse:
+        tasks = [asyncio.create_task(self.send(each)) for each in race.attempts]
+        pending = set(tasks)
+        try:
+            while pending:
+                done, pending = await asyncio.wait(pending, return_when=asyncio.FIRST_COMPLETED)
+                for task in done:
+                    if isinstance(task.result(), Response):
+                        race.winner = tasks.index(task)
+                        return task.result()
+            return tasks[0].result()
+        finally:
+            for task in pending:
+                task.cancel()
 
     def _reuse(self, address: Address) -> _AsyncConnection | None:
         idle = self._idle[address]

@@ -14,7 +14,8 @@ from threading import Lock
 from time import monotonic
 from typing import Any, Generic, NoReturn, TypeVar
 
-from ._retry import Cluster, Operation
+from ._retry import Cluster
+from ._steps import Operation
 
 # The time for which an asyncio iterator delivers elements before it lets timeouts and tasks run.
 _SLICE_SECONDS = 0.001

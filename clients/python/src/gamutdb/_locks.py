@@ -6,6 +6,7 @@ import secrets
 import socket
 import threading
 from base64 import urlsafe_b64encode
+from collections.abc import Iterator
 from contextlib import suppress
 from math import inf
 from time import monotonic
@@ -13,7 +14,8 @@ from urllib.parse import quote
 
 from . import _json
 from ._errors import GamutError, LockLostError, RejectedError, UnavailableError
-from ._retry import Cluster, Operation, Request
+from ._retry import Cluster, Request
+from ._steps import Operation
 from ._values import to_bytes
 
 # A renewal guarantees the lock for this part of the lease, from when it was sent.
@@ -25,6 +27,9 @@ _LEASE_MIN = 0.5
 _RELEASE_RETRY_SECONDS = 300
 _RELEASE_PAUSE_SECONDS = 0.5
 
+Schedule = Iterator[tuple[float, Operation[None]]]
+"""Operations for a background thread or task, each with the seconds to wait before it."""
+
 
 def _try_release(cluster: Cluster, request: Request) -> Operation[bool]:
     """Returns False if the release failed and a retry may succeed."""
@@ -35,17 +40,38 @@ def _try_release(cluster: Cluster, request: Request) -> Operation[bool]:
     return True
 
 
-def _retry_releases(cluster: Cluster) -> Operation[None]:
-    """Retries the failed releases one at a time, until a later call replaces this one."""
-    cluster.releaser = releaser = object()
-    for target, deadline in cluster.failed_releases.copy().items():
-        while monotonic() < deadline:
-            if cluster.releaser is not releaser:
-                return
-            if (yield from _try_release(cluster, Request("DELETE", target))):
-                break
-            yield _RELEASE_PAUSE_SECONDS
-        cluster.failed_releases.pop(target, None)
+class Leases:
+    """The leases of a client and its sessions. Thread-safe."""
+
+    def __init__(self, cluster: Cluster):
+        self.cluster = cluster
+        self.active: set[Lease] = set()
+        """The locks that are held or awaited."""
+        self._failed_releases: dict[str, float] = {}
+        """The target of each lock release that is being retried, and its deadline."""
+        self._releaser = object()
+        """Identifies the operation that retries them."""
+
+    def revoke_all(self, deadline: float) -> list[Operation[None]]:
+        """Returns an operation for each lock that signals its loss and releases it."""
+        return [lease._revoke(deadline) for lease in self.active.copy()]
+
+    def retry_release(self, target: str) -> Operation[None]:
+        """Records a failed release, and returns the operation that retries all of them."""
+        self._failed_releases[target] = monotonic() + _RELEASE_RETRY_SECONDS
+        return self._retry_releases()
+
+    def _retry_releases(self) -> Operation[None]:
+        """Retries the failed releases one at a time, until a later call replaces this one."""
+        self._releaser = releaser = object()
+        for target, deadline in self._failed_releases.copy().items():
+            while monotonic() < deadline:
+                if self._releaser is not releaser:
+                    return
+                if (yield from _try_release(self.cluster, Request("DELETE", target))):
+                    break
+                yield _RELEASE_PAUSE_SECONDS
+            self._failed_releases.pop(target, None)
 
 
 class Lease:
@@ -53,9 +79,10 @@ class Lease:
 
     lost: threading.Event | asyncio.Event
 
-    def __init__(self, cluster: Cluster, name: str, lease: float, wait: float, owner: str | None):
+    def __init__(self, leases: Leases, name: str, lease: float, wait: float, owner: str | None):
         self.name = name
-        self._cluster = cluster
+        self._leases = leases
+        self._cluster = leases.cluster
         self._lease = lease
         self._wait = wait
         self._owner = owner or f"{socket.gethostname()}/{os.getpid()}"
@@ -92,7 +119,7 @@ class Lease:
     def _acquire(self) -> Operation[None]:
         """Waits for the lock. After any exception, the caller must run `_release`."""
         self._cluster.check_open()
-        self._cluster.leases.add(self)
+        self._leases.active.add(self)
         wait_until = monotonic() + self._wait
         while True:
             self._claim = secrets.token_hex(16)
@@ -103,7 +130,7 @@ class Lease:
                 is_waiting = error.code == "lock_held" and monotonic() + 0.01 < wait_until
                 if error.code != "claim_gone" and not is_waiting:
                     if error.code == "lock_held" and self._wait <= 0:  # It was never queued.
-                        self._cluster.leases.discard(self)
+                        self._leases.active.discard(self)
                     raise
                 if is_waiting:  # A node keeps a claim whose request was repeated.
                     yield from self._delete_claim()
@@ -130,13 +157,15 @@ class Lease:
             self._valid_until = yield from self._extend(self._lease * _GUARANTEED)
         return self.is_held
 
+    def _waiting_renewals(self) -> Schedule:
+        """The renewals to run while `_acquire` waits."""
+        while self._wait > 0:
+            yield max(self._lease, _LEASE_MIN) / 4, self._renew_waiting()
+
     def _renew_waiting(self) -> Operation[None]:
         """Keeps the claim in the queue, in case the node that waits for it is frozen."""
         with suppress(GamutError):  # A claim that still waits is renewed, with `lock_held`.
             yield from self._extend(self._lease)
-
-    def _until_waiting_renewal(self) -> float:
-        return max(self._lease, _LEASE_MIN) / 4
 
     def _extend(self, timeout: float) -> Operation[float]:
         request = Request("PUT", self._target("/" + self._claim), timeout=timeout, is_strict=True)
@@ -151,25 +180,30 @@ class Lease:
         yield from self._cluster.send(request)
         return sent_at + self._lease * _GUARANTEED
 
-    def _until_renewal(self) -> float:
-        return max(0, self._valid_until - monotonic() - self._lease * 5 / 8)
+    def _renewals(self) -> Schedule:
+        """The renewals of an acquired lock. They end when it is lost or released."""
+        while self.is_held:
+            yield max(0, self._valid_until - monotonic() - self._lease * 5 / 8), self._renew()
 
-    def _renew(self) -> Operation[bool]:
-        """Returns False if the lock is lost or released."""
+    def _renew(self) -> Operation[None]:
         valid_until = 0.0
         if self.is_held:
             with suppress(RejectedError):
                 valid_until = yield from self._extend(self._valid_until - monotonic())
         # A lock that was reported as lost stays lost.
         self._valid_until = valid_until if self.is_held else 0
-        return self.is_held
 
     def _release(self, deadline: float = inf) -> Operation[None]:
         self._valid_until = 0
-        if self not in self._cluster.leases or not self._claim:
+        if self not in self._leases.active or not self._claim:
             return
         yield from self._delete_claim(deadline)
-        self._cluster.leases.discard(self)
+        self._leases.active.discard(self)
+
+    def _release_again_if_cancelled(self, error: BaseException) -> None:
+        """Schedules a second release, unless `error` is the outcome of the request for the lock."""
+        if not isinstance(error, GamutError):
+            self._run_in_background(self._release_again())
 
     def _release_again(self) -> Operation[None]:
         """Repeats a release that may have overtaken the cancelled request for the lock."""
@@ -182,8 +216,7 @@ class Lease:
         remaining = max(0.001, deadline - monotonic())
         request.timeout = min(self._lease, self._cluster.timeout, remaining)
         if not (yield from _try_release(self._cluster, request)) and not self._cluster.is_closed:
-            self._cluster.failed_releases[request.target] = monotonic() + _RELEASE_RETRY_SECONDS
-            self._run_in_background(_retry_releases(self._cluster))
+            self._run_in_background(self._leases.retry_release(request.target))
 
     def _run_in_background(self, operation: Operation[None]) -> None:
         raise NotImplementedError
@@ -194,7 +227,10 @@ class Lease:
             self.lost.set()
             yield from self._release(deadline)
 
-    def _lost_error(self) -> LockLostError:
+    def _report_loss(self, was_held: bool, error: type[BaseException] | None) -> None:
+        """Fails if the lock was lost in its block, unless the block has raised its own error."""
+        if was_held or error is not None:
+            return
         cause = "was released by close()" if self._cluster.is_closed else "ended"
         message = f"the lease of lock {self.name} {cause}, so another client may have held it"
-        return LockLostError(message, "claim_gone")
+        raise LockLostError(message, "claim_gone")

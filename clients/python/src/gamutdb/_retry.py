@@ -1,19 +1,15 @@
-"""Failover and exactly-once retries.
-
-An operation is a generator without I/O, which the blocking and the asyncio client both run. It
-yields an `Attempt` or a `Race` to send requests, or a number of seconds to sleep.
-"""
+"""Failover and exactly-once retries."""
 
 import os
 import random
 import ssl
 import threading
-from collections.abc import Callable, Generator
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from math import inf
 from time import monotonic, time
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any
 
 from httptools import HttpParserError
 
@@ -29,17 +25,10 @@ from ._errors import (
     is_client_id_expired,
     is_retryable,
 )
-from ._http import Attempt, NoResponse
 from ._nodes import Nodes, Round
-from ._race import Race
 from ._responses import Response
+from ._steps import Attempt, NoResponse, Operation, Race
 from ._values import plain
-
-if TYPE_CHECKING:
-    from ._locks import Lease
-
-T = TypeVar("T")
-Operation = Generator[Attempt | Race | float, Response | NoResponse | None, T]
 
 _CLIENT_ID_SECONDS = 3600
 # Partitions keep every outcome after the lowest unfinished write, so a stuck write ends the ID.
@@ -157,12 +146,6 @@ class Cluster:
         self._id: _ClientId | None = None
         self._granting_until = 0.0
         self._round_trip = 0.0
-        self.leases: set[Lease] = set()
-        """The locks that are held or awaited."""
-        self.failed_releases: dict[str, float] = {}
-        """The target of each lock release that is being retried, and its deadline."""
-        self.releaser = object()
-        """Identifies the operation that retries them."""
         self.is_closed = False
 
     @property

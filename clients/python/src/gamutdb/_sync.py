@@ -6,20 +6,20 @@ import threading
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
-from itertools import count
 from math import inf
 from typing import Any, Self, TypeVar, Unpack
 
+from ._client import BaseClient
 from ._config import Config, ConnectOptions
 from ._errors import GamutError
-from ._http import Attempt, NoResponse, Pool
+from ._http import Pool
 from ._iterators import BlockingIterator
-from ._locks import Lease
-from ._race import Race
+from ._locks import Lease, Leases, Schedule
 from ._responses import Response
-from ._retry import Cluster, Operation, Session
+from ._retry import Cluster, Session
+from ._steps import Attempt, NoResponse, Operation, Race
 from ._tables import TableOperations, create_table
-from ._transactions import NamedTable, TransactionBuffer
+from ._transactions import NamedTable, Retries, TransactionBuffer
 from ._values import (
     BatchOptions,
     Change,
@@ -56,13 +56,14 @@ def _complete(cleanup: Callable[[], None]) -> None:
         raise
 
 
-class Client:
+class Client(BaseClient):
     """A client of a cluster. Thread-safe; an application needs only one."""
 
-    def __init__(self, cluster: Cluster, pool: Pool, session: Session | None):
-        self._cluster = cluster
+    def __init__(
+        self, cluster: Cluster, pool: Pool, session: Session | None, leases: Leases | None = None
+    ):
+        super().__init__(cluster, session, leases)
         self._pool = pool
-        self._session = session
         self._turns: dict[int, threading.Lock] = {}
 
     def table(self, name: str) -> "Table":
@@ -79,33 +80,27 @@ class Client:
 
     def session(self, token: str | None = None) -> "Client":
         """Returns a view of this client whose calls read their own writes on any node."""
-        return Client(self._cluster, self._pool, Session(token or "new"))
-
-    @property
-    def session_token(self) -> str | None:
-        """The token with which another process resumes this session, or None outside a session."""
-        return self._session.token if self._session else None
+        return Client(self._cluster, self._pool, Session(token or "new"), self._leases)
 
     def transaction(self, body: Callable[["Transaction"], T]) -> T:
         """Runs `body` in a serializable transaction, and returns its result.
 
         After a conflict, `body` runs again, so it should have no other side effects.
         """
-        deadline = time.monotonic() + self._cluster.timeout
-        for failures in count():
+        retries = Retries(self._cluster)
+        while True:
             transaction = Transaction(self)
             try:
                 result = transaction._execute(body)
             except Exception as error:
-                if self._run(transaction._runs_again(error, deadline, failures)):
+                if self._run(transaction._runs_again(error, retries)):
                     continue
                 raise
             if inspect.isawaitable(result):
                 raise TypeError("an asynchronous transaction requires connect_async")
             transaction._check_executed(body, result)
-            if self._run(transaction._commit(deadline, failures)):
-                break
-        return result
+            if self._run(transaction._commit(retries)):
+                return result
 
     def lock(
         self, name: str, *, lease: float = 10, wait: float = 60, owner: str | None = None
@@ -116,15 +111,14 @@ class Client:
     def close(self) -> None:
         """Releases this client's locks and closes its connections. Has no effect on a session."""
         if self._session is None:
-            self._cluster.is_closed = True
-            deadline = time.monotonic() + self._cluster.timeout
+            deadline = self._begin_close()
             _complete(lambda: self._close(deadline))
 
     def _close(self, deadline: float) -> None:
         self._pool.abort()
         try:
-            for lease in self._cluster.leases.copy():
-                self._run_concurrently(lease._revoke(deadline))
+            for release in self._leases.revoke_all(deadline):
+                self._run_concurrently(release)
         finally:
             self._pool.close()
 
@@ -157,7 +151,7 @@ class Client:
                 if isinstance(step, Attempt):
                     result = self._pool.send(step)
                 elif isinstance(step, Race):
-                    result = step.run(self._pool)
+                    result = self._pool.race(step)
                 else:
                     time.sleep(step)
 
@@ -217,6 +211,7 @@ class Table:
     def scan_page(
         self, *, limit: int = 100, token: str | None = None, **options: Unpack[ScanOptions]
     ) -> Page:
+        """Returns one page of a scan. Pass its `token` to read the next page."""
         return self._client._run(self._operations.scan_page(limit, token, options))
 
     def query(self, index: str, **options: Unpack[QueryOptions]) -> Iterator[Item]:
@@ -261,7 +256,7 @@ class Lock(Lease):
     """A distributed lock. Leaving its `with` block raises `LockLostError` if it was lost."""
 
     def __init__(self, client: Client, name: str, lease: float, wait: float, owner: str | None):
-        super().__init__(client._cluster, name, lease, wait, owner)
+        super().__init__(client._leases, name, lease, wait, owner)
         self.lost: threading.Event = threading.Event()
         """Set when the lock is lost."""
         self._run = client._run_concurrently
@@ -279,17 +274,21 @@ class Lock(Lease):
             return self
         except BaseException as error:
             _complete(self._withdraw)
-            if not isinstance(error, GamutError):
-                self._run_in_background(self._release_again())
+            self._release_again_if_cancelled(error)
             raise
 
     def _run_in_background(self, operation: Operation[None]) -> None:
         with suppress(RuntimeError):  # The interpreter is shutting down.
             threading.Thread(target=self._run, args=[operation], daemon=True).start()
 
+    def _run_schedule(self, schedule: Schedule, stop: threading.Event) -> None:
+        for pause, operation in schedule:
+            if stop.wait(pause):
+                return
+            self._run(operation)
+
     def _keep_place(self) -> None:
-        while not self._wait_ended.wait(self._until_waiting_renewal()):
-            self._run(self._renew_waiting())
+        self._run_schedule(self._waiting_renewals(), self._wait_ended)
 
     def _withdraw(self) -> None:
         self._wait_ended.set()
@@ -298,8 +297,7 @@ class Lock(Lease):
 
     def _keep(self) -> None:
         try:
-            while not self._released.wait(self._until_renewal()) and self._run(self._renew()):
-                pass
+            self._run_schedule(self._renewals(), self._released)
         finally:
             if not self._released.is_set():
                 self.lost.set()
@@ -309,5 +307,4 @@ class Lock(Lease):
             return  # The lock belongs to the parent process.
         was_held = self.is_held
         _complete(self._withdraw)
-        if not was_held and error is None:
-            raise self._lost_error()
+        self._report_loss(was_held, error)

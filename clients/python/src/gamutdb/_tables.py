@@ -20,7 +20,8 @@ from ._errors import (
 )
 from ._iterators import Cursor
 from ._responses import Response
-from ._retry import SILENCE_SECONDS, Cluster, Operation, Request, Session
+from ._retry import SILENCE_SECONDS, Cluster, Request, Session
+from ._steps import Operation
 from ._values import (
     BINARY,
     BatchOptions,

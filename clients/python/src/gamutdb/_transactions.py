@@ -8,7 +8,8 @@ from typing import Any, Protocol, Unpack
 
 from . import _json
 from ._errors import ConditionError, GamutError, RejectedError, UnavailableError, is_interruption
-from ._retry import Cluster, Operation, Request, Session, backoff
+from ._retry import Cluster, Request, Session, backoff
+from ._steps import Operation
 from ._tables import TableOperations
 from ._values import (
     BINARY,
@@ -42,13 +43,21 @@ def _slot(table: NamedTable | str, key: Key) -> _Slot:
     return plain(table if isinstance(table, str) else table.name), split_key(key)
 
 
-def _pause(deadline: float, failures: int) -> float:
-    """Returns the pause before the next run, or fails if no time is left for one."""
-    pause = backoff(failures)
-    if monotonic() + pause > deadline:
-        message = "every attempt was aborted by concurrent writes or an unavailable partition"
-        raise UnavailableError(message, "transaction_conflict")
-    return pause
+class Retries:
+    """The deadline and the backoff that all runs of one transaction share."""
+
+    def __init__(self, cluster: Cluster):
+        self._deadline = monotonic() + cluster.timeout
+        self._failures = 0
+
+    def next_pause(self) -> float:
+        """Returns the pause before the next run, or fails if no time is left for one."""
+        pause = backoff(self._failures)
+        self._failures += 1
+        if monotonic() + pause > self._deadline:
+            message = "every attempt was aborted by concurrent writes or an unavailable partition"
+            raise UnavailableError(message, "transaction_conflict")
+        return pause
 
 
 class TransactionBuffer:
@@ -77,6 +86,7 @@ class TransactionBuffer:
         self._write(table, key, value_json(value) | present(ttl=ttl_text(ttl)), condition)
 
     def delete(self, table: NamedTable | str, key: Key, **condition: Unpack[Condition]) -> None:
+        """Deletes an item. A condition refers to the item as it was before the transaction."""
         self._write(table, key, {"delete": True}, condition)
 
     def change(self, table: NamedTable | str, key: Key, change: Change) -> None:
@@ -158,7 +168,7 @@ class TransactionBuffer:
         condition = {"ifVersion": version} if version else {"ifAbsent": True}
         return {"table": slot[0], **key_json(slot[1]), **condition}
 
-    def _commit(self, deadline: float, failures: int) -> Operation[bool]:
+    def _commit(self, retries: Retries) -> Operation[bool]:
         """Returns False if the transaction must run again."""
         slots = list({**self._actions, **self._reads})
         if not slots:
@@ -173,10 +183,10 @@ class TransactionBuffer:
                 yield from self._is_stale(error, slots)
             ):
                 raise
-        yield _pause(deadline, failures)
+        yield retries.next_pause()
         return False
 
-    def _runs_again(self, error: Exception, deadline: float, failures: int) -> Operation[bool]:
+    def _runs_again(self, error: Exception, retries: Retries) -> Operation[bool]:
         """Returns whether the function may have failed because its reads do not fit together."""
         try:
             if isinstance(error, GamutError) or len(self._reads) < 2 or is_interruption(error):
@@ -185,7 +195,7 @@ class TransactionBuffer:
                 return False
         except GamutError:
             return False
-        yield _pause(deadline, failures)
+        yield retries.next_pause()
         return True
 
     def _is_stale(self, error: RejectedError, slots: list[_Slot]) -> Operation[bool]:
