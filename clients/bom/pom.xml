@@ -25,7 +25,7 @@
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
-        <artifactId>gamut-world</artifactId>
+        <artifactId>gamut-io</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -40,12 +40,12 @@
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
-        <artifactId>gamut-channel</artifactId>
+        <artifactId>gamut-rpc</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
-        <artifactId>gamut-protocol</artifactId>
+        <artifactId>gamut-replication</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -125,7 +125,7 @@
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
-        <artifactId>gamut-real</artifactId>
+        <artifactId>gamut-io-system</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

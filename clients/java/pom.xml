@@ -30,7 +30,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -45,13 +45,13 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-channel</artifactId>
+      <artifactId>gamut-rpc</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
       <!-- Sockets and clocks, found where a program runs: the client alone is enough to connect. -->
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-real</artifactId>
+      <artifactId>gamut-io-system</artifactId>
       <version>${project.version}</version>
       <scope>runtime</scope>
     </dependency>
@@ -76,7 +76,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <classpathDependencyExcludes>
-            <classpathDependencyExclude>dev.gamut:gamut-real</classpathDependencyExclude>
+            <classpathDependencyExclude>dev.gamut:gamut-io-system</classpathDependencyExclude>
           </classpathDependencyExcludes>
         </configuration>
       </plugin>

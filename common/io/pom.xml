@@ -7,7 +7,7 @@
     <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>gamut-world</artifactId>
+  <artifactId>gamut-io</artifactId>
   <description>Interfaces to the disk, network, clock and event loop, which the simulator can replace.</description>
 
   <properties>

@@ -7,7 +7,7 @@
     <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>gamut-channel</artifactId>
+  <artifactId>gamut-rpc</artifactId>
   <description>Request channels from a client or node to a node, with flow control and circuit breakers.</description>
 
   <properties>
@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -43,7 +43,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

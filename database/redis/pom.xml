@@ -27,7 +27,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

@@ -7,7 +7,7 @@
     <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>gamut-protocol</artifactId>
+  <artifactId>gamut-replication</artifactId>
   <description>The replication protocols as deterministic state machines: Raft, leaderless quorums and Paxos.</description>
 
   <properties>

@@ -23,7 +23,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -33,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-real</artifactId>
+      <artifactId>gamut-io-system</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -53,7 +53,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

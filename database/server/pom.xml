@@ -28,7 +28,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -38,7 +38,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-channel</artifactId>
+      <artifactId>gamut-rpc</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -53,7 +53,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-protocol</artifactId>
+      <artifactId>gamut-replication</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -63,7 +63,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-real</artifactId>
+      <artifactId>gamut-io-system</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
@@ -133,7 +133,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -26,7 +26,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-world</artifactId>
+      <artifactId>gamut-io</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

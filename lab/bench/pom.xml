@@ -22,7 +22,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-real</artifactId>
+      <artifactId>gamut-io-system</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

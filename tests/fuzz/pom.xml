@@ -39,7 +39,7 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
-      <artifactId>gamut-protocol</artifactId>
+      <artifactId>gamut-replication</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

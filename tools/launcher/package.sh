@@ -79,7 +79,7 @@ pack() { # PLATFORM
   ln -s bin/gamut "$folder/gamut"
   ln -s clients/grpc "$folder/api" # the location in releases up to 0.4.0
   "$jdk/bin/java" "@$build/lib/jvm.options" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
-    -cp "$build/lib/gamut.jar" dev.gamut.lab.release.ReleaseAssembler \
+    -cp "$build/lib/gamut.jar" dev.gamut.commands.release.ReleaseAssembler \
     "$folder" "$1" "$bom" "$home/tools/launcher/licenses" || fail "cannot assemble the release for $1"
   # Sorting keeps similar files together, and makes the size independent of the file system.
   (cd "$staging" && find "$release" | LC_ALL=C sort | tar -cf archive --no-recursion -T -)

@@ -3,7 +3,7 @@ package dev.gamut.client;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 

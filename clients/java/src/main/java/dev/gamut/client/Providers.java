@@ -10,7 +10,7 @@ final class Providers {
   static ClientWorld.Provider world() {
     return find(
         ClientWorld.Provider.class,
-        "no network transport is on the class path; add the dependency gamut-real");
+        "no network transport is on the class path; add the dependency gamut-io-system");
   }
 
   static EmbeddedCluster.Provider nodes() {

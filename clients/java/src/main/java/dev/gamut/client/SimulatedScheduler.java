@@ -2,7 +2,7 @@ package dev.gamut.client;
 
 import dev.gamut.client.core.Reply;
 import dev.gamut.world.ClientWorld;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import dev.gamut.world.Steps;
 import java.util.HashMap;
 import java.util.Map;

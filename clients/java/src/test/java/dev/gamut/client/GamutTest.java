@@ -288,6 +288,6 @@ final class GamutTest {
   void withoutAWorldOnTheClassPathThisIsSaid() {
     Exception thrown =
         assertThrows(IllegalStateException.class, () -> Gamut.connect("localhost:7400"));
-    assertTrue(String.valueOf(thrown.getMessage()).contains("gamut-real"));
+    assertTrue(String.valueOf(thrown.getMessage()).contains("gamut-io-system"));
   }
 }

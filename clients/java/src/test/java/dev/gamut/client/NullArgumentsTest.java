@@ -45,7 +45,7 @@ import dev.gamut.resilience.RetryBudget;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Intent;
-import dev.gamut.world.BatonSteps;
+import dev.gamut.io.BatonSteps;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Steps;
 import java.lang.reflect.Constructor;

@@ -1,5 +1,9 @@
-package dev.gamut.world;
+package dev.gamut.io;
 
+import dev.gamut.io.Clock;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Credentials;
+import dev.gamut.io.Loop;
 import dev.gamut.base.RandomSource;
 import java.util.function.Consumer;
 

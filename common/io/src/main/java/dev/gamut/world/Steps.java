@@ -1,4 +1,4 @@
-package dev.gamut.world;
+package dev.gamut.io;
 
 import java.util.List;
 import java.util.TreeMap;

@@ -1,4 +1,4 @@
-package dev.gamut.channel;
+package dev.gamut.rpc;
 
 import dev.gamut.resilience.CircuitBreaker;
 

@@ -3,7 +3,7 @@ package dev.gamut.backup;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.SnapshotCalls;
-import dev.gamut.jobs.turn.Work;
+import dev.gamut.jobs.lease.Work;
 import dev.gamut.model.Catalog;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import dev.gamut.model.Member;
 import dev.gamut.node.clock.ClockReading;
 import dev.gamut.node.clock.Clocks;
 import dev.gamut.node.shard.Shards;
-import dev.gamut.world.Clock;
+import dev.gamut.io.Clock;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

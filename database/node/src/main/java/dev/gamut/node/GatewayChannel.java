@@ -11,7 +11,7 @@ import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.RedisItems;
-import dev.gamut.world.Network;
+import dev.gamut.io.Network;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -16,7 +16,7 @@ import dev.gamut.node.recovery.PeerAdmission;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.wire.MessageBatch;
-import dev.gamut.world.Network;
+import dev.gamut.io.Network;
 import java.util.List;
 
 /// Hands what comes from other nodes to the shards that it concerns; on the first loop.

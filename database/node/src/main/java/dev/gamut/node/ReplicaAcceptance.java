@@ -4,7 +4,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.Catalog;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.function.Supplier;
 
 /// Accepts this node's [dev.gamut.model.PendingReplicas], so that it may start them. Repeats the

@@ -23,7 +23,7 @@ import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindFormerWrite.Verdict;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Result;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

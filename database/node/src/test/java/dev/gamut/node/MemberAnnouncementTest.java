@@ -16,7 +16,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
 import dev.gamut.redis.data.KeyClock;
 import dev.gamut.redis.data.Meter;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import dev.gamut.world.Steps;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
-import dev.gamut.world.Clock;
+import dev.gamut.io.Clock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;

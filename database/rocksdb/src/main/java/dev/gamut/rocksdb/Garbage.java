@@ -4,7 +4,7 @@ import dev.gamut.rocksdb.Deletions.Region;
 import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
-import dev.gamut.world.Clock;
+import dev.gamut.io.Clock;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDB;

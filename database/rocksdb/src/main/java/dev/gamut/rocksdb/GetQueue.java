@@ -2,9 +2,9 @@ package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.storage.Store.Caller;
-import dev.gamut.world.Clock;
-import dev.gamut.world.Loop;
-import dev.gamut.world.Worker;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
+import dev.gamut.io.Worker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

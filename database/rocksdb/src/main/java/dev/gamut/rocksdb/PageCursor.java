@@ -5,7 +5,7 @@ import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.PageBuilder;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
-import dev.gamut.world.Clock;
+import dev.gamut.io.Clock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;

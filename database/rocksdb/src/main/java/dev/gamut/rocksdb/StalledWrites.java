@@ -1,6 +1,6 @@
 package dev.gamut.rocksdb;
 
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

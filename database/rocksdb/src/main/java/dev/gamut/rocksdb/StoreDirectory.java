@@ -2,7 +2,7 @@ package dev.gamut.rocksdb;
 
 import dev.gamut.base.LogLine;
 import dev.gamut.base.Text;
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,8 +1,8 @@
 package dev.gamut.rocksdb;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import dev.gamut.world.Clock;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
 
 /// Runs a store's tasks on its event loop, and discards them once the store is closed.
 final class StoreLoop {

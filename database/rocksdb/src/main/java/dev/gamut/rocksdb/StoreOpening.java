@@ -1,6 +1,6 @@
 package dev.gamut.rocksdb;
 
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.locks.LockSupport;

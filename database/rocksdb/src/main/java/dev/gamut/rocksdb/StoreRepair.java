@@ -3,7 +3,7 @@ package dev.gamut.rocksdb;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.Text;
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.rocksdb.LostKeys.Span;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package dev.gamut.server;
 
-import dev.gamut.real.RealConfiguration;
-import dev.gamut.real.RealWorld;
-import dev.gamut.real.disk.DurableFile;
-import dev.gamut.real.loop.FatalHandler;
+import dev.gamut.iosystem.RealConfiguration;
+import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.disk.DurableFile;
+import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.rocksdb.RocksConfig;
 import dev.gamut.rocksdb.RocksStore;
 import dev.gamut.rocksdb.StoreClone;
@@ -13,7 +13,7 @@ import dev.gamut.server.config.NodeConfig;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.recovery.JournalRecovery;
 import dev.gamut.storage.journal.segment.JournalConfig;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 

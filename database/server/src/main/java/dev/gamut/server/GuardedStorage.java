@@ -1,8 +1,8 @@
 package dev.gamut.server;
 
-import dev.gamut.real.RealConfiguration;
-import dev.gamut.real.RealWorld;
-import dev.gamut.real.loop.FatalHandler;
+import dev.gamut.iosystem.RealConfiguration;
+import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.segment.JournalConfig;

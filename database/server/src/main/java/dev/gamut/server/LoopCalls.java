@@ -1,6 +1,6 @@
 package dev.gamut.server;
 
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -2,7 +2,7 @@ package dev.gamut.server;
 
 import dev.gamut.base.LogLine;
 import dev.gamut.base.Text;
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;

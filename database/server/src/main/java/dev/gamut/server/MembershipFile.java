@@ -3,7 +3,7 @@ package dev.gamut.server;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.node.environment.NodeSettings;
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.wire.frame.ClusterMembership;
 import java.io.IOException;
 import java.nio.file.Files;

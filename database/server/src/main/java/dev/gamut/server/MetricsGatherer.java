@@ -2,12 +2,12 @@ package dev.gamut.server;
 
 import dev.gamut.node.Node;
 import dev.gamut.node.metrics.NodeMetrics;
-import dev.gamut.real.RealWorld;
-import dev.gamut.real.loop.NettyLoop;
-import dev.gamut.real.loop.ThreadWorker;
-import dev.gamut.real.loop.TrafficCounters;
-import dev.gamut.real.network.PeerNetwork;
-import dev.gamut.real.network.PeerNetwork.PeerMetrics;
+import dev.gamut.iosystem.RealWorld;
+import dev.gamut.iosystem.loop.NettyLoop;
+import dev.gamut.iosystem.loop.ThreadWorker;
+import dev.gamut.iosystem.loop.TrafficCounters;
+import dev.gamut.iosystem.network.PeerNetwork;
+import dev.gamut.iosystem.network.PeerNetwork.PeerMetrics;
 import dev.gamut.rocksdb.RocksStore;
 import dev.gamut.rocksdb.StoreMetrics;
 import dev.gamut.storage.Store;

@@ -1,7 +1,7 @@
 package dev.gamut.server;
 
 import dev.gamut.base.Text;
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.StoredLoops;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.gamut.server;
 
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.gamut.server;
 
 import dev.gamut.base.LogLine;
-import dev.gamut.real.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.SiteLinksFile;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import dev.gamut.client.Row;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
-import dev.gamut.real.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.storage.journal.segment.JournalConfig;

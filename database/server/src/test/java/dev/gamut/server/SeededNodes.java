@@ -2,7 +2,7 @@ package dev.gamut.server;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.gamut.real.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeConfigFile;

@@ -6,7 +6,7 @@ import static dev.gamut.base.Invariant.require;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.storage.CopyOnWriteTree.Snapshot;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

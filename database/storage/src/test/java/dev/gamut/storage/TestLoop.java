@@ -3,8 +3,8 @@ package dev.gamut.storage;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.gamut.base.WallTime;
-import dev.gamut.world.Clock;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.PriorityQueue;

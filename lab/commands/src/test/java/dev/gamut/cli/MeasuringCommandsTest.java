@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.cli.data.Tables;
 import dev.gamut.cli.local.PreparedNodes;
 import dev.gamut.cli.local.ScratchCluster;
-import dev.gamut.lab.bench.TableTarget;
+import dev.gamut.commands.bench.TableTarget;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -25,18 +25,18 @@ final class DeterminismRules {
   private static final String[] DETERMINISTIC = {
     "dev.gamut.base..",
     "dev.gamut.model..",
-    "dev.gamut.world..",
+    "dev.gamut.io..",
     "dev.gamut.resilience",
     "dev.gamut.wire..",
-    "dev.gamut.channel..",
-    "dev.gamut.protocol..",
+    "dev.gamut.rpc..",
+    "dev.gamut.replication..",
     "dev.gamut.storage..",
     "dev.gamut.node..",
     "dev.gamut.client.core..",
     "dev.gamut.jobs",
-    "dev.gamut.jobs.copy",
+    "dev.gamut.jobs.migration",
     "dev.gamut.jobs.index",
-    "dev.gamut.jobs.turn",
+    "dev.gamut.jobs.lease",
     "dev.gamut.redis.."
   };
 
@@ -83,10 +83,10 @@ final class DeterminismRules {
       Set.of("dev.gamut.storage.journal.Journal", "dev.gamut.node.connection.ResponsesInTransit");
 
   /// Has threads, of which one works at a time: what they do happens in one order.
-  private static final String BATON = "dev.gamut.world.BatonSteps";
+  private static final String BATON = "dev.gamut.io.BatonSteps";
 
   /// The production implementation of `Steps`, which no simulation uses.
-  private static final String THREAD_STEPS = "dev.gamut.world.ThreadSteps";
+  private static final String THREAD_STEPS = "dev.gamut.io.ThreadSteps";
 
   private static final DescribedPredicate<JavaClass> HAS_NO_THREADS =
       DescribedPredicate.describe(
@@ -169,7 +169,7 @@ final class DeterminismRules {
   void protocolsDoNotEvenKnowOfFailingDoors() {
     noClasses()
         .that()
-        .resideInAPackage("dev.gamut.protocol..")
+        .resideInAPackage("dev.gamut.replication..")
         .should()
         .dependOnClassesThat(
             resideInAPackage("java.io..")
@@ -181,7 +181,7 @@ final class DeterminismRules {
   void protocolsIterateInAnOrderThatRepeats() {
     noClasses()
         .that()
-        .resideInAPackage("dev.gamut.protocol..")
+        .resideInAPackage("dev.gamut.replication..")
         .should()
         .callMethodWhere(oneOf(UNORDERED_CALLS))
         .check(GAMUT);

@@ -28,7 +28,7 @@ final class ImportRules {
 
   /// A protocol's settings say nothing of how it works, and pass through all floors above it.
   private static final DescribedPredicate<JavaClass> PROTOCOL_SETTINGS =
-      nameMatching("dev\\.gamut\\.protocol\\..*Config").forSubtype();
+      nameMatching("dev\\.gamut\\.replication\\..*Config").forSubtype();
 
   /// A floor and all it may see of Gamut besides itself. Libraries are the poms' affair.
   record Floor(String module, List<String> below) {
@@ -110,7 +110,7 @@ final class ImportRules {
 
   @Test
   void protocolsDoNotSeeEachOther() {
-    slices().matching("dev.gamut.protocol.(*)..").should().notDependOnEachOther().check(gamut);
+    slices().matching("dev.gamut.replication.(*)..").should().notDependOnEachOther().check(gamut);
   }
 
   @Test
@@ -126,10 +126,10 @@ final class ImportRules {
   void onlyStrategiesSeeProtocols() {
     noClasses()
         .that()
-        .resideOutsideOfPackages("dev.gamut.protocol..", "dev.gamut.node.strategy..")
+        .resideOutsideOfPackages("dev.gamut.replication..", "dev.gamut.node.strategy..")
         .should()
         .dependOnClassesThat(
-            byPackage(resideInAPackage("dev.gamut.protocol..")).and(not(PROTOCOL_SETTINGS)))
+            byPackage(resideInAPackage("dev.gamut.replication..")).and(not(PROTOCOL_SETTINGS)))
         .check(gamut);
   }
 

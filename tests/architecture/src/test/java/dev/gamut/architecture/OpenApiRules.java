@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /// the OpenAPI Initiative publishes for version 3.1.
 final class OpenApiRules {
   private static final String PAGE =
-      "database/server/src/main/resources/dev/gamut/server/http/openapi.json";
+      "database/gateway/src/main/resources/dev/gamut/gateway/http/openapi.json";
 
   /// The schema lies on the class path, in the jar of vertx-openapi.
   private static final Schema OPEN_API =

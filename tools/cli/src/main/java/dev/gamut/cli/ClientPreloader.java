@@ -1,6 +1,6 @@
 package dev.gamut.cli;
 
-import dev.gamut.real.loop.Transport;
+import dev.gamut.iosystem.loop.Transport;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.SubstituteLoggerFactory;

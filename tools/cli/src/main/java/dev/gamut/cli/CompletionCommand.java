@@ -1,7 +1,7 @@
 package dev.gamut.cli;
 
 import dev.gamut.base.Text;
-import dev.gamut.real.program.Programs;
+import dev.gamut.iosystem.program.Programs;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.gamut.backup.BackupException;
 import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NameSuggestions;
-import dev.gamut.real.tls.CredentialsException;
+import dev.gamut.iosystem.tls.CredentialsException;
 import dev.gamut.server.config.ConfigException;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -1,6 +1,6 @@
 package dev.gamut.cli;
 
-import dev.gamut.real.network.NameCache;
+import dev.gamut.iosystem.network.NameCache;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -18,7 +18,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
-import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.jobs.migration.StagedTable;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.IndexSpec;

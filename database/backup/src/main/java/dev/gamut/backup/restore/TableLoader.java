@@ -16,7 +16,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Reply;
-import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.jobs.migration.StagedTable;
 import dev.gamut.model.CounterTotal;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;

@@ -2,7 +2,7 @@ package dev.gamut.node.admission;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.world.Clock;
+import dev.gamut.io.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

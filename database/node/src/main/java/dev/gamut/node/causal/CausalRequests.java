@@ -30,7 +30,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

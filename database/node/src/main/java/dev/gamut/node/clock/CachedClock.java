@@ -2,8 +2,8 @@ package dev.gamut.node.clock;
 
 import dev.gamut.base.Now;
 import dev.gamut.base.WallTime;
-import dev.gamut.world.Clock;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
 
 /// The time, read once a turn: replicas ask for it at every event, and reading a clock some hundred
 /// thousand times a second costs more than any of them gains by it.

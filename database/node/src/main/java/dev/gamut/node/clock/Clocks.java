@@ -1,7 +1,7 @@
 package dev.gamut.node.clock;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.channel.RoundTripEstimate;
+import dev.gamut.rpc.RoundTripEstimate;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

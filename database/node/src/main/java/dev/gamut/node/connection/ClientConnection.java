@@ -26,7 +26,7 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.SendTime;
 import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowDetails.Wait;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import org.jspecify.annotations.Nullable;
 
 /// A client's connection: requests come in frames, and the answers of a turn leave in one.

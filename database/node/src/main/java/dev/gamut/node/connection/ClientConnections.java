@@ -6,8 +6,8 @@ import dev.gamut.node.admission.LoadSampler;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.world.Connection;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import java.util.IdentityHashMap;
 
 /// The clients that are connected to a shard.

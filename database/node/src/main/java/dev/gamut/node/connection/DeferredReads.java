@@ -6,7 +6,7 @@ import dev.gamut.node.connection.ClientConnections.ConnectionHost;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;

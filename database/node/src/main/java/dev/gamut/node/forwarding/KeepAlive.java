@@ -1,7 +1,7 @@
 package dev.gamut.node.forwarding;
 
 import dev.gamut.base.PartitionId;
-import dev.gamut.channel.ChannelRequest;
+import dev.gamut.rpc.ChannelRequest;
 import dev.gamut.model.Priority;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Envelope;

@@ -5,7 +5,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.wire.MessageBatch;
-import dev.gamut.world.Network;
+import dev.gamut.io.Network;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;

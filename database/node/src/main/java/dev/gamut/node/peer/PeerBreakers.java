@@ -7,7 +7,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.resilience.CircuitBreaker;
-import dev.gamut.world.Clock;
+import dev.gamut.io.Clock;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;

@@ -21,7 +21,7 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.SilentReplica;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.NodeStatus;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

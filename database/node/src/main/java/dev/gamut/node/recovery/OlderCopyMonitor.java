@@ -16,7 +16,7 @@ import dev.gamut.node.shard.Shard;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.JournalMetrics;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -39,7 +39,7 @@ import dev.gamut.wire.SlowTable;
 import dev.gamut.wire.TransactionRequest.Batch;
 import dev.gamut.wire.TransactionRequest.Commit;
 import dev.gamut.wire.TransactionRequest.Step;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -19,7 +19,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

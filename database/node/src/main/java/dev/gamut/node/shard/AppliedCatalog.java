@@ -9,7 +9,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.request.MigratedPartitions;
 import dev.gamut.wire.Request;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -26,7 +26,7 @@ import dev.gamut.node.strategy.replica.TransferProgress;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.DiskSpace;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

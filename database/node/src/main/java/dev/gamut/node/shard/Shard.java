@@ -40,7 +40,7 @@ import dev.gamut.storage.journal.Appender;
 import dev.gamut.storage.journal.DiskSpace;
 import dev.gamut.storage.journal.JournalListener;
 import dev.gamut.storage.journal.JournalListener.SegmentPin;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.node.admission.DiskDelay;
 import dev.gamut.storage.journal.Appender;
 import dev.gamut.storage.journal.DiskSpace;
-import dev.gamut.world.Clock;
+import dev.gamut.io.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -5,7 +5,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.node.admission.DiskDelay;
 import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.Store;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

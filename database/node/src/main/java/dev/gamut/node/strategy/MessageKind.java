@@ -4,12 +4,12 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.MalformedException;
 import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
 import dev.gamut.node.strategy.leaderless.RetryNotices;
-import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
-import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
-import dev.gamut.protocol.paxos.PaxosCodec;
-import dev.gamut.protocol.paxos.PaxosMessage;
-import dev.gamut.protocol.raft.message.RaftCodec;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.leaderless.message.LeaderlessMessage;
+import dev.gamut.replication.paxos.PaxosCodec;
+import dev.gamut.replication.paxos.PaxosMessage;
+import dev.gamut.replication.raft.message.RaftCodec;
+import dev.gamut.replication.raft.message.RaftMessage;
 
 /// Which step of its protocol a message between replicas is, for simulations that hold some back.
 public enum MessageKind {

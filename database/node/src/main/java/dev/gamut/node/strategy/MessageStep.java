@@ -5,11 +5,11 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
 import dev.gamut.node.strategy.leaderless.RetryNotices;
-import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
-import dev.gamut.protocol.paxos.PaxosCodec;
-import dev.gamut.protocol.raft.log.Entry;
-import dev.gamut.protocol.raft.message.RaftCodec;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.paxos.PaxosCodec;
+import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.message.RaftCodec;
+import dev.gamut.replication.raft.message.RaftMessage;
 import java.util.List;
 
 /// Describes a message between replicas to the simulator, which injects faults at protocol steps.

@@ -14,7 +14,7 @@ import dev.gamut.node.Partitions;
 import dev.gamut.node.Requests;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -11,7 +11,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.SessionMark;
 import dev.gamut.node.causal.Dependency.Scope;
 import dev.gamut.testing.Cases;
-import dev.gamut.world.Network;
+import dev.gamut.io.Network;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

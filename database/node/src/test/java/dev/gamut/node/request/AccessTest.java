@@ -48,7 +48,7 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowRequest;
 import dev.gamut.wire.SlowTable;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

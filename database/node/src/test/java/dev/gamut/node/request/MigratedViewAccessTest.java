@@ -21,7 +21,7 @@ import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result.Reason;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;

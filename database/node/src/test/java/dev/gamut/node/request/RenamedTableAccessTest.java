@@ -24,7 +24,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result.Reason;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

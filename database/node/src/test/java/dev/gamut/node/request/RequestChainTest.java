@@ -34,7 +34,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

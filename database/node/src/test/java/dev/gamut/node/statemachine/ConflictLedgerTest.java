@@ -19,7 +19,7 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -29,7 +29,7 @@ import dev.gamut.wire.FencePage;
 import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

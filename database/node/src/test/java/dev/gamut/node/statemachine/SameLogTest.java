@@ -18,7 +18,7 @@ import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Result;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,7 @@ import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
 import dev.gamut.redis.protocol.Resp;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import org.jspecify.annotations.Nullable;
 
 /// A job that a connection has submitted to the [RedisService]. Its fields are confined to the

@@ -3,7 +3,7 @@ package dev.gamut.server.config;
 import static dev.gamut.base.Invariant.require;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.real.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

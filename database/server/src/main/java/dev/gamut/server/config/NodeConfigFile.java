@@ -2,7 +2,7 @@ package dev.gamut.server.config;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.gamut.server.config;
 
 import static dev.gamut.base.Invariant.require;
 
-import dev.gamut.real.disk.DurableFile;
-import dev.gamut.real.network.SiteLinks.Condition;
+import dev.gamut.iosystem.disk.DurableFile;
+import dev.gamut.iosystem.network.SiteLinks.Condition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.gamut.server.config;
 
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

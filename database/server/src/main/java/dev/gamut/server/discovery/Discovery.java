@@ -1,17 +1,17 @@
 package dev.gamut.server.discovery;
 
 import dev.gamut.base.LogLine;
-import dev.gamut.real.loop.FatalHandler;
-import dev.gamut.real.network.UninitializedPort;
-import dev.gamut.real.network.UninitializedPort.Probe;
-import dev.gamut.real.network.UninitializedPort.State;
-import dev.gamut.real.tls.TlsEndpoint;
+import dev.gamut.iosystem.loop.FatalHandler;
+import dev.gamut.iosystem.network.UninitializedPort;
+import dev.gamut.iosystem.network.UninitializedPort.Probe;
+import dev.gamut.iosystem.network.UninitializedPort.State;
+import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.config.TlsConfig;
-import dev.gamut.server.http.ProbeServer;
+import dev.gamut.gateway.http.ProbeServer;
 import dev.gamut.wire.frame.Hello;
 import java.io.IOException;
 import java.io.InterruptedIOException;

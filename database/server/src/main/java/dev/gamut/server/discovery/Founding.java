@@ -2,8 +2,8 @@ package dev.gamut.server.discovery;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.real.network.UninitializedPort.Probe;
-import dev.gamut.real.network.UninitializedPort.State;
+import dev.gamut.iosystem.network.UninitializedPort.Probe;
+import dev.gamut.iosystem.network.UninitializedPort.State;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.wire.frame.ClusterMembership;
 import dev.gamut.wire.frame.Hello;

@@ -2,7 +2,7 @@ package dev.gamut.server.embedded;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.MemberAddress;
 import java.io.IOException;
 import java.net.InetAddress;

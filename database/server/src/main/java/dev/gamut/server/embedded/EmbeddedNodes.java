@@ -9,7 +9,7 @@ import dev.gamut.client.EmbeddedConfig;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.real.RealClientWorld;
+import dev.gamut.iosystem.RealClientWorld;
 import dev.gamut.server.BootstrapFile;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;

@@ -17,7 +17,7 @@ import dev.gamut.node.request.Mode;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.request.TableTimes;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
-import dev.gamut.server.diagnosis.BackupHealth;
+import dev.gamut.admin.BackupHealth;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.NodeStatus.PeerStatus;
 import dev.gamut.wire.NodeStatus.ReplicaStatus;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.real.network.UninitializedPort.Probe;
-import dev.gamut.real.network.UninitializedPort.State;
+import dev.gamut.iosystem.network.UninitializedPort.Probe;
+import dev.gamut.iosystem.network.UninitializedPort.State;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.wire.frame.ClusterMembership;
 import dev.gamut.wire.frame.ClusterMembership.Standing;

@@ -3,8 +3,8 @@ package dev.gamut.server.embedded;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.gamut.world.Disk;
-import dev.gamut.world.DiskContract;
+import dev.gamut.io.Disk;
+import dev.gamut.io.DiskContract;
 import java.io.IOException;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

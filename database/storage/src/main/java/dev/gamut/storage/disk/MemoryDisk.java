@@ -3,7 +3,7 @@ package dev.gamut.storage.disk;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Text;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;

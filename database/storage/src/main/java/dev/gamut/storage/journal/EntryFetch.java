@@ -9,7 +9,7 @@ import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.RecordReader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentSet;
-import dev.gamut.world.Worker;
+import dev.gamut.io.Worker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.gamut.storage.journal.segment.BatchBuffer;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
 import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.Segment;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -10,7 +10,7 @@ import dev.gamut.storage.journal.segment.BatchBuffer;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.storage.journal.segment.RecordKind;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 
 /// A loop's side of the journal: encodes records into the batch of the turn, and keeps what is to

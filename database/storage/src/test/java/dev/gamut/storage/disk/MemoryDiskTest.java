@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.EnumSet;

@@ -1,6 +1,6 @@
 package dev.gamut.storage.journal;
 
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.List;
 

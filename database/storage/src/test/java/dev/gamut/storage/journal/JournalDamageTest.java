@@ -11,7 +11,7 @@ import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.disk.MemoryDisk;
 import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.testing.Cases;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;

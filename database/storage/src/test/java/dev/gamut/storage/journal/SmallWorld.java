@@ -2,9 +2,9 @@ package dev.gamut.storage.journal;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.WallTime;
-import dev.gamut.world.Clock;
-import dev.gamut.world.Loop;
-import dev.gamut.world.Worker;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
+import dev.gamut.io.Worker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -16,7 +16,7 @@ import dev.gamut.checker.linearizability.Limits;
 import dev.gamut.checker.linearizability.LinearizabilityChecker;
 import dev.gamut.checker.linearizability.model.Model;
 import dev.gamut.checker.linearizability.problem.KeyResult.Verdict;
-import dev.gamut.real.program.Programs;
+import dev.gamut.iosystem.program.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

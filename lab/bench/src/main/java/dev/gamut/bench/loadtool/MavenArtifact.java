@@ -2,7 +2,7 @@ package dev.gamut.bench.loadtool;
 
 import dev.gamut.base.Text;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
-import dev.gamut.real.program.Programs;
+import dev.gamut.iosystem.program.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import dev.gamut.bench.OperationType;
 import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.bench.loadtool.CassandraSystem.Java17;
-import dev.gamut.real.program.Programs;
+import dev.gamut.iosystem.program.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

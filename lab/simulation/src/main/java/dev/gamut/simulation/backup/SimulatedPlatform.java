@@ -2,7 +2,7 @@ package dev.gamut.simulation.backup;
 
 import dev.gamut.backup.Platform;
 import dev.gamut.simulation.world.SimulatedProcess;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

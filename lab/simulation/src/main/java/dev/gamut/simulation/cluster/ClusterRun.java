@@ -23,7 +23,7 @@ import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.ProtocolSteps;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
-import dev.gamut.world.BatonSteps;
+import dev.gamut.io.BatonSteps;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

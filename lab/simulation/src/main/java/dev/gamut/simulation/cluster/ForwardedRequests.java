@@ -11,7 +11,7 @@ import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SendTime;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 
 /// Watches the interface through which nodes pass requests on, and counts those that were carried
 /// out: a campaign in which none was has proved nothing of it.

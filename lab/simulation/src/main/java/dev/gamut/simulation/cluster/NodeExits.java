@@ -8,7 +8,7 @@ import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.StorageImage;
 import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.journal.segment.JournalReadException;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -12,7 +12,7 @@ import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.TappedConnections;
 import dev.gamut.wire.ClientApi;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

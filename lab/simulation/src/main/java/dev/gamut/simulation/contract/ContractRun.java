@@ -10,7 +10,7 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.world.SimulatedWorld;
-import dev.gamut.world.BatonSteps;
+import dev.gamut.io.BatonSteps;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumSet;

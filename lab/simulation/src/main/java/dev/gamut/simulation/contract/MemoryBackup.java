@@ -8,7 +8,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Status;
-import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.jobs.migration.StagedTable;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.CounterTotal;
 import dev.gamut.model.IndexSpec;

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.contract;
 
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 
 /// Retains the round trip that nodes report, as the dialer of a real client does. The client's
 /// timeouts depend on it.

@@ -16,7 +16,7 @@ import dev.gamut.wire.SendTime;
 import dev.gamut.wire.frame.FrameDecoder;
 import dev.gamut.wire.frame.FrameEncoder;
 import dev.gamut.wire.frame.FrameKind;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -12,7 +12,7 @@ import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.SendTime;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

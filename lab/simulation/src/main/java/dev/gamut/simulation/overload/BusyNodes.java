@@ -9,7 +9,7 @@ import dev.gamut.simulation.world.SimulatedLoop;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.TappedConnections;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.util.function.IntConsumer;
 
 /// Nodes whose loops need their time for every request.

@@ -20,7 +20,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SendTime;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -32,7 +32,7 @@ import dev.gamut.simulation.redis.Progress.Phase;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
-import dev.gamut.world.BatonSteps;
+import dev.gamut.io.BatonSteps;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

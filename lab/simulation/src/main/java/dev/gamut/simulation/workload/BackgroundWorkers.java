@@ -5,7 +5,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.turn.Surroundings;
+import dev.gamut.jobs.lease.Surroundings;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -22,7 +22,7 @@ import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -24,7 +24,7 @@ import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.SetUser;
 import dev.gamut.wire.RestoreStep;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;

@@ -7,7 +7,7 @@ import dev.gamut.simulation.nemesis.ClientNemesis;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.TappedConnections;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.util.function.Supplier;
 
 /// The client of one application or background worker, which [ClientNemesis] can kill without the

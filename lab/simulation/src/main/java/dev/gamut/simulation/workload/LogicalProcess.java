@@ -16,7 +16,7 @@ import dev.gamut.model.lock.LocksTable;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

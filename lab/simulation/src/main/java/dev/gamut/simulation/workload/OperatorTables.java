@@ -3,7 +3,7 @@ package dev.gamut.simulation.workload;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.jobs.migration.StagedTable;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;

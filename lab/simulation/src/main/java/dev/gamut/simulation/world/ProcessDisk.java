@@ -3,7 +3,7 @@ package dev.gamut.simulation.world;
 import dev.gamut.base.Invariant;
 import dev.gamut.simulation.event.ProcessEnded;
 import dev.gamut.simulation.event.Trace;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.world;
 
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 
 /// Connects a client through the relay that it has chosen, if the direct link is cut.
 record RelayingDialer(SimulatedProcess process, SimulatedWorld world, Connection.Dialer direct)

@@ -3,7 +3,7 @@ package dev.gamut.simulation.world;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.WallTime;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.world.Clock;
+import dev.gamut.io.Clock;
 import org.jspecify.annotations.Nullable;
 
 /// The clocks of one machine. Monotonic time is virtual time at a rate near 1, from another start

@@ -2,8 +2,8 @@ package dev.gamut.simulation.world;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.simulation.event.TraceEvent;
-import dev.gamut.world.Caller;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Caller;
+import dev.gamut.io.Connection;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -6,7 +6,7 @@ import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.disk.DiskFaults;
 import dev.gamut.storage.disk.MemoryDisk;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import dev.gamut.simulation.event.Event;
 import dev.gamut.simulation.event.EventHeap;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.TraceEvent;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

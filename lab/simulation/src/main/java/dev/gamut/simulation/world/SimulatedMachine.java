@@ -8,7 +8,7 @@ import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.TraceEvent;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.disk.MemoryDisk;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;

@@ -5,7 +5,7 @@ import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.Trace;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The deterministic simulator: machines that run on virtual time and one thread, with simulated
-/// implementations of all interfaces of `dev.gamut.world`. The same seed, scenario and code produce
+/// implementations of all interfaces of `dev.gamut.io`. The same seed, scenario and code produce
 /// the same events on every JVM, which [#traceHash] verifies.
 ///
 /// Each step takes the earliest event from a queue, advances the time to it, and runs it. Time does

@@ -1,8 +1,8 @@
 package dev.gamut.simulation.world;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.world.Caller;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Caller;
+import dev.gamut.io.Connection;
 import java.util.IdentityHashMap;
 
 /// Stands between the owner of some connections and the network.

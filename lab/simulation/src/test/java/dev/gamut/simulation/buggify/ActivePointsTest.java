@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
-import dev.gamut.world.BatonSteps;
+import dev.gamut.io.BatonSteps;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

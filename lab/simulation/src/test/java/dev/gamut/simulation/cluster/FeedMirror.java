@@ -10,7 +10,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Item;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -35,7 +35,7 @@ import dev.gamut.model.Value;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -13,7 +13,7 @@ import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SimulationFailure;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
-import dev.gamut.world.Disk.SyncFailedException;
+import dev.gamut.io.Disk.SyncFailedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

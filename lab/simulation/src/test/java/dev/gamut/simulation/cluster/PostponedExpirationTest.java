@@ -16,7 +16,7 @@ import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.SimulatedProcess;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -24,7 +24,7 @@ import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
-import dev.gamut.jobs.copy.StagedTable;
+import dev.gamut.jobs.migration.StagedTable;
 import dev.gamut.model.Key;
 import dev.gamut.model.Level;
 import dev.gamut.model.Table;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.simulation.world.SimulatedProcess;
-import dev.gamut.world.Connection;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import org.junit.jupiter.api.Test;
 
 final class RoundTripReportTest {

@@ -8,7 +8,7 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import dev.gamut.world.Steps;
 import java.util.ArrayList;
 import java.util.List;

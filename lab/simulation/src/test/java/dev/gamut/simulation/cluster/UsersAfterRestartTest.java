@@ -20,7 +20,7 @@ import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -12,7 +12,7 @@ import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

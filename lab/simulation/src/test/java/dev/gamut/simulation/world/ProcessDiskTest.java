@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.ProcessEnded;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.world.Disk;
-import dev.gamut.world.DiskContract;
+import dev.gamut.io.Disk;
+import dev.gamut.io.DiskContract;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

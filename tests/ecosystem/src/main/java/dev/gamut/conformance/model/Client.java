@@ -12,7 +12,7 @@ import dev.gamut.client.Session;
 import dev.gamut.client.Snapshot;
 import dev.gamut.client.Table;
 import dev.gamut.world.ClientWorld;
-import dev.gamut.world.Credentials;
+import dev.gamut.io.Credentials;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,13 @@
-package dev.gamut.server.http;
+package dev.gamut.gateway.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.gateway.http.ChangeJson;
+import dev.gamut.gateway.http.ClusterRoutes;
+import dev.gamut.gateway.http.JsonRequests;
+import dev.gamut.gateway.http.TransactionJson;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
@@ -23,7 +27,7 @@ import dev.gamut.model.ModelSamples;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.server.gateway.ApiException;
+import dev.gamut.gateway.ApiException;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import java.util.ArrayList;

@@ -1,8 +1,10 @@
-package dev.gamut.server.redis;
+package dev.gamut.gateway.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.gamut.gateway.redis.RespReader;
+import dev.gamut.gateway.redis.RespWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;

@@ -13,7 +13,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupState;
 import dev.gamut.model.Catalog;
-import dev.gamut.server.diagnosis.BackupScheduleView;
+import dev.gamut.admin.BackupScheduleView;
 import dev.gamut.wire.BackupChange;
 import java.time.Instant;
 import java.time.ZoneId;

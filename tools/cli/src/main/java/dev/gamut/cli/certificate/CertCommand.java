@@ -8,7 +8,7 @@ import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.certificate.CertificateFolder.Held;
-import dev.gamut.server.diagnosis.ClusterOption;
+import dev.gamut.admin.ClusterOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

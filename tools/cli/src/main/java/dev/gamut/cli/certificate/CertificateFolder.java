@@ -1,16 +1,16 @@
 package dev.gamut.cli.certificate;
 
-import static dev.gamut.world.Credentials.AUTHORITIES;
-import static dev.gamut.world.Credentials.CERTIFICATE;
-import static dev.gamut.world.Credentials.KEY;
+import static dev.gamut.io.Credentials.AUTHORITIES;
+import static dev.gamut.io.Credentials.CERTIFICATE;
+import static dev.gamut.io.Credentials.KEY;
 
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.certificate.Keytool.Identity;
 import dev.gamut.cli.certificate.Keytool.Statement;
-import dev.gamut.real.disk.DurableFile;
-import dev.gamut.real.program.Programs.Folders;
-import dev.gamut.real.tls.Pem;
+import dev.gamut.iosystem.disk.DurableFile;
+import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.tls.Pem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 ///     authority/ca.key    its private key, and a copy of its certificate, so that this file
 ///                         is all that disaster recovery needs
 ///     authority/link.crt  during a change only: the new authority, signed by the one before
-///     n1/, n2/, admin/    credentials of each, see [dev.gamut.world.Credentials]
+///     n1/, n2/, admin/    credentials of each, see [dev.gamut.io.Credentials]
 ///
 /// While the authority changes, all files name both, and new certificates come with the link. So a
 /// host that has the old files accepts those with the new ones, and the other way round: files may

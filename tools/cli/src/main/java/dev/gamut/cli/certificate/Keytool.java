@@ -1,7 +1,7 @@
 package dev.gamut.cli.certificate;
 
 import dev.gamut.cli.CommandException;
-import dev.gamut.real.tls.Pem;
+import dev.gamut.iosystem.tls.Pem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -23,7 +23,7 @@ import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableIdentity;
-import dev.gamut.server.diagnosis.PartitionView;
+import dev.gamut.admin.PartitionView;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
-import dev.gamut.jobs.turn.BuildProgress;
+import dev.gamut.jobs.lease.BuildProgress;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Item;

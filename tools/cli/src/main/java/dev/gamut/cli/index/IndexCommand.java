@@ -13,7 +13,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.server.diagnosis.PartitionView;
+import dev.gamut.admin.PartitionView;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;

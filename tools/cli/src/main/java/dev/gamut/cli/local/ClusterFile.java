@@ -6,7 +6,7 @@ import dev.gamut.base.Json;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.real.disk.DurableFile;
+import dev.gamut.iosystem.disk.DurableFile;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.Fields;
 import dev.gamut.server.config.MemberAddress;

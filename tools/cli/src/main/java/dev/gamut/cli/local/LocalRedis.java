@@ -4,7 +4,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.server.config.NodeConfigFile;
 import dev.gamut.server.config.RedisConfig;
-import dev.gamut.world.Credentials;
+import dev.gamut.io.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import dev.gamut.cli.certificate.CertificateFolder;
 import dev.gamut.cli.certificate.NodeSockets;
 import dev.gamut.server.config.NodeConfigFile;
 import dev.gamut.server.config.TlsConfig;
-import dev.gamut.world.Credentials;
+import dev.gamut.io.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

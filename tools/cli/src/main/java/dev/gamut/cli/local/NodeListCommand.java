@@ -7,7 +7,7 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.diagnosis.ClusterObserver;
 import dev.gamut.cli.local.StatusCommand.ClusterView;
-import dev.gamut.server.diagnosis.NodeNotes;
+import dev.gamut.admin.NodeNotes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.certificate.CertificateFolder;
 import dev.gamut.cli.certificate.CertificateFolder.Held;
-import dev.gamut.real.tls.CredentialsException;
+import dev.gamut.iosystem.tls.CredentialsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import dev.gamut.cli.data.Replies;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
-import dev.gamut.server.diagnosis.SlowRequests;
+import dev.gamut.admin.SlowRequests;
 import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowDetails.Wait;
 import java.util.List;

@@ -13,7 +13,7 @@ import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.RedisConfig;
 import dev.gamut.server.config.SiteLinksFile;
 import dev.gamut.server.config.StoredLoops;
-import dev.gamut.world.Credentials;
+import dev.gamut.io.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.gamut.cli.lock;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.client.HeldLock;
-import dev.gamut.real.program.Programs;
+import dev.gamut.iosystem.program.Programs;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

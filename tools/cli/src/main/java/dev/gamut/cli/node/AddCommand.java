@@ -15,7 +15,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.real.tls.TlsEndpoint;
+import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.server.config.AllowedOrigins;
 import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;

@@ -13,7 +13,7 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.RebuildSafety;
 import dev.gamut.model.Table;
-import dev.gamut.server.diagnosis.TableText;
+import dev.gamut.admin.TableText;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashMap;

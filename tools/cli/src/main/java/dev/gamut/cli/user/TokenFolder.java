@@ -3,7 +3,7 @@ package dev.gamut.cli.user;
 import dev.gamut.base.Bytes;
 import dev.gamut.cli.CommandException;
 import dev.gamut.model.User;
-import dev.gamut.world.Credentials;
+import dev.gamut.io.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

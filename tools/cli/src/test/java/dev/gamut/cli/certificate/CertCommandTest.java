@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.Run;
-import dev.gamut.real.tls.Pem;
+import dev.gamut.iosystem.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

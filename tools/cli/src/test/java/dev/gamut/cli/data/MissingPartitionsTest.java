@@ -29,7 +29,7 @@ import dev.gamut.model.Right;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
-import dev.gamut.real.network.SiteLinks;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.frame.Hello;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.Table;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.TableSpec;
-import dev.gamut.real.program.Programs.Folders;
+import dev.gamut.iosystem.program.Programs.Folders;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

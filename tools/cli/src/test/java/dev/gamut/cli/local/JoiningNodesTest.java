@@ -14,7 +14,7 @@ import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
-import dev.gamut.real.program.Programs.Folders;
+import dev.gamut.iosystem.program.Programs.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

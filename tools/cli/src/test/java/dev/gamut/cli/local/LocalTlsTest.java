@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.gamut.cli.local.ServeCommand.NodeJvm;
 import dev.gamut.server.config.TlsConfig;
-import dev.gamut.world.Credentials;
+import dev.gamut.io.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

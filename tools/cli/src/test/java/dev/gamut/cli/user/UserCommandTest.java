@@ -21,7 +21,7 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.world.Caller;
+import dev.gamut.io.Caller;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

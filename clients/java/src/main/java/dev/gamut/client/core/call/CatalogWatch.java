@@ -1,8 +1,8 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.channel.RequestChannel;
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.RequestChannel;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;

@@ -4,10 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
-import dev.gamut.channel.ChannelConfig;
+import dev.gamut.rpc.ChannelConfig;
 import dev.gamut.channel.ChannelStatus;
-import dev.gamut.channel.DeadlineQueue;
-import dev.gamut.channel.RequestChannels;
+import dev.gamut.rpc.DeadlineQueue;
+import dev.gamut.rpc.RequestChannels;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
@@ -37,9 +37,9 @@ import dev.gamut.model.lock.LocksTable;
 import dev.gamut.resilience.CircuitBreaker;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Operation;
-import dev.gamut.world.Clock;
-import dev.gamut.world.Connection;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import dev.gamut.world.Steps;
 import java.util.List;
 import java.util.function.Consumer;
@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
 /// 1. [CallLimits] validates it, and its deadline is fixed.
 /// 2. The table is looked up in [CatalogCache], and the call is split into operations.
 /// 3. [OperationDispatcher] picks a replica through [Route], assigns each write an operation id
-///    from [ClientIds], and sends it over a [dev.gamut.channel.RequestChannel].
+///    from [ClientIds], and sends it over a [dev.gamut.rpc.RequestChannel].
 /// 4. After each attempt, `RetryHandler` replies, retries, or refreshes the catalog first.
 ///
 /// Invariants:

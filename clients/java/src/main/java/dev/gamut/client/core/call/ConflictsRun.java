@@ -10,7 +10,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.CopyCall;
 import dev.gamut.client.core.Failure;

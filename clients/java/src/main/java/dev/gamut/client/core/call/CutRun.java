@@ -20,7 +20,7 @@ import dev.gamut.model.Table;
 import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import dev.gamut.world.Steps;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -8,7 +8,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.PageRequest;

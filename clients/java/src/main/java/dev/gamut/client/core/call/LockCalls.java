@@ -3,7 +3,7 @@ package dev.gamut.client.core.call;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.ReadTerms;

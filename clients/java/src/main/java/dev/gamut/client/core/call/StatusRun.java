@@ -1,6 +1,6 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;

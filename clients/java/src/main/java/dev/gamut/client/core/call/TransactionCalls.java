@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
-import dev.gamut.channel.RequestChannel;
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.RequestChannel;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;

@@ -3,7 +3,7 @@ package dev.gamut.client.core.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.OperationDispatcher;

@@ -2,8 +2,8 @@ package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.channel.RequestChannel;
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.RequestChannel;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;

@@ -1,6 +1,6 @@
 package dev.gamut.client.core.operation;
 
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Reply;
 
 /// Something that can go on only with a catalog newer than the moment at which it asked.

@@ -2,7 +2,7 @@ package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.HybridTime;
-import dev.gamut.channel.TimedTask;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.WriteName;
 import dev.gamut.wire.CatalogChange;

@@ -1,6 +1,6 @@
 package dev.gamut.client.core.operation;
 
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;

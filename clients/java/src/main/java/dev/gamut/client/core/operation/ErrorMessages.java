@@ -2,7 +2,7 @@ package dev.gamut.client.core.operation;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Failure.Reason;
 import dev.gamut.client.core.Reply;

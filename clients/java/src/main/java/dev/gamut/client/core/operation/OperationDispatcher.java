@@ -1,9 +1,9 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.channel.DeadlineQueue;
-import dev.gamut.channel.RequestChannel;
-import dev.gamut.channel.RequestChannels;
+import dev.gamut.rpc.DeadlineQueue;
+import dev.gamut.rpc.RequestChannel;
+import dev.gamut.rpc.RequestChannels;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;

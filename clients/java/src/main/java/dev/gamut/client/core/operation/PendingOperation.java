@@ -4,7 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Release;
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;

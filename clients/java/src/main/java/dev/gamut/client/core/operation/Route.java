@@ -4,7 +4,7 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Defect;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.resilience.LatencyEstimate;
 import java.util.ArrayList;

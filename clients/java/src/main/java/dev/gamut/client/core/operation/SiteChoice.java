@@ -1,7 +1,7 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Buggify.Limit;
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;

@@ -2,7 +2,7 @@ package dev.gamut.client.core.operation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.SiteScope;
 import dev.gamut.model.Level;

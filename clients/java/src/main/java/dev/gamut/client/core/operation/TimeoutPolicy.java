@@ -1,8 +1,8 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Buggify.RarePath;
-import dev.gamut.channel.ChannelConfig;
-import dev.gamut.channel.RequestChannel;
+import dev.gamut.rpc.ChannelConfig;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.resilience.LatencyEstimate;

@@ -25,7 +25,7 @@ import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.world.BatonSteps;
+import dev.gamut.io.BatonSteps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -10,7 +10,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SendTime;
-import dev.gamut.world.Connection;
+import dev.gamut.io.Connection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -2,9 +2,9 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.WallTime;
-import dev.gamut.world.Clock;
-import dev.gamut.world.Connection;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;

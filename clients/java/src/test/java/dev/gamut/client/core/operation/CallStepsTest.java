@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Reply;
-import dev.gamut.world.BatonSteps;
+import dev.gamut.io.BatonSteps;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,10 +8,10 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.Raft;
-import dev.gamut.protocol.raft.message.Membership;
-import dev.gamut.protocol.raft.message.RaftEvent;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.replication.raft.Raft;
+import dev.gamut.replication.raft.message.Membership;
+import dev.gamut.replication.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftMessage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 

@@ -18,7 +18,7 @@ import dev.gamut.node.strategy.replica.StateMachineHost;
 import dev.gamut.node.strategy.replica.Strategy;
 import dev.gamut.node.strategy.replica.StrategySettings;
 import dev.gamut.node.strategy.singleleader.SingleLeaderReplica;
-import dev.gamut.protocol.raft.FollowerStatus;
+import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.storage.journal.RecoveredGroup;
 import java.util.List;
 import java.util.function.Consumer;

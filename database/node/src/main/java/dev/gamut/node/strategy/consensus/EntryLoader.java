@@ -1,8 +1,8 @@
 package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.message.RaftEffect;
-import dev.gamut.protocol.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftEvent;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 

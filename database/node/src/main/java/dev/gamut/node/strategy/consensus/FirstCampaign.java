@@ -2,7 +2,7 @@ package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftEvent;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 

@@ -4,7 +4,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 import dev.gamut.base.Buggify.Limit;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.replication.raft.message.RaftMessage;
 
 /// Tracks whether a follower's log has what its leader has committed. A lagging follower is of no
 /// use to a majority, however promptly it answers heartbeats.

@@ -5,8 +5,8 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.message.RaftEffect;
-import dev.gamut.protocol.raft.message.Role;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.Role;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -8,12 +8,12 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.FollowerStatus;
-import dev.gamut.protocol.raft.Raft;
-import dev.gamut.protocol.raft.log.SnapshotPoint;
-import dev.gamut.protocol.raft.message.HardState;
-import dev.gamut.protocol.raft.message.MemberLists;
-import dev.gamut.protocol.raft.message.Role;
+import dev.gamut.replication.raft.FollowerStatus;
+import dev.gamut.replication.raft.Raft;
+import dev.gamut.replication.raft.log.SnapshotPoint;
+import dev.gamut.replication.raft.message.HardState;
+import dev.gamut.replication.raft.message.MemberLists;
+import dev.gamut.replication.raft.message.Role;
 
 /// Keeps the record beside a group's log in the journal, and decides where the log may be cut:
 /// below what the store has flushed, and not before slow followers have the entries, unless the

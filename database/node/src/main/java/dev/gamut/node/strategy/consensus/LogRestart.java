@@ -2,7 +2,7 @@ package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftEffect;
 import java.util.function.Consumer;
 
 /// What becomes of a replica's log while a snapshot takes the place of its state.

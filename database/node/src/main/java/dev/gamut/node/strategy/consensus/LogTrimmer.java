@@ -7,9 +7,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.strategy.replica.Applier;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.Raft;
-import dev.gamut.protocol.raft.message.RaftEffect;
-import dev.gamut.protocol.raft.message.RaftEvent;
+import dev.gamut.replication.raft.Raft;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftEvent;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -1,11 +1,11 @@
 package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.log.Entry;
-import dev.gamut.protocol.raft.message.HardState;
-import dev.gamut.protocol.raft.message.RaftEffect;
-import dev.gamut.protocol.raft.message.RaftEvent;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.message.HardState;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftMessage;
 import java.util.function.Consumer;
 
 /// Writes what Raft wants kept to the journal, in the order in which a crash may find it.

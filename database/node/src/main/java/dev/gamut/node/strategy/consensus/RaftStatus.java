@@ -1,10 +1,10 @@
 package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.protocol.raft.FollowerStatus;
-import dev.gamut.protocol.raft.Raft;
-import dev.gamut.protocol.raft.message.RaftMessage;
-import dev.gamut.protocol.raft.message.Role;
+import dev.gamut.replication.raft.FollowerStatus;
+import dev.gamut.replication.raft.Raft;
+import dev.gamut.replication.raft.message.RaftMessage;
+import dev.gamut.replication.raft.message.Role;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,9 +7,9 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.StrategySettings;
-import dev.gamut.protocol.raft.message.RaftCodec;
-import dev.gamut.protocol.raft.message.RaftMessage.InstallSnapshot;
-import dev.gamut.protocol.raft.message.RaftMessage.SnapshotDeferred;
+import dev.gamut.replication.raft.message.RaftCodec;
+import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshot;
+import dev.gamut.replication.raft.message.RaftMessage.SnapshotDeferred;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 

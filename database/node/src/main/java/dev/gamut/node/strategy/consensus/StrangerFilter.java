@@ -4,10 +4,10 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.Raft;
-import dev.gamut.protocol.raft.message.MemberLists;
-import dev.gamut.protocol.raft.message.RaftConfig;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.replication.raft.Raft;
+import dev.gamut.replication.raft.message.MemberLists;
+import dev.gamut.replication.raft.message.RaftConfig;
+import dev.gamut.replication.raft.message.RaftMessage;
 
 /// Keeps a replica from nodes that neither its log nor the catalog names, as far as this node knows
 /// both. Mostly this node is behind, and the catalog will name them. But the cluster may have been

@@ -3,7 +3,7 @@ package dev.gamut.node.strategy.leaderless;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.antientropy.CatchUp;
+import dev.gamut.replication.leaderless.antientropy.CatchUp;
 
 /// Reports the anti-entropy of a replica that is far behind as a bulk transfer.
 final class CatchUpMonitor {

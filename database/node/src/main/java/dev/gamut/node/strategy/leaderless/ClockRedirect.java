@@ -4,7 +4,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.state.HybridClock;
+import dev.gamut.replication.leaderless.state.HybridClock;
 import dev.gamut.wire.Operation;
 import java.util.List;
 

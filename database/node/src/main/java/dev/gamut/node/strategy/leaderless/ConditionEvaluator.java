@@ -8,7 +8,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.protocol.leaderless.message.LeaderlessEffect;
+import dev.gamut.replication.leaderless.message.LeaderlessEffect;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.replication.leaderless.message.MergeRules;
 import java.util.Arrays;
 
 /// The rules for the contexts that reads return and writes present.

@@ -23,7 +23,7 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.Leaderless;
+import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.CopyRequest.Adopted;
 import dev.gamut.wire.CopyRequest.LossSummary;

@@ -11,7 +11,7 @@ import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
+import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import java.util.Map;
 
 /// Makes a counter replica's promises not to execute a write durable, for writes that applications

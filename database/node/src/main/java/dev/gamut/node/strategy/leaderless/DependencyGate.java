@@ -6,9 +6,9 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.replica.Applier;
 import dev.gamut.node.strategy.replica.PendingDependencies;
-import dev.gamut.protocol.leaderless.message.LogRecord;
-import dev.gamut.protocol.leaderless.message.Write;
-import dev.gamut.protocol.paxos.PaxosMessage;
+import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.Write;
+import dev.gamut.replication.paxos.PaxosMessage;
 import java.util.ArrayList;
 import java.util.List;
 

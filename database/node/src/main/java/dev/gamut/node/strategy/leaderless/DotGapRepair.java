@@ -8,12 +8,12 @@ import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.Leaderless;
-import dev.gamut.protocol.leaderless.message.LogRecord;
-import dev.gamut.protocol.leaderless.message.TransferredItem;
-import dev.gamut.protocol.leaderless.message.Write;
-import dev.gamut.protocol.paxos.AcceptorGarbageCollection.GarbageCollectionEvent;
-import dev.gamut.protocol.paxos.AcceptorState;
+import dev.gamut.replication.leaderless.Leaderless;
+import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.TransferredItem;
+import dev.gamut.replication.leaderless.message.Write;
+import dev.gamut.replication.paxos.AcceptorGarbageCollection.GarbageCollectionEvent;
+import dev.gamut.replication.paxos.AcceptorState;
 import java.util.List;
 
 /// Closes the gaps that a replica which is gone has left among its dots: writes that it began, and

@@ -4,9 +4,9 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Marker;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.Leaderless;
-import dev.gamut.protocol.leaderless.message.Continuation;
-import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.Leaderless;
+import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LogRecord;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 

@@ -13,7 +13,7 @@ import dev.gamut.node.strategy.replica.ChangeRetention;
 import dev.gamut.node.strategy.replica.ChangedKeys;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;

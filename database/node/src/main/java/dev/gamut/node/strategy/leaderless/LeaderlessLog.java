@@ -15,7 +15,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
-import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.wire.Result;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

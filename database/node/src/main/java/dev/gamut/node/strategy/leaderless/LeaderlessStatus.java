@@ -4,8 +4,8 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
-import dev.gamut.protocol.leaderless.antientropy.AntiEntropy.ReplicaLag;
-import dev.gamut.protocol.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
+import dev.gamut.replication.leaderless.antientropy.AntiEntropy.ReplicaLag;
+import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
 import dev.gamut.wire.NodeStatus;
 import java.util.List;
 

@@ -9,8 +9,8 @@ import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.message.Confinement;
-import dev.gamut.protocol.leaderless.message.MergeRules;
+import dev.gamut.replication.leaderless.message.Confinement;
+import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.wire.Envelope;
 import java.util.List;
 

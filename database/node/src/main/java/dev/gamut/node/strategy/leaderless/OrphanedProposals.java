@@ -8,7 +8,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.paxos.AcceptorState;
+import dev.gamut.replication.paxos.AcceptorState;
 
 /// Has the proposals decided that this replica has accepted of replicas which are gone. Such a
 /// write may have been acknowledged and be in no item yet; as a rule it is finished when its key is

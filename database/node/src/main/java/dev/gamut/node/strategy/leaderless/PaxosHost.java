@@ -8,7 +8,7 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.protocol.paxos.PaxosMessage;
+import dev.gamut.replication.paxos.PaxosMessage;
 import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,7 +38,7 @@ interface PaxosHost {
   void item(Bytes encodedKey, Consumer<Item> answer);
 
   /// A new dot, and a stamp for it; null when the clock is not believed. Its proposal is asked here
-  /// in this turn: see [dev.gamut.protocol.leaderless.Leaderless#give].
+  /// in this turn: see [dev.gamut.replication.leaderless.Leaderless#give].
   @Nullable Version give(HybridTime after);
 
   Version renew(Dot dot, HybridTime after);

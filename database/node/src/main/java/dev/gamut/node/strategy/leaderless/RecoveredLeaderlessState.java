@@ -1,10 +1,10 @@
 package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
-import dev.gamut.protocol.leaderless.Leaderless;
-import dev.gamut.protocol.leaderless.state.LeaderlessConfig;
-import dev.gamut.protocol.leaderless.state.LeaderlessInitialState;
-import dev.gamut.protocol.paxos.GarbageCollectionConfig;
+import dev.gamut.replication.leaderless.Leaderless;
+import dev.gamut.replication.leaderless.state.LeaderlessConfig;
+import dev.gamut.replication.leaderless.state.LeaderlessInitialState;
+import dev.gamut.replication.paxos.GarbageCollectionConfig;
 import java.util.List;
 
 /// The state with which a leaderless replica begins.

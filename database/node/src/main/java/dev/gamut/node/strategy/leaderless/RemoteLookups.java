@@ -9,7 +9,7 @@ import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.message.LeaderlessMessage.RetryLookupRequest;
+import dev.gamut.replication.leaderless.message.LeaderlessMessage.RetryLookupRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.gamut.model.FencingTokens;
 import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.FencePage.Position;
 import java.util.List;

@@ -22,7 +22,7 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.Leaderless;
+import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.replica.Replica;
-import dev.gamut.protocol.leaderless.state.ReplicaSet;
+import dev.gamut.replication.leaderless.state.ReplicaSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -4,7 +4,7 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.leaderless.antientropy.CatchUp;
+import dev.gamut.replication.leaderless.antientropy.CatchUp;
 
 /// Flow control for the pages that a replica requests in order to catch up. The next page is
 /// requested only after the previous one is applied, so delaying a page slows the transfer down.

@@ -22,7 +22,7 @@ import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.WrappedReplica;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

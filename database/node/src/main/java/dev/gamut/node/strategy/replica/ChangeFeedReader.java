@@ -14,7 +14,7 @@ import dev.gamut.storage.Store;
 import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.Operation.ReadChanges;
 import dev.gamut.wire.Result;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

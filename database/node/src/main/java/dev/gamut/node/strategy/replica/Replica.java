@@ -54,7 +54,7 @@ public interface Replica {
   void receive(NodeId from, ByteReader message) throws MalformedException;
 
   /// The process of a node with another replica has probably ended (see
-  /// [dev.gamut.world.Network.Receiver#ended]).
+  /// [dev.gamut.io.Network.Receiver#ended]).
   default void peerEnded(NodeId peer) {}
 
   /// Nothing has been heard of a node for longer than a healthy one is silent. A hint: it may only

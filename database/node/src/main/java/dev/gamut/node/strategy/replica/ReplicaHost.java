@@ -12,7 +12,7 @@ import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

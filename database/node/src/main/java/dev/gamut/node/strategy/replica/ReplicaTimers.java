@@ -1,6 +1,6 @@
 package dev.gamut.node.strategy.replica;
 
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;

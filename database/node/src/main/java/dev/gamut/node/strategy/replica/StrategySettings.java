@@ -1,8 +1,8 @@
 package dev.gamut.node.strategy.replica;
 
-import dev.gamut.protocol.leaderless.merkle.ConsistencyCheckConfig;
-import dev.gamut.protocol.paxos.GarbageCollectionConfig;
-import dev.gamut.protocol.raft.message.RaftConfig;
+import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
+import dev.gamut.replication.paxos.GarbageCollectionConfig;
+import dev.gamut.replication.raft.message.RaftConfig;
 
 /// How the strategies of a node are set.
 ///

@@ -5,7 +5,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.node.strategy.replica.ReplicaHost;
-import dev.gamut.protocol.raft.FollowerStatus;
+import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.wire.NodeStatus;
 import java.util.List;
 import java.util.Map;

@@ -22,7 +22,7 @@ import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.WrappedReplica;
-import dev.gamut.protocol.raft.FollowerStatus;
+import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.CopyRequest;
 import dev.gamut.wire.Operation;

@@ -15,7 +15,7 @@ import dev.gamut.node.strategy.replica.ViewOpener;
 import dev.gamut.wire.CutStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

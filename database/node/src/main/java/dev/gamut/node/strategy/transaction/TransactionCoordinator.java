@@ -26,7 +26,7 @@ import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.KeyUse;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
-import dev.gamut.world.Loop;
+import dev.gamut.io.Loop;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.node.strategy.LoneReplicaHost;
-import dev.gamut.protocol.raft.message.RaftEffect;
-import dev.gamut.protocol.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.storage.MemoryStore;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

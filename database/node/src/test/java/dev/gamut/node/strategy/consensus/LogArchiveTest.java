@@ -11,7 +11,7 @@ import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -19,13 +19,13 @@ import dev.gamut.node.strategy.Asked;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.ReplicaStarter;
 import dev.gamut.node.strategy.replica.Replica;
-import dev.gamut.protocol.raft.message.RaftCodec;
-import dev.gamut.protocol.raft.message.RaftConfig;
-import dev.gamut.protocol.raft.message.RaftMessage;
+import dev.gamut.replication.raft.message.RaftCodec;
+import dev.gamut.replication.raft.message.RaftConfig;
+import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

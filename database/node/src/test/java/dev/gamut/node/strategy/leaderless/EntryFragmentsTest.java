@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.node.statemachine.LogEntry;
-import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,9 +6,9 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
-import dev.gamut.protocol.paxos.Ballot;
-import dev.gamut.protocol.paxos.PaxosCodec;
-import dev.gamut.protocol.paxos.PaxosMessage;
+import dev.gamut.replication.paxos.Ballot;
+import dev.gamut.replication.paxos.PaxosCodec;
+import dev.gamut.replication.paxos.PaxosMessage;
 import org.junit.jupiter.api.Test;
 
 final class FullAcceptorTest {

@@ -13,9 +13,9 @@ import dev.gamut.model.Item;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
-import dev.gamut.protocol.leaderless.message.LeaderlessCodec;
-import dev.gamut.protocol.leaderless.message.LeaderlessMessage;
-import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.replication.leaderless.message.LeaderlessCodec;
+import dev.gamut.replication.leaderless.message.LeaderlessMessage;
+import dev.gamut.replication.leaderless.message.Write;
 import org.junit.jupiter.api.Test;
 
 final class LosingWriteNumbersTest {

@@ -22,7 +22,7 @@ import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

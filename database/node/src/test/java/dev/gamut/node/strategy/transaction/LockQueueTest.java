@@ -25,7 +25,7 @@ import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.KeyUse;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

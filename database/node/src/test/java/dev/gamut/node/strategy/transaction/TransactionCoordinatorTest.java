@@ -41,7 +41,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
-import dev.gamut.world.StepLoop;
+import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

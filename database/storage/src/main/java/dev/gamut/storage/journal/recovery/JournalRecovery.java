@@ -14,7 +14,7 @@ import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
 import dev.gamut.storage.journal.segment.SegmentPool;
 import dev.gamut.storage.journal.segment.SegmentSet;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -6,7 +6,7 @@ import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.Format.SegmentHeader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.gamut.storage.journal.segment;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import org.jspecify.annotations.Nullable;
 
 /// A segment file and what is known of it. Written by the journal's thread only; readers use the

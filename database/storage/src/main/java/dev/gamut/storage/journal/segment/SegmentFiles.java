@@ -2,7 +2,7 @@ package dev.gamut.storage.journal.segment;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Text;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalInt;

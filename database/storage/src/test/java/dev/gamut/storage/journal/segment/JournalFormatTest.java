@@ -20,7 +20,7 @@ import dev.gamut.storage.journal.RecoveredJournal;
 import dev.gamut.storage.journal.SmallWorld;
 import dev.gamut.storage.journal.segment.GroupLog.EpochRun;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
-import dev.gamut.world.Disk;
+import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

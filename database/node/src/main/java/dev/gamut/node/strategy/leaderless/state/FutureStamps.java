@@ -11,8 +11,8 @@ import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Item;
 import dev.gamut.model.Marker;
 import dev.gamut.model.Markers;
-import dev.gamut.protocol.leaderless.message.LogRecord;
-import dev.gamut.protocol.leaderless.message.Write;
+import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.Write;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the stored timestamps that the time of a replica's log may not cover, because a clock was

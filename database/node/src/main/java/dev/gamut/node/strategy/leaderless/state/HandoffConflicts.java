@@ -6,7 +6,7 @@ import dev.gamut.model.Item;
 import dev.gamut.model.LostValue;
 import dev.gamut.model.LostValue.Absence;
 import dev.gamut.model.Markers;
-import dev.gamut.protocol.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.LogRecord;
 import java.util.List;
 import java.util.Map;
 

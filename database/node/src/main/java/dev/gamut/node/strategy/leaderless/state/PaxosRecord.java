@@ -4,9 +4,9 @@ import dev.gamut.base.ByteReader;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.protocol.leaderless.message.LogRecord;
-import dev.gamut.protocol.paxos.PaxosCodec;
-import dev.gamut.protocol.paxos.PaxosMessage;
+import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.paxos.PaxosCodec;
+import dev.gamut.replication.paxos.PaxosMessage;
 import org.jspecify.annotations.Nullable;
 
 /// A record of Paxos in the log of a leaderless partition's replica: the questions that its

@@ -1,0 +1,466 @@
+package dev.gamut.rpc;
+
+import dev.gamut.channel.ChannelStatus;
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.TableId;
+import dev.gamut.resilience.SharedCapacity;
+import dev.gamut.wire.MessageBatch;
+import dev.gamut.wire.Response;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.RoundTripReport;
+import dev.gamut.wire.SendTime;
+import dev.gamut.io.Connection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The channel that carries requests to one node, used by clients and by nodes that forward
+/// requests. A request passes through these parts in order:
+///
+/// 1. The circuit breaker, which reports whether work that other nodes can do should go to them
+///    instead ([#isFit]). A request that only this node can serve is sent regardless.
+/// 2. The bulkhead, which limits the bytes in flight and shares them among the tables
+///    ([SharedCapacity]). Each table has a queue for the excess ([WaitingRequests]).
+/// 3. The single connection, which is opened on demand and closed if the node stops responding.
+///
+/// Requests are batched into few frames at the end of the loop iteration. When the connection ends,
+/// a request that was sent is reported as lost, and may have been executed. One that was still
+/// queued is reported as unsent, and was certainly not delivered.
+///
+/// See `docs/internals/formats/frames.md` and `docs/internals/decisions/0041-circuit-breakers.md`.
+public final class RequestChannel {
+  /// A frame is sent when it has grown to this, so that neither side needs larger buffers.
+  private static final Limit FRAME_SIZE_MAX = new Limit("rpc.frame-bytes", 256 << 10, 1, 300);
+
+  private static final RarePath BULKHEAD_FULL = new RarePath("rpc.bulkhead-full");
+
+  private final RequestChannels channels;
+  private final ChannelConfig config;
+  private final String address;
+  private final NodeHealth health;
+  private final ChannelRoute route;
+  private final RequestSlots slots = new RequestSlots();
+  private final WaitingRequests waiting = new WaitingRequests();
+  private final MessageBatch batch = new MessageBatch();
+  private SharedCapacity<TableId> inFlight;
+  private @Nullable Link link;
+  boolean isDirty;
+  private boolean isUnknownHost;
+  private boolean isRefusing;
+  private boolean hasMetOtherCluster;
+
+  /// The attempt to reach a node, and the connection that comes of it. What an older one still
+  /// reports is not ours.
+  private final class Link implements Connection.Handler {
+    @Nullable Connection connection;
+
+    /// Null while the node does not tell the time.
+    @Nullable NodeClock clock;
+
+    final long dialedNanos = channels.now();
+    String relayError = "";
+    long probeUntilNanos = Long.MIN_VALUE;
+
+    /// Why nothing more is sent on this connection; null while it is in use.
+    @Nullable String drainCause;
+
+    @Override
+    public void opened(Connection connection) {
+      // An attempt that was given up replaces a later one, which would take just as long.
+      if (link != this && (link == null || isOpen() || route.isMisdirected(connection))) {
+        connection.close();
+        return;
+      }
+      link = this;
+      this.connection = connection;
+      route.opened(connection, channels.now());
+      if (connection.acceptedAtNanos() != Connection.UNKNOWN) {
+        clock = new NodeClock(connection.acceptedAtNanos(), channels.now());
+      }
+      isUnknownHost = false;
+      isRefusing = false;
+      hasMetOtherCluster = false;
+      health.connected(channels.now() - dialedNanos);
+      channels.markDirty(RequestChannel.this);
+    }
+
+    @Override
+    public void receive(Connection connection, Bytes frame) {
+      if (link == this) {
+        long now = channels.now();
+        health.heard(now);
+        read(frame, clock, now);
+      }
+    }
+
+    @Override
+    public void nobodyThere() {
+      isUnknownHost = true;
+    }
+
+    @Override
+    public void otherCluster() {
+      hasMetOtherCluster = true;
+    }
+
+    @Override
+    public void draining() {
+      drain("it is shutting down");
+    }
+
+    @Override
+    public void tokenReplaced() {
+      drain("reconnecting with a new token");
+    }
+
+    private void drain(String cause) {
+      drainCause = cause;
+      channels.markDirty(RequestChannel.this);
+    }
+
+    @Override
+    public void relayFailed(String reason) {
+      relayError = route.relayFailed(reason);
+    }
+
+    @Override
+    public void closed(Connection connection, String reason) {
+      if (link == this) {
+        boolean isTimeout = channels.now() - dialedNanos >= 3 * config.silentNanos();
+        isRefusing = this.connection == null && !isTimeout;
+        if (this.connection != null && isIdle()) {
+          // The other end saves connections that nobody uses: that says nothing against it.
+          RequestChannel.this.close(reason);
+        } else {
+          disconnect(reason + relayError);
+        }
+      }
+    }
+  }
+
+  RequestChannel(RequestChannels channels, String address) {
+    this.channels = channels;
+    this.config = channels.config();
+    this.address = address;
+    health = new NodeHealth(channels, address);
+    route = new ChannelRoute(address, channels.routes());
+    inFlight = new SharedCapacity<>(config.inFlightSizeMax());
+  }
+
+  public String address() {
+    return address;
+  }
+
+  /// A seed address may have led to another node than the member that has the same address.
+  void closeIfMisdirected() {
+    if (link != null && link.connection != null && route.isMisdirected(link.connection)) {
+      close("the address belongs to another node");
+    }
+  }
+
+  public boolean isOpen() {
+    return link != null && link.connection != null;
+  }
+
+  /// Whether its address was found to name no host.
+  public boolean isUnknownHost() {
+    return isUnknownHost;
+  }
+
+  /// Returns whether the last attempt to connect failed promptly. A slow node is worth waiting for.
+  public boolean isRefusing() {
+    return isRefusing;
+  }
+
+  /// Returns whether an attempt to connect has reached another cluster, and none has succeeded
+  /// since.
+  public boolean hasMetOtherCluster() {
+    return hasMetOtherCluster;
+  }
+
+  /// Whether a request given now can hope: not while it rests after a failure to connect.
+  public boolean isUsable(long nowNanos) {
+    return link != null || nowNanos >= health.usableAtNanos();
+  }
+
+  public long usableAtNanos() {
+    return link != null ? Long.MIN_VALUE : health.usableAtNanos();
+  }
+
+  /// Whether nothing speaks against it: it was heard since a connection to it ended, if any did,
+  /// and has not let anybody wait for long.
+  public boolean isInReach(long nowNanos) {
+    return health.isInReach(nowNanos);
+  }
+
+  /// Returns the smoothed latency of reads that the node serves alone; 0 before its first response.
+  public long latencyNanos() {
+    return health.latencyNanos();
+  }
+
+  /// Whether work that others can do as well should come here. When its breaker is half-open, the
+  /// request of whoever asks is the trial.
+  public boolean isFit(long nowNanos) {
+    if (health.isQuiet(nowNanos)) {
+      // Nobody may be left who waits here and would notice that it stays silent.
+      channels.markDirty(this);
+      return false;
+    }
+    return isUsable(nowNanos) && health.tryCall(nowNanos);
+  }
+
+  /// Returns whether the node is avoided only because its responses were slow. It is still a better
+  /// choice than a node that cannot serve the request.
+  public boolean isSlow(long nowNanos) {
+    return health.isSlow(nowNanos);
+  }
+
+  /// Whether a question would show if it can be reached again: there is no connection, nor is one
+  /// tried or its time yet to come. One that keeps silent is given up first.
+  public boolean isToBeTried(long nowNanos) {
+    suspect(nowNanos);
+    return link == null && nowNanos >= health.usableAtNanos();
+  }
+
+  public ChannelStatus status() {
+    return health.status(channels.now());
+  }
+
+  /// Returns the measured round-trip time to the node, or 0 if it is not known.
+  public long roundTripNanos() {
+    return health.roundTripNanos();
+  }
+
+  /// Returns whether no request is queued or in flight.
+  public boolean isIdle() {
+    return waiting.isEmpty() && slots.count() == 0;
+  }
+
+  /// Takes a request to be sent at the end of this turn, or once connected.
+  public void enqueue(ChannelRequest request) {
+    Connection open = link == null ? null : link.connection;
+    if (open != null && open.isRelayed() && isIdle() && route.isStaleDetour(open, channels.now())) {
+      close("reconnecting directly");
+    }
+    request.becomeWaiting();
+    waiting.add(request);
+    if (link == null) {
+      link = new Link();
+      health.asked(channels.now());
+      route.dial(channels.dialer(), link);
+    } else {
+      channels.markDirty(this);
+    }
+  }
+
+  /// Sends what waits, as far as there is room. Sending may find out that the connection has ended,
+  /// and then nothing is left to send here.
+  void flush() {
+    long now = channels.now();
+    noticeSilence(now);
+    Link current = link;
+    if (current == null || current.connection == null) {
+      return;
+    }
+    if (current.drainCause != null) {
+      // A lost write can have an unknown outcome. Other requests are repeated, and may take long.
+      if (slots.all().stream().noneMatch(ChannelRequest::isQuick)) {
+        close(current.drainCause);
+      }
+      return;
+    }
+    Connection connection = current.connection;
+    waiting.send(request -> link == current && trySend(request, current, connection, now));
+    if (link == current && !batch.isEmpty()) {
+      connection.send(batch.take());
+    }
+  }
+
+  /// One request may always be under way, however large it is.
+  private boolean trySend(
+      ChannelRequest request, Link current, Connection connection, long nowNanos) {
+    long size = request.size();
+    boolean isAlone = inFlight.used() == 0 && connection.queuedBytes() == 0;
+    if (isAlone) {
+      inFlight.take(request.table(), size);
+    } else if (connection.queuedBytes() + size > config.inFlightSizeMax()
+        || (inFlight.used() > 0 && BULKHEAD_FULL.isTaken())
+        || !inFlight.tryTake(request.table(), size)) {
+      return false;
+    }
+    slots.add(request);
+    request.becomeSent(nowNanos);
+    health.asked(nowNanos);
+    if (batch.isEmpty() && current.clock != null) {
+      SendTime.write(batch, current.clock.at(nowNanos));
+    }
+    request.write(batch, request.id(), nowNanos);
+    if (FRAME_SIZE_MAX.isReachedBy(batch.sizeBytes())) {
+      connection.send(batch.take());
+    }
+    return true;
+  }
+
+  private void read(Bytes frame, @Nullable NodeClock clock, long nowNanos) {
+    ByteReader in = SendTime.messages(frame);
+    try {
+      long sentAtNanos = SendTime.of(frame);
+      if (clock != null && sentAtNanos != SendTime.UNKNOWN) {
+        clock.read(sentAtNanos, nowNanos);
+      }
+      while (in.remaining() > 0) {
+        Response answer = Response.read(new ByteReader(MessageBatch.next(in)));
+        noteRejectedToken(answer.result());
+        // After the latency has risen, every response can be too late for its request.
+        long reported = RoundTripReport.nanos(answer);
+        if (reported >= 0) {
+          channels.dialer().setClusterRoundTrip(reported);
+        }
+        ChannelRequest request = slots.remove(answer.requestId());
+        if (request != null) {
+          ended(request);
+          health.answered(request, nowNanos);
+          request.answered(answer);
+        }
+      }
+    } catch (MalformedException e) {
+      disconnect("it sent a malformed response: " + e.getMessage());
+    }
+  }
+
+  /// Unlike a missing privilege, an unknown token comes with a retry delay.
+  private void noteRejectedToken(Result result) {
+    if (result instanceof Result.Refused refused
+        && refused.reason() == Result.Reason.FORBIDDEN
+        && refused.retryAfterMillis() > 0
+        && link != null
+        && link.connection != null) {
+      link.connection.tokenRejected();
+    }
+  }
+
+  /// Gives up a request whose answer is no longer wanted.
+  public void forget(ChannelRequest request) {
+    if (request.isSent() && slots.remove(request.id()) != null) {
+      ended(request);
+      health.forgotten(request, channels.now());
+    }
+    request.becomeEnded();
+  }
+
+  private void ended(ChannelRequest request) {
+    request.becomeEnded();
+    inFlight.release(request.table(), request.size());
+    if (!waiting.isEmpty() || (link != null && link.drainCause != null)) {
+      channels.markDirty(this);
+    }
+  }
+
+  /// Whether nothing at all was heard since a request was sent, or waits to be.
+  public boolean isUnresponsiveFor(ChannelRequest request) {
+    return request.isWaiting() ? !isOpen() : health.isSilentSince(request.sentAtNanos());
+  }
+
+  /// Something has had no answer in its time. When nothing at all was heard, all requests here are
+  /// told, so that not each waits for its own time to be up; and after a while the connection is
+  /// taken for dead: a link can fail without either end hearing of it.
+  public void suspect(long nowNanos) {
+    noticeSilence(nowNanos);
+    if (!waiting.isEmpty()) {
+      // Whatever the connection was too full for may have left meanwhile.
+      channels.markDirty(this);
+    }
+  }
+
+  private void noticeSilence(long nowNanos) {
+    boolean isLost = health.isLost(nowNanos);
+    boolean becomesSilent = (!isLost || needsProbe()) && health.becomesSilent(nowNanos);
+    if (becomesSilent && link != null && needsProbe()) {
+      // Silence is noticed late if no other request is routed to the node.
+      link.probeUntilNanos = nowNanos + channels.withRoundTrips(config.silentNanos(), 1);
+    }
+    if (isLost && (link == null || nowNanos >= link.probeUntilNanos)) {
+      route.timedOut();
+      disconnect("it stopped responding");
+    } else if (becomesSilent) {
+      slots.all().forEach(ChannelRequest::unresponsive);
+    }
+  }
+
+  private boolean needsProbe() {
+    return slots.all().stream().anyMatch(ChannelRequest::needsProbe);
+  }
+
+  private void disconnect(String why) {
+    if (link != null) {
+      health.failed(why, channels.now());
+      close(why);
+    }
+  }
+
+  /// Ends the connection, or the dialling, and tells what became of the requests.
+  public void close(String cause) {
+    Link old = link;
+    if (old == null) {
+      return;
+    }
+    link = null;
+    health.askedNothing();
+    if (old.connection != null) {
+      old.connection.close();
+    }
+    String why = address + ": " + cause;
+    List<ChannelRequest> sent = slots.drain();
+    List<ChannelRequest> unsent = waiting.drain();
+    batch.take();
+    inFlight = new SharedCapacity<>(config.inFlightSizeMax());
+    sent.forEach(ChannelRequest::becomeEnded);
+    for (ChannelRequest request : sent) {
+      request.lost(why);
+    }
+    for (ChannelRequest request : unsent) {
+      if (request.isWaiting()) {
+        request.becomeEnded();
+        request.unsent(why);
+      }
+    }
+  }
+
+  /// The monotonic clock of a node, as its client can know it: never more than it does, and less
+  /// only by the time that the quickest of the node's latest messages took. Of two clocks that are
+  /// never set, this needs no time of day.
+  ///
+  /// The node counts the time of a request from there. So it refuses one that lay in some buffer
+  /// for too long, and the first one of a connection as well.
+  private static final class NodeClock {
+    /// A message that took longer than the best one counts once that one is so many times older
+    /// than the difference. Clocks drift apart far more slowly.
+    private static final int DRIFT_PARTS = 4;
+
+    /// What the node's clock is ahead of the client's.
+    private long aheadNanos;
+
+    private long readAtNanos;
+
+    NodeClock(long nodeNanos, long nowNanos) {
+      aheadNanos = nodeNanos - nowNanos;
+      readAtNanos = nowNanos;
+    }
+
+    /// A message has come that the node sent when its clock showed this.
+    void read(long nodeNanos, long nowNanos) {
+      long ahead = nodeNanos - nowNanos;
+      if (aheadNanos - ahead <= (nowNanos - readAtNanos) / DRIFT_PARTS) {
+        aheadNanos = ahead;
+        readAtNanos = nowNanos;
+      }
+    }
+
+    long at(long nowNanos) {
+      return nowNanos + aheadNanos;
+    }
+  }
+}

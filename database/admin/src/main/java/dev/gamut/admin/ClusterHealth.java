@@ -1,0 +1,367 @@
+package dev.gamut.admin;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.base.Text;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.admin.ObservedCluster.NodeReach;
+import dev.gamut.wire.LongLock;
+import dev.gamut.wire.NodeStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Whether a cluster does all that it should, in one line.
+///
+/// @param what is wrong; how many nodes serve when nothing is
+/// @param remedies what to do about it; empty for nothing
+/// @param since null when it is well, or if nobody knows
+public record ClusterHealth(
+    State state, String what, List<Remedy> remedies, @Nullable Instant since) {
+  /// How much is wrong.
+  public enum State {
+    /// Every node serves, and every partition that needs a leader has one.
+    HEALTHY("green"),
+    /// Everything can be read and written, and something is wrong.
+    DEGRADED("yellow"),
+    /// Some table cannot be written, or not be read.
+    UNAVAILABLE("red");
+
+    private final String colour;
+
+    State(String colour) {
+      this.colour = colour;
+    }
+
+    public String colour() {
+      return colour;
+    }
+  }
+
+  /// @param dataOption see [ClusterOption]
+  public static ClusterHealth of(ObservedCluster facts, String dataOption) {
+    ClusterHealth health = withoutLocks(facts, dataOption);
+    List<String> all = new ArrayList<>(locks(facts));
+    all.addAll(rejectedReleases(facts));
+    List<Remedy> remedies = new ArrayList<>(health.remedies);
+    for (ConsumerLag failing : facts.consumers().failing()) {
+      all.add(failing.trouble());
+      remedies.add(failing.remedy(dataOption));
+    }
+    for (BackupHealth.Problem problem : BackupHealth.problems(facts, dataOption)) {
+      all.add(problem.what());
+      remedies.add(problem.remedy());
+    }
+    if (all.isEmpty()) {
+      return health;
+    }
+    if (health.state != State.HEALTHY) {
+      all.addFirst(health.what);
+    }
+    State state = health.state == State.HEALTHY ? State.DEGRADED : health.state;
+    return new ClusterHealth(
+        state, String.join("; ", all), remedies.stream().distinct().toList(), health.since);
+  }
+
+  /// Two sites of a local cluster that `gamut cut` has cut off from each other.
+  ///
+  /// @param dataOption how a command finds the cluster
+  public record Cut(String first, String second, String dataOption) {}
+
+  /// The same with cuts between sites, which need not show in what the nodes say.
+  public ClusterHealth with(List<Cut> cuts) {
+    if (cuts.isEmpty()) {
+      return this;
+    }
+    boolean isHealthy = state == State.HEALTHY;
+    List<String> all = new ArrayList<>(isHealthy ? List.of() : List.of(what));
+    List<Remedy> more = new ArrayList<>(remedies);
+    for (Cut cut : cuts) {
+      all.add(cut.first() + " and " + cut.second() + " are separated by a network partition");
+      String heal = "gamut heal " + cut.first() + " " + cut.second() + cut.dataOption();
+      if (ClusterOption.isLocal(cut.dataOption())) {
+        more.add(new Remedy("", heal));
+      }
+    }
+    return new ClusterHealth(
+        isHealthy ? State.DEGRADED : state, String.join("; ", all), more, since);
+  }
+
+  private static ClusterHealth withoutLocks(ObservedCluster facts, String dataOption) {
+    List<NodeReach> silent = facts.nodes().stream().filter(node -> !node.answers()).toList();
+    Demand.Cause cause = shortage(facts, dataOption);
+    if (cause != null) {
+      return new ClusterHealth(State.UNAVAILABLE, cause.what(), cause.remedies(), lastOf(silent));
+    }
+    if (!silent.isEmpty()) {
+      String what = String.join(", ", silent.stream().map(ClusterHealth::describe).toList());
+      List<Remedy> remedies = Remedy.of(silent, silent.size(), dataOption);
+      List<String> refusing = refusing(facts);
+      if (!refusing.isEmpty()) {
+        String refused = "writes to " + String.join(", ", refusing) + " are rejected because ";
+        return new ClusterHealth(State.UNAVAILABLE, refused + what, remedies, firstOf(silent));
+      }
+      return new ClusterHealth(State.DEGRADED, what, remedies, firstOf(silent));
+    }
+    List<String> troubles = troubles(facts);
+    if (!troubles.isEmpty()) {
+      return new ClusterHealth(State.DEGRADED, String.join("; ", troubles), List.of(), null);
+    }
+    int nodes = facts.nodes().size();
+    return new ClusterHealth(
+        State.HEALTHY,
+        nodes == 1 ? "1 node is serving" : nodes + " nodes are serving",
+        List.of(),
+        null);
+  }
+
+  /// Since when some node has been missing.
+  private static @Nullable Instant firstOf(List<NodeReach> silent) {
+    return since(silent).min(Comparator.naturalOrder()).orElse(null);
+  }
+
+  /// Since when too many have been missing: each of them is known.
+  private static @Nullable Instant lastOf(List<NodeReach> silent) {
+    return since(silent).count() < silent.size()
+        ? null
+        : since(silent).max(Comparator.naturalOrder()).orElse(null);
+  }
+
+  private static Stream<Instant> since(List<NodeReach> silent) {
+    return silent.stream().map(NodeReach::since).flatMap(Stream::ofNullable);
+  }
+
+  private static Demand.@Nullable Cause shortage(ObservedCluster facts, String dataOption) {
+    Catalog catalog = facts.catalog();
+    List<Demand> demands = new ArrayList<>();
+    if (catalog != null) {
+      catalog
+          .tables()
+          .keySet()
+          .forEach(table -> demands.add(new Demand(table, Demand.Access.WRITE, 0)));
+    }
+    demands.add(new Demand(null, Demand.Access.WRITE, 0));
+    return Demand.firstUnmet(demands, facts, dataOption);
+  }
+
+  /// Single-leader tables that want more replicas for a write than are reached.
+  private static List<String> refusing(ObservedCluster facts) {
+    Catalog catalog = facts.catalog();
+    if (catalog == null) {
+      return List.of();
+    }
+    PartitionView.Known known = facts.known();
+    return catalog.tables().values().stream()
+        .filter(table -> table.spec().strategy() == StrategyKind.SINGLE_LEADER)
+        .filter(table -> !TableCopy.isReplaced(table.spec()))
+        .filter(table -> !table.spec().acknowledgement().goesOn())
+        .filter(
+            table ->
+                PartitionView.of(table, known).stream().anyMatch(view -> view.reached() != null))
+        .map(Table::name)
+        .toList();
+  }
+
+  private static String describe(NodeReach node) {
+    return node.id()
+        + switch (node.state()) {
+          case ANSWERS -> " responds";
+          case STARTING -> " is starting";
+          case PAUSED -> " is paused";
+          case STOPPED -> " is stopped";
+          case SILENT, CUT_OFF, UNREACHED -> " does not respond";
+        };
+  }
+
+  /// What is wrong although every node answers.
+  private static List<String> troubles(ObservedCluster facts) {
+    List<String> troubles = new ArrayList<>();
+    for (NodeReach node : facts.nodes()) {
+      NodeStatus status = facts.status(node.id());
+      if (status != null) {
+        long behind = status.figures().getOrDefault(NodeStatus.REPLICAS_BEHIND, 0L);
+        if (!status.mode().equals("serving")) {
+          troubles.add(node.id() + " is " + status.mode());
+        } else if (behind > 0) {
+          troubles.add(node.id() + " is behind on " + Text.count(behind, "replica"));
+        }
+        if (status.figures().getOrDefault(NodeStatus.REFUSING, 0L) != 0) {
+          troubles.add(node.id() + " is overloaded and is rejecting some requests");
+        }
+        addClock(node.id(), status.figures(), troubles);
+        addLinks(facts, status, troubles);
+      }
+    }
+    Catalog catalog = facts.catalog();
+    if (catalog == null) {
+      troubles.add(
+          "no node has returned the list of tables: the nodes are busy or have just started");
+    } else {
+      addLost(facts, catalog, troubles);
+      PartitionView.Known known = facts.known();
+      for (Table table : catalog.tables().values()) {
+        addPartitions(table, known, troubles);
+        DegradationView degradation = DegradationView.of(table, facts.members());
+        if (degradation.isOn()) {
+          troubles.add(
+              Text.format(
+                  "%s is in degraded mode on %s, as configured: %s",
+                  table.name(), degradation.where(), degradation.declared()));
+        }
+      }
+    }
+    return troubles;
+  }
+
+  private static List<String> rejectedReleases(ObservedCluster facts) {
+    List<String> rejections = new ArrayList<>();
+    Collection<NodeStatus> statuses = facts.known().nodes().values();
+    for (NodeReach node : facts.nodes()) {
+      for (ClusterVersion required : ClusterVersion.values()) {
+        String figure = required.rejectionFigure(node.id());
+        if (statuses.stream().anyMatch(status -> status.figures().containsKey(figure))) {
+          rejections.add(required.rejectionOf(node.id()));
+        }
+      }
+    }
+    return rejections;
+  }
+
+  /// Keys that stay locked, by their table and the one whose partition decides.
+  private static List<String> locks(ObservedCluster facts) {
+    Map<String, Long> longest = new TreeMap<>();
+    for (NodeStatus status : facts.known().nodes().values()) {
+      for (LongLock lock : LongLock.of(status)) {
+        String what =
+            Text.format(
+                "transactions coordinated by %s hold locks on keys of %s",
+                name(lock.home(), facts.catalog()), name(lock.partition(), facts.catalog()));
+        longest.merge(what, lock.millis(), Math::max);
+      }
+    }
+    return longest.entrySet().stream()
+        .map(lock -> lock.getKey() + ", for " + length(Duration.ofMillis(lock.getValue())))
+        .toList();
+  }
+
+  private static String name(PartitionId id, @Nullable Catalog catalog) {
+    Stream<Table> tables = catalog == null ? Stream.of() : catalog.tables().values().stream();
+    return tables
+        .filter(table -> table.partitions().stream().anyMatch(each -> each.id().equals(id)))
+        .map(Table::name)
+        .findFirst()
+        .orElse(id.toString());
+  }
+
+  /// A node that is given up for lost matters until others have its replicas, and while it runs.
+  private static void addLost(ObservedCluster facts, Catalog catalog, List<String> troubles) {
+    for (Member member : catalog.members()) {
+      long replicas =
+          catalog.partitions().values().stream()
+              .filter(partition -> partition.replicas().contains(member.id()))
+              .count();
+      if (member.state() == Member.State.LOST && replicas > 0) {
+        troubles.add(
+            Text.format(
+                "%s is lost, and other nodes have yet to rebuild %s",
+                member.id(), Text.count(replicas, "replica")));
+      }
+      if (member.state() == Member.State.LOST && facts.status(member.id()) != null) {
+        troubles.add(
+            Text.format(
+                "%s was declared lost but is running: stop it, or keep it with `gamut node drain"
+                    + " %1$s --cancel`",
+                member.id()));
+      }
+    }
+  }
+
+  private static void addLinks(ObservedCluster facts, NodeStatus status, List<String> troubles) {
+    List<String> peers =
+        facts.nodes().stream()
+            .map(NodeReach::id)
+            .filter(peer -> status.figures().containsKey(NodeStatus.linkDownFigure(peer)))
+            .map(NodeId::toString)
+            .toList();
+    if (!peers.isEmpty()) {
+      troubles.add(status.node() + " has no connection to " + String.join(", ", peers));
+    }
+  }
+
+  private static void addClock(NodeId node, Map<String, Long> figures, List<String> troubles) {
+    long ahead = figures.getOrDefault("clock_ahead_millis", 0L);
+    long behind = figures.getOrDefault("clock_behind_millis", 0L);
+    if (ahead != 0 || behind != 0) {
+      troubles.add(
+          Text.format(
+              "the clock of %s is %s %s: correct it",
+              node,
+              length(Duration.ofMillis(Math.max(ahead, behind))),
+              ahead > 0 ? "ahead" : "behind"));
+    }
+  }
+
+  private static void addPartitions(Table table, PartitionView.Known known, List<String> troubles) {
+    List<PartitionView> partitions = PartitionView.of(table, known);
+    long leaderless = partitions.stream().filter(PartitionView::lacksLeader).count();
+    long damaged = partitions.stream().filter(PartitionView::isDamaged).count();
+    if (leaderless > 0) {
+      troubles.add(
+          Text.format(
+              "%d of %d partitions of %s without a leader",
+              leaderless, partitions.size(), table.name()));
+    }
+    if (damaged > 0) {
+      troubles.add(
+          Text.format(
+              "%d of %d partitions of %s with a lost replica",
+              damaged, partitions.size(), table.name()));
+    }
+  }
+
+  /// `17s`, `1m17s`, `2h1m` or `3d2h`.
+  public static String length(Duration time) {
+    return time.toDays() > 0
+        ? Text.format("%dd%dh", time.toDays(), time.toHoursPart())
+        : time.toHours() > 0
+            ? Text.format("%dh%dm", time.toHours(), time.toMinutesPart())
+            : time.toMinutes() > 0
+                ? Text.format("%dm%ds", time.toMinutes(), time.toSecondsPart())
+                : time.toSeconds() + "s";
+  }
+
+  /// On a line that fits a narrow terminal; the nodes below it say since when they are missing.
+  public String toText(Instant now) {
+    String time =
+        since == null || state == State.UNAVAILABLE
+            ? ""
+            : " for " + length(Duration.between(since, now));
+    return state.name().toLowerCase(Locale.ROOT) + time + ": " + what;
+  }
+
+  public Map<String, Object> toMap() {
+    Map<String, Object> fields = new LinkedHashMap<>();
+    fields.put("state", state.name().toLowerCase(Locale.ROOT));
+    fields.put("what", what);
+    if (since != null) {
+      fields.put("since", since.truncatedTo(ChronoUnit.SECONDS).toString());
+    }
+    fields.put("remedies", remedies.stream().map(Remedy::toMap).toList());
+    return fields;
+  }
+}

@@ -1,0 +1,37 @@
+package dev.gamut.admin;
+
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Degradation;
+import dev.gamut.model.Table;
+import dev.gamut.wire.NodeStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/// What a table declared to give up while its nodes are overloaded, and where it does so now.
+///
+/// @param nodes that give less at present
+public record DegradationView(Degradation declared, List<String> nodes) {
+  public static DegradationView of(Table table, List<Reply.MemberStatus> members) {
+    String figure = NodeStatus.degradedFigure(table.id());
+    List<String> nodes = new ArrayList<>();
+    for (Reply.MemberStatus member : members) {
+      NodeStatus status = member.status();
+      if (status != null && status.figures().getOrDefault(figure, 0L) != 0) {
+        nodes.add(member.member().id().toString());
+      }
+    }
+    return new DegradationView(table.whenOverloaded(), List.copyOf(nodes));
+  }
+
+  public boolean isDeclared() {
+    return !declared.equals(Degradation.NONE);
+  }
+
+  public boolean isOn() {
+    return !nodes.isEmpty();
+  }
+
+  public String where() {
+    return String.join(", ", nodes);
+  }
+}

@@ -1,0 +1,100 @@
+package dev.gamut.gateway;
+
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.SessionMarks;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.SessionToken;
+import org.jspecify.annotations.Nullable;
+
+/// The session of a call over HTTP or gRPC. A caller names one in the header `gamut-session`: its
+/// token, or `new`. Any other call for items begins one that asks for nothing, so that every answer
+/// has a token to go on with.
+final class CallerSession {
+  static final String HEADER = "gamut-session";
+  private static final String NEW = "new";
+
+  private final GatewayRequest request;
+  private final SessionMarks session;
+  private final boolean isNamed;
+
+  private CallerSession(GatewayRequest request, SessionToken seen, boolean isNamed) {
+    this.request = request;
+    this.session = new SessionMarks(seen);
+    this.isNamed = isNamed;
+  }
+
+  /// Returns the session of a request, or null if it has none.
+  static @Nullable CallerSession of(GatewayRequest request, Call call) {
+    CallerSession begun = request.session;
+    if (begun != null) {
+      return begun;
+    }
+    String token = request.headers().get(HEADER);
+    if (token == null && !(call instanceof Call.OfItems)) {
+      return null;
+    }
+    CallerSession session = new CallerSession(request, seen(token), token != null);
+    request.session = session;
+    return session;
+  }
+
+  private static SessionToken seen(@Nullable String token) {
+    return token == null || token.equals(NEW)
+        ? SessionToken.EMPTY
+        : ApiException.reading(HEADER + ": ", () -> SessionToken.parse(token));
+  }
+
+  /// A read that names no session keeps the level that it would have without one.
+  private ReadTerms in(ReadTerms terms) {
+    ReadTerms inSession = terms.in(session);
+    return isNamed ? inSession : inSession.with(terms.level(), terms.timeoutNanos());
+  }
+
+  private WriteTerms in(WriteTerms terms) {
+    return new WriteTerms(true, terms.quorum(), terms.timeoutNanos(), terms.session()).in(session);
+  }
+
+  /// The same call in the session, if it is about items.
+  Call in(Call call) {
+    return switch (call) {
+      case Call.Get get -> new Call.Get(get.table(), get.key(), in(withReceipt(get.terms())));
+      case Call.GetMany many -> in(many);
+      case Call.ItemWrite write -> WriteCalls.withTerms(write, in(write.terms()));
+      case Call.Scan scan ->
+          new Call.Scan(scan.table(), scan.range(), scan.page(), in(scan.terms()));
+      case Call.Query query ->
+          new Call.Query(query.table(), query.range(), query.page(), in(query.terms()));
+      case Call.Named named -> new Call.Named(in(named.write()), named.operation(), named.age());
+      default -> call;
+    };
+  }
+
+  Call.GetMany in(Call.GetMany many) {
+    return new Call.GetMany(many.table(), many.keys(), in(withReceipt(many.terms())));
+  }
+
+  /// The nodes send a receipt for the session anyway, so passing it on costs no message.
+  private static ReadTerms withReceipt(ReadTerms terms) {
+    return new ReadTerms(
+        terms.level(), true, terms.quorum(), terms.timeoutNanos(), terms.session());
+  }
+
+  /// Tells the caller how to go on; on the client's loop, where nothing of the session is under way
+  /// any more.
+  Reply told(Reply reply) {
+    request.setResultHeaders(session.token().text(), ReceiptHeader.of(reply));
+    return reply;
+  }
+
+  /// The same behind an answer of several parts, whose headers are on their way since the first.
+  static void tellAtEnd(ServiceRequestContext context) {
+    CallerSession begun = GatewayRequest.of(context).session;
+    if (begun != null) {
+      String token = begun.session.token().text();
+      context.mutateAdditionalResponseTrailers(trailers -> trailers.set(HEADER, token));
+    }
+  }
+}

@@ -1,0 +1,393 @@
+package dev.gamut.gateway;
+
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.gamut.base.NodeId;
+import dev.gamut.channel.ChannelStatus;
+import dev.gamut.rpc.RoundTripEstimate;
+import dev.gamut.client.ChangePages;
+import dev.gamut.client.ClientOptions;
+import dev.gamut.client.Gamut;
+import dev.gamut.client.core.AdminCall;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.ClientConfig;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Flag;
+import dev.gamut.model.Level;
+import dev.gamut.model.Member;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Priority;
+import dev.gamut.model.Refusal;
+import dev.gamut.model.TableSpec;
+import dev.gamut.node.GatewayChannel;
+import dev.gamut.node.request.Access;
+import dev.gamut.iosystem.RealClientWorld;
+import dev.gamut.iosystem.tls.TlsEndpoint;
+import dev.gamut.server.ServerNode;
+import dev.gamut.server.config.NodeConfig;
+import dev.gamut.wire.ClientApi;
+import dev.gamut.world.ClientWorld;
+import dev.gamut.io.Connection;
+import io.netty.channel.EventLoop;
+import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.EventExecutor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// The interfaces' own client of the cluster, in the node that has the interfaces: it follows
+/// leaders, and tells what became of a write, as every client does. Nothing here blocks.
+public final class GatewayClient implements AutoCloseable {
+  public static final long TIMEOUT_NANOS_DEFAULT = TimeUnit.SECONDS.toNanos(5);
+  public static final long CHANGE_TIMEOUT_NANOS_DEFAULT = TimeUnit.SECONDS.toNanos(15);
+  public static final long TIMEOUT_NANOS_MAX = TimeUnit.SECONDS.toNanos(300);
+
+  private static final long CATALOG_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long IN_FLIGHT_BYTES_MAX = 8 << 20;
+  private static final long PENDING_BYTES_MAX = 64 << 20;
+
+  private final PriorityClients clients;
+  private final GatewayChannel peers;
+  private final Supplier<Catalog> catalog;
+  private final CallerSite site;
+
+  /// The catalog version from which this node's own flags are current.
+  private volatile long firstVersion = Long.MAX_VALUE;
+
+  private GatewayClient(PriorityClients clients, ServerNode node) {
+    this.clients = clients;
+    this.catalog = node::catalog;
+    this.site = new CallerSite(catalog, node.config().self().id());
+    this.peers = node.gateways();
+  }
+
+  /// Opens a client on the event loop of each worker. Requests go to this node first, and fail over
+  /// to the others. Close the result before the workers, and not on a worker's thread.
+  public static GatewayClient open(
+      ServerNode node, ClientApi api, Iterable<? extends EventExecutor> workers) {
+    NodeConfig config = node.config();
+    UUID cluster = NodeConfig.clusterUuid(config.clusterId());
+    List<PriorityClients.Worker> clients = new ArrayList<>();
+    for (EventExecutor worker : workers) {
+      ClientWorld world =
+          RealClientWorld.openOn((EventLoop) worker, cluster, node.links(), node.tls());
+      Gamut client = connect(node, world, Priority.INTERACTIVE, api);
+      clients.add(new PriorityClients.Worker(client, worker::inEventLoop));
+    }
+    return new GatewayClient(
+        new PriorityClients(clients, priority -> connect(node, openWorld(node), priority, api)),
+        node);
+  }
+
+  /// Opens the event loop and network of a client that runs inside a node.
+  static ClientWorld openWorld(ServerNode node) {
+    UUID cluster = NodeConfig.clusterUuid(node.config().clusterId());
+    return RealClientWorld.openWith(cluster, node.links(), node.tls());
+  }
+
+  /// Connects through `world`, which is closed with the client.
+  static Gamut connect(ServerNode node, ClientWorld world, Priority priority, ClientApi api) {
+    return connect(node, world, api, config -> config.withPriority(priority));
+  }
+
+  /// Connects with all privileges, and to the nodes of all sites alike.
+  static Gamut connectAsNode(ServerNode node, Priority priority) {
+    return connect(
+        node,
+        openWorld(node),
+        ClientApi.NODE,
+        config -> config.withPriority(priority).withPrincipal(Principal.NODE).withSite(""));
+  }
+
+  private static Gamut connect(
+      ServerNode node, ClientWorld world, ClientApi api, UnaryOperator<ClientConfig> adjust) {
+    NodeConfig config = node.config();
+    TlsEndpoint tls = node.tls();
+    List<String> seeds = new ArrayList<>();
+    seeds.add(config.self().frameAddress());
+    config.members().stream()
+        .filter(member -> !member.equals(config.self()))
+        .forEach(member -> seeds.add(member.frameAddress()));
+    ClientConfig client =
+        ClientConfig.of(seeds)
+            .withSite(config.self().frameAddress())
+            .withPrincipal(tls == null || tls.acceptsPlain() ? Principal.NODE : Access.NOBODY)
+            .withLimits(new ClientConfig.LimitConfig(IN_FLIGHT_BYTES_MAX, PENDING_BYTES_MAX));
+    Connection.Dialer dialer = node.internalDialer(world.dialer());
+    return Gamut.connect(
+        ClientOptions.of(adjust.apply(client), api),
+        new ClientWorld(
+            world.loop(),
+            world.clock(),
+            world.entropy(),
+            dialer,
+            world.alarm(),
+            world.resources()));
+  }
+
+  /// Returns the time that is added to a default timeout for the distance between the nodes.
+  public long distanceNanos() {
+    return RoundTripEstimate.PER_DEFAULT_TIMEOUT * roundTripNanos();
+  }
+
+  /// Returns the round trip to the most distant peer, or 0 if it is negligible.
+  public long roundTripNanos() {
+    return peers.withRoundTrips(0, 1);
+  }
+
+  /// The terms that a read asks for.
+  ///
+  /// @param level as people write it; empty for what the table gives
+  public static ReadTerms terms(String level, long timeoutNanos) {
+    return ApiException.reading(
+        () ->
+            new ReadTerms(
+                level.isEmpty() ? Level.OF_TABLE : Level.parse(level), false, timeoutNanos));
+  }
+
+  /// Executes a call on behalf of the current thread's Armeria request, if there is one.
+  public CompletableFuture<Reply> ask(Call call) {
+    GatewayRequest request = GatewayRequest.current();
+    if (request != null) {
+      return ask(request, call);
+    }
+    Gamut gamut = clients.of(null, ValueSizes.isLarge(call));
+    return gamut.send(call).thenCompose(reply -> explained(gamut, null, call, named(call, reply)));
+  }
+
+  /// Executes a call, and abandons its writes if the caller disconnects, because a late write could
+  /// overwrite the caller's newer one. The future completes on the client's event loop, so
+  /// callbacks must not block.
+  public CompletableFuture<Reply> ask(GatewayRequest request, Call asked) {
+    Call call =
+        CallerAttempt.dated(request, IdempotencyKey.apply(request.headers(), asked, catalog.get()));
+    Gamut gamut = clients.of(request, ValueSizes.isLarge(call));
+    CallerSession session = CallerSession.of(request, call);
+    String principal = request.principal();
+    CompletionStage<?> gone = call instanceof Call.Get ? null : request.whenGone();
+    if (call instanceof Call.OfCatalog of && !(call instanceof Call.GrantClient)) {
+      ServiceRequestContext context = ServiceRequestContext.currentOrNull();
+      return send(gamut, new AdminCall(of.change(), false, call.timeoutNanos()), gone, principal)
+          .thenApply(reply -> session == null ? reply : session.told(reply))
+          .thenCompose(
+              reply -> explained(gamut, principal, call, reportUnreachable(context, reply)));
+    }
+    if (call instanceof Call.GetStatus) {
+      // Nothing else tells an idle client that nodes have joined or left.
+      return send(gamut, new Call.GetCatalog(CATALOG_NANOS_MAX), null, principal)
+          .thenCompose(_ -> send(gamut, call, gone, principal));
+    }
+    Call sent = site.confine(request, session == null ? call : session.in(call));
+    CompletableFuture<Reply> reply = send(gamut, sent, gone, principal);
+    return (session == null ? reply : reply.thenApply(session::told))
+        .thenCompose(
+            answered ->
+                site.reportRejection(request, answered)
+                    ? CompletableFuture.completedFuture(answered)
+                    : explained(gamut, principal, call, named(call, answered)));
+  }
+
+  /// Moves the nodes that a catalog change has not reached from its reply to a response header.
+  private static Reply reportUnreachable(@Nullable ServiceRequestContext context, Reply reply) {
+    if (!(reply instanceof Reply.Confirmed confirmed)) {
+      return reply;
+    }
+    if (context != null && !confirmed.unreachable().isEmpty()) {
+      context.setAdditionalResponseHeader(
+          "gamut-unreachable-nodes",
+          confirmed.unreachable().stream().map(NodeId::toString).collect(Collectors.joining(",")));
+    }
+    if (!confirmed.isInForce()) {
+      throw new ApiException(ApiError.of(Refusal.UNKNOWN_OUTCOME, confirmed.whyNotInForce()));
+    }
+    return confirmed.withoutNodes();
+  }
+
+  /// A client on this thread starts a call immediately, which can complete other calls. Their
+  /// callbacks must not see this call's Armeria context, so it starts in a later task.
+  private static CompletableFuture<Reply> send(
+      Gamut gamut, Call call, @Nullable CompletionStage<?> gone, @Nullable String principal) {
+    ServiceRequestContext context = ServiceRequestContext.currentOrNull();
+    if (context == null || !context.eventLoop().inEventLoop()) {
+      return gamut.send(call, gone, principal);
+    }
+    return CompletableFuture.completedFuture(call)
+        .thenComposeAsync(
+            _ -> gamut.send(call, gone, principal), context.eventLoop().withoutContext());
+  }
+
+  /// Carries out a call for a user whom the caller has identified, outside of any HTTP request. A
+  /// collision of a transaction stays one, so that it can be tried again.
+  public CompletableFuture<Reply> askInNameOf(String principal, Call call) {
+    return send(clients.of(null, ValueSizes.isLarge(call)), call, null, principal)
+        .thenApply(
+            reply ->
+                reply instanceof Reply.Written(Outcome.Aborted aborted, _) && aborted.isCollision()
+                    ? reply
+                    : named(call, reply));
+  }
+
+  /// Asks for what this node wants to know itself, whoever gave the occasion.
+  public CompletableFuture<Reply> askForNode(Call call) {
+    return send(clients.usual(), call, null, Principal.NODE);
+  }
+
+  /// A refusal of a transaction names the item that it is about.
+  private static Reply named(Call call, Reply reply) {
+    Call.Transact transact = transaction(call);
+    return transact != null && reply instanceof Reply.Written(Outcome.Aborted aborted, _)
+        ? new Reply.Written(new Outcome.Aborted(aborted.step(), transact.why(aborted)), null)
+        : reply;
+  }
+
+  /// Null for another call.
+  static Call.@Nullable Transact transaction(Call call) {
+    Call write = call instanceof Call.Named named ? named.write() : call;
+    return write instanceof Call.Transact transact ? transact : null;
+  }
+
+  /// Creates a table, in which the nodes decide what was left open.
+  ///
+  /// @return what it has become; fails with an [ApiException]
+  public CompletableFuture<TableSpec> createTable(TableSpec wanted, long timeoutNanos) {
+    ServiceRequestContext context = ServiceRequestContext.current();
+    return ask(new Call.GetCatalog(timeoutNanos))
+        .thenCompose(
+            context.makeContextAware(
+                (Reply reply) -> {
+                  List<Member> members = catalog(reply).members();
+                  TableSpec spec = ApiException.reading(() -> wanted.forMembers(members));
+                  return ask(new Call.CreateTable(spec, timeoutNanos))
+                      .thenApply(created -> requireDone(created, spec));
+                }));
+  }
+
+  private static <T> T requireDone(Reply reply, T result) {
+    ApiError error = ApiError.of(reply);
+    if (error != null) {
+      throw new ApiException(error);
+    }
+    return result;
+  }
+
+  /// Carries out a call whether its caller has gone or not.
+  ///
+  /// @param context of the caller
+  CompletableFuture<Reply> askAnyway(Call call, ServiceRequestContext context) {
+    return send(clients.current(), call, null, Principal.of(context));
+  }
+
+  /// Puts the token of the caller's session behind an answer that was sent in parts, once nothing
+  /// of it is under way any more.
+  public static void tellSessionAtEnd(ServiceRequestContext context) {
+    CallerSession.tellAtEnd(context);
+  }
+
+  /// A refusal for want of nodes says how many the call needs. Every node knows the tables, so that
+  /// takes no quorum.
+  ///
+  /// @param principal who asks, and so may know where the table is divided
+  private static CompletableFuture<Reply> explained(
+      Gamut gamut, @Nullable String principal, Call call, Reply reply) {
+    return QuorumNeed.isUnavailable(reply)
+        ? send(gamut, new Call.GetCatalog(CATALOG_NANOS_MAX), null, principal)
+            .thenApply(
+                found ->
+                    found instanceof Reply.CatalogIs(Catalog catalog)
+                        ? QuorumNeed.explained(call, reply, catalog)
+                        : reply)
+        : CompletableFuture.completedFuture(reply);
+  }
+
+  /// Reads the items of a batch, each answered for itself; see [BatchRead].
+  ///
+  /// @param place of the request, which holds what was read as well
+  public CompletableFuture<Reply> readMany(Call.GetMany all, RequestMemoryLimiter.Place place) {
+    Gamut gamut = clients.current();
+    String principal = Principal.current();
+    var world =
+        new BatchRead.World(
+            call -> send(gamut, call, null, principal), System::nanoTime, place::hold);
+    GatewayRequest request = GatewayRequest.current();
+    CallerSession session = request == null ? null : CallerSession.of(request, all);
+    Call.GetMany asked = session == null ? all : session.in(all);
+    return new BatchRead(asked, world)
+        .withLatency(peers.withRoundTrips(0, 3))
+        .next()
+        .thenApply(reply -> session == null ? reply : session.told(reply))
+        .thenCompose(reply -> explained(gamut, principal, all, reply));
+  }
+
+  /// Follows the changes of a table for the caller, see [Gamut#changePages].
+  ///
+  /// @param partition the one to follow, from 0; -1 for all
+  public ChangePages changes(String table, ChangePosition from, int partition) {
+    return clients.current().changePages(table, from, partition, Principal.current());
+  }
+
+  /// Returns the flags of this node's catalog, which has every change that the node has confirmed.
+  /// While the node starts, its client can have a newer catalog.
+  public CompletableFuture<Map<String, Flag>> flags() {
+    Catalog own = catalog.get();
+    return own.version() >= firstVersion
+        ? CompletableFuture.completedFuture(own.flags())
+        : ask(new Call.GetCatalog(TIMEOUT_NANOS_DEFAULT + distanceNanos()))
+            .thenApply(
+                reply -> {
+                  firstVersion = catalog(reply).version();
+                  return catalog(reply).flags();
+                });
+  }
+
+  private static Catalog catalog(Reply reply) {
+    if (requireDone(reply, reply) instanceof Reply.CatalogIs(Catalog catalog)) {
+      return catalog;
+    }
+    throw new IllegalStateException("a reply to something else: " + reply);
+  }
+
+  /// See [Gamut#onBreakerChange].
+  public void onBreakerChange(Consumer<ChannelStatus> listener) {
+    clients.onBreakerChange(listener);
+  }
+
+  @Override
+  public void close() {
+    clients.close();
+  }
+
+  /// In whose name a request over HTTP or gRPC asks the nodes. Whoever asks them without a word
+  /// about that may do nothing, see [dev.gamut.node.request.Access#NOBODY].
+  public static final class Principal {
+    /// The node itself, which may do everything: for administrators, and where everybody may.
+    public static final String NODE = "";
+
+    private static final AttributeKey<String> KEY = AttributeKey.valueOf(Principal.class, "NAME");
+
+    private Principal() {}
+
+    public static void set(ServiceRequestContext context, String name) {
+      context.setAttr(KEY, name);
+    }
+
+    /// That of the request which this thread works on; null for none.
+    static @Nullable String current() {
+      return of(ServiceRequestContext.currentOrNull());
+    }
+
+    public static @Nullable String of(@Nullable ServiceRequestContext context) {
+      return context == null ? null : context.attr(KEY);
+    }
+  }
+}

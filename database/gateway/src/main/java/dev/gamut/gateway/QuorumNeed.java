@@ -1,0 +1,123 @@
+package dev.gamut.gateway;
+
+import dev.gamut.base.Text;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Condition;
+import dev.gamut.model.GuaranteedCopies;
+import dev.gamut.model.Level;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableSpec;
+import dev.gamut.admin.TableText;
+import org.jspecify.annotations.Nullable;
+
+/// Says in a refusal for want of nodes how many replicas the call needs: that so many nodes answer
+/// tells a caller little without it.
+final class QuorumNeed {
+  private QuorumNeed() {}
+
+  /// Whether a reply, or one of a batch, is such a refusal.
+  static boolean isUnavailable(Reply reply) {
+    return switch (reply) {
+      case Reply.Failed(Failure failure) -> failure.reason() == Failure.Reason.UNAVAILABLE;
+      case Reply.Many many -> many.replies().stream().anyMatch(QuorumNeed::isUnavailable);
+      default -> false;
+    };
+  }
+
+  /// The same reply, whose refusals say what the call needs, if that is known.
+  static Reply explained(Call call, Reply reply, Catalog catalog) {
+    String need = need(call, catalog);
+    return need == null ? reply : with(need, reply);
+  }
+
+  private static Reply with(String need, Reply reply) {
+    if (reply instanceof Reply.Many many) {
+      return new Reply.Many(many.replies().stream().map(each -> with(need, each)).toList());
+    }
+    return reply instanceof Reply.Failed(Failure failure) && isUnavailable(reply)
+        ? new Reply.Failed(new Failure(failure.reason(), need + "; " + failure.message()))
+        : reply;
+  }
+
+  private static @Nullable String need(Call call, Catalog catalog) {
+    return switch (call) {
+      case Call.Named named -> need(named.write(), catalog);
+      case Call.Get get -> read(catalog.table(get.table()), get.terms());
+      case Call.GetMany many -> read(catalog.table(many.table()), many.terms());
+      case Call.Scan scan -> scan(catalog.table(scan.table()), scan.terms());
+      case Call.Put put -> write(catalog.table(put.table()), put.condition());
+      case Call.Delete delete -> write(catalog.table(delete.table()), delete.condition());
+      case Call.Update update -> write(catalog.table(update.table()), update.condition());
+      case Call.Transact of -> write(catalog.table(of.table()), new Condition.Always());
+      default -> null;
+    };
+  }
+
+  private static @Nullable String read(@Nullable Table table, ReadTerms terms) {
+    if (table == null) {
+      return null;
+    }
+    int needed = readers(table.spec(), terms.level().rungs().getLast().kind());
+    return needed == 0 ? null : words("read", table.spec(), needed);
+  }
+
+  /// How many replicas a read of a level needs; 0 when any one may do.
+  private static int readers(TableSpec spec, Level.Kind level) {
+    Quorums quorums = spec.quorums();
+    boolean isDecided = !spec.strategy().hasQuorums() || quorums.conditionalOnly();
+    int regular = isDecided ? majority(spec) : GuaranteedCopies.regularReaders(spec);
+    return switch (level) {
+      case OF_TABLE ->
+          isDecided
+              ? majority(spec)
+              : quorums.isRegular(quorums.read(), spec.replicaCount())
+                  ? Math.max(quorums.read(), regular)
+                  : quorums.read();
+      case LINEARIZABLE -> Math.max(majority(spec), quorums.sloppy() ? 0 : regular);
+      case REGULAR, BOUNDED, CAUSAL -> regular;
+      case ATOMIC -> Math.max(regular, quorums.write());
+      case SESSION, EVENTUAL -> 0;
+    };
+  }
+
+  /// A scan of a leaderless table makes do with fewer replicas than a read.
+  private static @Nullable String scan(@Nullable Table table, ReadTerms terms) {
+    return table != null && !table.spec().strategy().hasQuorums() ? read(table, terms) : null;
+  }
+
+  /// Conditions are decided by majorities, whatever the table's write quorum.
+  private static @Nullable String write(@Nullable Table table, Condition condition) {
+    if (table == null) {
+      return null;
+    }
+    TableSpec spec = table.spec();
+    boolean hasQuorum =
+        spec.strategy().hasQuorums() && condition.ofItem() instanceof Condition.Always;
+    return hasQuorum
+        ? words("write", spec, spec.quorums().write()) + TableText.formerWrite(spec)
+        : words("write", spec, copies(spec));
+  }
+
+  /// How many replicas have a write of a log before it is acknowledged.
+  private static int copies(TableSpec spec) {
+    boolean wantsMore =
+        spec.strategy() == StrategyKind.SINGLE_LEADER && !spec.acknowledgement().goesOn();
+    int wanted = wantsMore ? spec.acknowledgement().copies(spec.replicaCount()) : 0;
+    return Math.max(majority(spec), wanted);
+  }
+
+  private static int majority(TableSpec spec) {
+    return spec.replicaCount() / 2 + 1;
+  }
+
+  private static String words(String what, TableSpec spec, int needed) {
+    return Text.format(
+        "a %s of table %s needs %d of %d replicas", what, spec.name(), needed, spec.replicaCount());
+  }
+}

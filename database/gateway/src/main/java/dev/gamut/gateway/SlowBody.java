@@ -1,0 +1,74 @@
+package dev.gamut.gateway;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.gamut.model.Refusal;
+import java.util.concurrent.TimeUnit;
+
+/// Ends requests whose body does not come: after a pause, or when all of it takes too long. The
+/// time that a call itself has begins when its body is there. Lives on the connection's event loop.
+public final class SlowBody {
+  /// Between two looks; a pause is noticed after one to two of them.
+  static final long PAUSE_MILLIS_MAX = 10_000;
+
+  static final int PAUSES_MAX = 6;
+
+  private final HttpRequest request;
+  private final ServiceRequestContext context;
+  private long received;
+  private long seen;
+  private int looks;
+
+  private SlowBody(HttpRequest request, ServiceRequestContext context) {
+    this.request = request;
+    this.context = context;
+  }
+
+  /// The same request, whose body is counted where it arrives.
+  ///
+  /// @param weight bytes of memory that a byte of the body takes until it is read
+  public static HttpRequest watched(
+      ServiceRequestContext context,
+      HttpRequest request,
+      RequestMemoryLimiter.Place place,
+      int weight) {
+    if (request.isEmpty()) {
+      return request;
+    }
+    SlowBody watch = new SlowBody(request, context);
+    watch.lookLater();
+    HttpRequest counted = request.mapData(data -> watch.count(data, place, weight));
+    // Who collects a mapped stream gets its parts only when all have come. Behind a publisher each
+    // is counted as it arrives.
+    return HttpRequest.of(
+        request.headers(), parts -> counted.subscribe(parts, context.eventLoop().withoutContext()));
+  }
+
+  private HttpData count(HttpData data, RequestMemoryLimiter.Place place, int weight) {
+    received += data.length();
+    place.received(data.length(), weight);
+    return data;
+  }
+
+  private void lookLater() {
+    var look = context.eventLoop().withoutContext();
+    var next = look.schedule(this::look, PAUSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    var _ = request.whenComplete().handle((_, _) -> next.cancel(false));
+  }
+
+  private void look() {
+    looks++;
+    if (received == seen || looks == PAUSES_MAX) {
+      request.abort(
+          ApiException.of(
+              Refusal.BODY_TIMEOUT,
+              "the request body timed out: %d bytes arrived in %d seconds",
+              received,
+              looks * PAUSE_MILLIS_MAX / 1_000));
+      return;
+    }
+    seen = received;
+    lookLater();
+  }
+}

@@ -1,0 +1,482 @@
+package dev.gamut.gateway.grpc;
+
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import com.linecorp.armeria.server.grpc.GrpcService;
+import dev.gamut.api.v1.AcquireLockRequest;
+import dev.gamut.api.v1.AcquireLockResponse;
+import dev.gamut.api.v1.AlterTableRequest;
+import dev.gamut.api.v1.AlterTableResponse;
+import dev.gamut.api.v1.BatchGetRequest;
+import dev.gamut.api.v1.BatchGetResponse;
+import dev.gamut.api.v1.BatchPutRequest;
+import dev.gamut.api.v1.BatchPutResponse;
+import dev.gamut.api.v1.CompareAndSetRequest;
+import dev.gamut.api.v1.CreateIndexRequest;
+import dev.gamut.api.v1.CreateIndexResponse;
+import dev.gamut.api.v1.CreateTableRequest;
+import dev.gamut.api.v1.CreateTableResponse;
+import dev.gamut.api.v1.DeleteRequest;
+import dev.gamut.api.v1.DescribeTableRequest;
+import dev.gamut.api.v1.DescribeTableResponse;
+import dev.gamut.api.v1.DropIndexRequest;
+import dev.gamut.api.v1.DropIndexResponse;
+import dev.gamut.api.v1.DropTableRequest;
+import dev.gamut.api.v1.DropTableResponse;
+import dev.gamut.api.v1.GamutGrpc;
+import dev.gamut.api.v1.GetRequest;
+import dev.gamut.api.v1.GetResponse;
+import dev.gamut.api.v1.GrantClientRequest;
+import dev.gamut.api.v1.GrantClientResponse;
+import dev.gamut.api.v1.ListLocksRequest;
+import dev.gamut.api.v1.ListLocksResponse;
+import dev.gamut.api.v1.ListTablesRequest;
+import dev.gamut.api.v1.ListTablesResponse;
+import dev.gamut.api.v1.OperationId;
+import dev.gamut.api.v1.PutRequest;
+import dev.gamut.api.v1.QueryRequest;
+import dev.gamut.api.v1.QueryResponse;
+import dev.gamut.api.v1.ReleaseLockRequest;
+import dev.gamut.api.v1.ReleaseLockResponse;
+import dev.gamut.api.v1.RenewLockRequest;
+import dev.gamut.api.v1.RenewLockResponse;
+import dev.gamut.api.v1.ScanRequest;
+import dev.gamut.api.v1.ScanResponse;
+import dev.gamut.api.v1.StatusRequest;
+import dev.gamut.api.v1.StatusResponse;
+import dev.gamut.api.v1.TransactRequest;
+import dev.gamut.api.v1.UpdateRequest;
+import dev.gamut.api.v1.UpdateResponse;
+import dev.gamut.api.v1.WatchChangesRequest;
+import dev.gamut.api.v1.WatchChangesResponse;
+import dev.gamut.api.v1.WriteResponse;
+import dev.gamut.base.Bytes;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.Limit;
+import dev.gamut.model.Limits;
+import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.ApiException;
+import dev.gamut.admin.ApiFormats;
+import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.LockClient;
+import dev.gamut.gateway.RequestMemoryLimiter;
+import dev.gamut.gateway.Revocation;
+import dev.gamut.wire.CatalogChange;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the public gRPC interface, whose `.proto` says what each call promises. Runs on the event
+/// loops of the connections, where nothing waits.
+public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
+  /// The largest message that is taken: a batch of eight large values.
+  private static final int MESSAGE_MAX = 9 << 20;
+
+  /// The message, and what frames it.
+  public static final long BODY_MAX = 10 << 20;
+
+  /// What failed, in the log.
+  static final String CALL = "a gRPC call";
+
+  private static final long LIFETIME_MILLIS = 600_000;
+
+  /// Rows of a query's page that does not say how many.
+  private static final int PAGE_COUNT = 100;
+
+  private final GatewayClient client;
+  private final LockClient locks;
+
+  private GamutGrpcService(GatewayClient client) {
+    this.client = client;
+    locks = new LockClient(client);
+  }
+
+  public static GrpcService service(GatewayClient client) {
+    ServerServiceDefinition calls = new GamutGrpcService(client).bindService();
+    JsonMessages json = new JsonMessages(calls.getServiceDescriptor());
+    return GrpcService.builder()
+        .addService(RequestMarshaller.readingFor(calls, json))
+        .jsonMarshallerFactory(_ -> json)
+        .maxRequestMessageLength(MESSAGE_MAX)
+        .useBlockingTaskExecutor(false)
+        .exceptionHandler(GrpcErrors::status)
+        .build();
+  }
+
+  /// The memory that a request takes, for each byte of its body: the frames, the message, and its
+  /// values; in JSON also the characters of its texts.
+  public static int bodyWeight(@Nullable MediaType type) {
+    return RequestMarshaller.isJson(type) ? 5 : 3;
+  }
+
+  /// Time left for a call: what its caller gives it.
+  static long timeoutNanos(long defaultNanos) {
+    ServiceRequestContext context = ServiceRequestContext.current();
+    if (!context.request().headers().contains("grpc-timeout")) {
+      return defaultNanos;
+    }
+    long nanos = TimeUnit.MILLISECONDS.toNanos(Math.max(1, context.requestTimeoutMillis()));
+    return Math.min(nanos, GatewayClient.TIMEOUT_NANOS_MAX);
+  }
+
+  private long timeout() {
+    return timeoutNanos(GatewayClient.TIMEOUT_NANOS_DEFAULT + client.distanceNanos());
+  }
+
+  private long changeTimeout() {
+    return timeoutNanos(GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT + client.distanceNanos());
+  }
+
+  private ReadTerms terms(String level) {
+    return GatewayClient.terms(level, timeout());
+  }
+
+  private <R extends Reply, T> void unary(
+      StreamObserver<T> observer, Supplier<Call> call, Class<R> kind, Function<R, T> done) {
+    answer(observer, () -> client.ask(call.get()), reply -> done.apply(kind.cast(reply)));
+  }
+
+  /// @param ask may throw what is wrong with the request
+  /// @param done makes the response of what was asked for, once that is done
+  private static <A, T> void answer(
+      StreamObserver<T> observer, Supplier<CompletableFuture<A>> ask, Function<A, T> done) {
+    ServiceRequestContext context = ServiceRequestContext.current();
+    RequestMemoryLimiter.Place place = RequestMemoryLimiter.placeOf(context);
+    CompletableFuture<A> asked = Revocation.verify(context).thenCompose(_ -> ask.get());
+    var _ =
+        asked.whenCompleteAsync(
+            (_, _) -> {
+              T response;
+              try {
+                response = done.apply(requireDone(asked.join(), place));
+              } catch (RuntimeException e) {
+                observer.onError(GrpcErrors.exception(ApiError.of(CALL, e)));
+                return;
+              }
+              observer.onNext(response);
+              observer.onCompleted();
+            },
+            context.eventLoop());
+  }
+
+  static <A> A requireDone(A answer, RequestMemoryLimiter.Place place) {
+    if (answer instanceof Reply reply) {
+      place.answers(reply);
+      ApiError error = ApiError.of(reply);
+      if (error != null) {
+        throw new ApiException(error);
+      }
+    }
+    return answer;
+  }
+
+  @Override
+  public void get(GetRequest request, StreamObserver<GetResponse> observer) {
+    item(ItemMethod.GET, request, observer);
+  }
+
+  @Override
+  public void put(PutRequest request, StreamObserver<WriteResponse> observer) {
+    item(ItemMethod.PUT, request, observer);
+  }
+
+  private <Q, A> void item(ItemMethod<Q, A> method, Q request, StreamObserver<A> observer) {
+    answer(observer, () -> client.ask(method.call().apply(request, timeout())), method.response());
+  }
+
+  /// @param hasId whether the caller names the write
+  private void write(
+      StreamObserver<WriteResponse> observer, boolean hasId, OperationId id, Supplier<Call> write) {
+    unary(
+        observer,
+        () -> Conversions.named(write.get(), hasId, id),
+        Reply.class,
+        Conversions::written);
+  }
+
+  @Override
+  public void delete(DeleteRequest request, StreamObserver<WriteResponse> observer) {
+    item(ItemMethod.DELETE, request, observer);
+  }
+
+  @Override
+  public void compareAndSet(CompareAndSetRequest request, StreamObserver<WriteResponse> observer) {
+    write(
+        observer,
+        request.hasOperationId(),
+        request.getOperationId(),
+        () ->
+            new Call.Put(
+                request.getTable(),
+                Conversions.key(request.getKey()),
+                Conversions.kept(
+                    request.getValue(), request.hasTtlMillis(), request.getTtlMillis()),
+                Conversions.expected(request),
+                timeout()));
+  }
+
+  @Override
+  public void update(UpdateRequest request, StreamObserver<UpdateResponse> observer) {
+    unary(
+        observer,
+        () ->
+            Conversions.named(
+                Conversions.update(request, timeout()),
+                request.hasOperationId(),
+                request.getOperationId()),
+        Reply.class,
+        reply -> Conversions.updated(request, reply));
+  }
+
+  @Override
+  public void transact(TransactRequest request, StreamObserver<WriteResponse> observer) {
+    write(
+        observer,
+        request.hasOperationId(),
+        request.getOperationId(),
+        () -> Conversions.transact(request, timeout()));
+  }
+
+  @Override
+  public void batchGet(BatchGetRequest request, StreamObserver<BatchGetResponse> observer) {
+    answer(
+        observer,
+        () -> {
+          ApiException.require(Limit.BATCH, request.getKeysCount());
+          var keys = request.getKeysList().stream().map(Conversions::key).toList();
+          return client.readMany(
+              new Call.GetMany(request.getTable(), keys, terms(request.getLevel())),
+              RequestMemoryLimiter.placeOf(ServiceRequestContext.current()));
+        },
+        reply -> BatchAnswer.of(replies(reply).toList()));
+  }
+
+  @Override
+  public void batchPut(BatchPutRequest request, StreamObserver<BatchPutResponse> observer) {
+    unary(
+        observer,
+        () -> {
+          ApiException.require(Limit.BATCH, request.getEntriesCount());
+          List<Call.Entry> entries =
+              request.getEntriesList().stream().map(Conversions::entry).toList();
+          return Conversions.named(
+              new Call.PutMany(request.getTable(), entries, timeout()),
+              request.hasOperationId(),
+              request.getOperationId());
+        },
+        Reply.class,
+        reply ->
+            BatchPutResponse.newBuilder()
+                .addAllResults(replies(reply).map(Conversions::result).toList())
+                .build());
+  }
+
+  private static Stream<Reply> replies(Reply reply) {
+    return ((Reply.Many) reply).replies().stream();
+  }
+
+  @Override
+  public void scan(ScanRequest request, StreamObserver<ScanResponse> observer) {
+    new ScanStream(client, request, observer).start();
+  }
+
+  @Override
+  public void watchChanges(
+      WatchChangesRequest request, StreamObserver<WatchChangesResponse> observer) {
+    try {
+      new ChangeStream(client, request, observer).start();
+    } catch (ApiException refused) {
+      observer.onError(GrpcErrors.exception(refused.error()));
+    }
+  }
+
+  @Override
+  public void grantClient(
+      GrantClientRequest request, StreamObserver<GrantClientResponse> observer) {
+    long asked = request.getLifetimeMillis();
+    long lifetime = asked == 0 ? LIFETIME_MILLIS : asked;
+    unary(
+        observer,
+        () -> {
+          if (lifetime < 10_000 || lifetime > 86_400_000) {
+            throw ApiException.invalid("lifetime_millis must be from 10000 to 86400000");
+          }
+          return new Call.GrantClient(lifetime, changeTimeout());
+        },
+        Reply.Granted.class,
+        granted ->
+            GrantClientResponse.newBuilder()
+                .setClient(ApiFormats.client(granted.client(), granted.expires()))
+                .setLifetimeMillis(lifetime)
+                .build());
+  }
+
+  @Override
+  public void query(QueryRequest request, StreamObserver<QueryResponse> observer) {
+    unary(
+        observer,
+        () -> call(request),
+        Reply.Queried.class,
+        found -> {
+          QueryResponse.Builder response = QueryResponse.newBuilder();
+          found.rows().forEach(row -> response.addRows(Conversions.row(row)));
+          Bytes resume = found.resume();
+          if (resume != null) {
+            response.setResumeToken(Conversions.bytes(resume));
+          }
+          return response.build();
+        });
+  }
+
+  private Call call(QueryRequest request) {
+    // What is out of range stays so, and is refused where the ranges are known.
+    long asked = Integer.toUnsignedLong(request.getLimit());
+    int limit = asked == 0 ? PAGE_COUNT : (int) Math.min(asked, Integer.MAX_VALUE);
+    @Nullable Bytes resume =
+        request.getResumeToken().isEmpty() ? null : Conversions.bytes(request.getResumeToken());
+    return new Call.Query(
+        request.getTable(),
+        Conversions.range(request),
+        new PageRequest(limit, Limits.PAGE_SIZE_MAX, resume),
+        terms(request.getLevel()));
+  }
+
+  @Override
+  public void createIndex(
+      CreateIndexRequest request, StreamObserver<CreateIndexResponse> observer) {
+    unary(
+        observer,
+        () ->
+            ApiException.reading(
+                () ->
+                    new Call.Change(
+                        new CatalogChange.CreateIndex(
+                            request.getTable(), TableMessages.index(request.getIndex())),
+                        changeTimeout())),
+        Reply.class,
+        _ -> CreateIndexResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void dropIndex(DropIndexRequest request, StreamObserver<DropIndexResponse> observer) {
+    unary(
+        observer,
+        () ->
+            new Call.Change(
+                new CatalogChange.DropIndex(request.getTable(), request.getIndex()),
+                changeTimeout()),
+        Reply.class,
+        _ -> DropIndexResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void acquireLock(
+      AcquireLockRequest request, StreamObserver<AcquireLockResponse> observer) {
+    answer(
+        observer,
+        () -> locks.acquire(Conversions.wanted(request), timeout()),
+        granted ->
+            AcquireLockResponse.newBuilder()
+                .setClaim(granted.claim().id().toString())
+                .setFencingToken(granted.token())
+                .setLeaseMillis(granted.claim().leaseMillis())
+                .setValidMillis(granted.validMillis())
+                .build());
+  }
+
+  @Override
+  public void renewLock(RenewLockRequest request, StreamObserver<RenewLockResponse> observer) {
+    answer(
+        observer,
+        () -> locks.renew(request.getLock(), request.getClaim(), timeout()),
+        token -> RenewLockResponse.newBuilder().setFencingToken(token).build());
+  }
+
+  @Override
+  public void releaseLock(
+      ReleaseLockRequest request, StreamObserver<ReleaseLockResponse> observer) {
+    answer(
+        observer,
+        () -> locks.release(request.getClaim(), timeout()),
+        _ -> ReleaseLockResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void listLocks(ListLocksRequest request, StreamObserver<ListLocksResponse> observer) {
+    answer(observer, () -> locks.list(request.getAfter(), timeout()), Conversions::locks);
+  }
+
+  @Override
+  public void createTable(
+      CreateTableRequest request, StreamObserver<CreateTableResponse> observer) {
+    answer(
+        observer,
+        () -> client.createTable(TableMessages.read(request.getTable()), changeTimeout()),
+        made -> CreateTableResponse.newBuilder().setTable(TableMessages.write(made)).build());
+  }
+
+  @Override
+  public void alterTable(AlterTableRequest request, StreamObserver<AlterTableResponse> observer) {
+    unary(
+        observer,
+        () -> new Call.Change(TableMessages.alteration(request), changeTimeout()),
+        Reply.class,
+        _ -> AlterTableResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void dropTable(DropTableRequest request, StreamObserver<DropTableResponse> observer) {
+    unary(
+        observer,
+        () -> new Call.DropTable(request.getName(), changeTimeout()),
+        Reply.class,
+        _ -> DropTableResponse.getDefaultInstance());
+  }
+
+  @Override
+  public void listTables(ListTablesRequest request, StreamObserver<ListTablesResponse> observer) {
+    unary(
+        observer,
+        () -> new Call.GetCatalog(changeTimeout()),
+        Reply.CatalogIs.class,
+        found -> {
+          ListTablesResponse.Builder response = ListTablesResponse.newBuilder();
+          for (var table : found.catalog().userTables()) {
+            response.addTables(TableMessages.write(table.spec()));
+          }
+          return response.build();
+        });
+  }
+
+  @Override
+  public void describeTable(
+      DescribeTableRequest request, StreamObserver<DescribeTableResponse> observer) {
+    unary(
+        observer,
+        () -> new Call.GetTable(request.getName(), changeTimeout()),
+        Reply.TableIs.class,
+        found -> TableMessages.description(found.table()));
+  }
+
+  @Override
+  public void status(StatusRequest request, StreamObserver<StatusResponse> observer) {
+    unary(
+        observer,
+        () -> new Call.GetStatus(timeout()),
+        Reply.Statuses.class,
+        found -> {
+          StatusResponse.Builder response = StatusResponse.newBuilder();
+          found.members().forEach(member -> response.addNodes(Conversions.node(member)));
+          return response.build();
+        });
+  }
+}

@@ -1,0 +1,115 @@
+package dev.gamut.gateway.grpc;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.RequestContext;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import dev.gamut.base.Version;
+import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.ApiException;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/// Errors as gRPC tells them: a status, and trailers with the rest.
+public final class GrpcErrors {
+  private static final Metadata.Key<String> OUTCOME = key("gamut-outcome");
+  private static final Metadata.Key<String> CODE = key("gamut-code");
+  private static final Metadata.Key<String> ADVICE = key("gamut-advice");
+  private static final Metadata.Key<String> CURRENT = key("gamut-current-version");
+
+  private static final Metadata.Key<String> ITEM = key("gamut-item");
+
+  /// How long a client should wait before it tries again; those that retry by themselves obey it
+  /// (gRFC A6).
+  private static final Metadata.Key<String> PUSHBACK = key("grpc-retry-pushback-ms");
+
+  private static final String PUSHBACK_MILLIS = "1000";
+
+  private GrpcErrors() {}
+
+  private static Metadata.Key<String> key(String name) {
+    return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
+  }
+
+  /// @param trailers get what the status does not say
+  static Status status(ApiError error, Metadata trailers) {
+    trailers.put(OUTCOME, error.code().outcome());
+    trailers.put(CODE, error.code().label());
+    trailers.put(ADVICE, ascii(error.code().advice()));
+    if (error.code().hasPause()) {
+      trailers.put(PUSHBACK, PUSHBACK_MILLIS);
+    }
+    if (error.item() >= 0) {
+      trailers.put(ITEM, "" + error.item());
+    }
+    Version current = error.current();
+    if (current != null) {
+      trailers.put(CURRENT, current.equals(Version.NONE) ? "" : current.token());
+    }
+    return Status.fromCode(Status.Code.valueOf(error.code().grpc()))
+        .withDescription(error.reason());
+  }
+
+  static StatusRuntimeException exception(ApiError error) {
+    Metadata trailers = new Metadata();
+    return status(error, trailers).asRuntimeException(trailers);
+  }
+
+  /// What a request comes to that failed before it was whole; null to leave it to the server.
+  static @Nullable Status status(
+      RequestContext context, Status status, Throwable cause, Metadata trailers) {
+    return switch (cause) {
+      case ApiException refused -> status(refused.error(), trailers);
+      case InvalidProtocolBufferException wrong -> unreadable(wrong);
+      default ->
+          cause.getCause() instanceof InvalidProtocolBufferException wrong
+              ? unreadable(wrong)
+              : null;
+    };
+  }
+
+  /// A message that cannot be read was not carried out, which INTERNAL would leave open.
+  static Status unreadable(InvalidProtocolBufferException wrong) {
+    return Status.INVALID_ARGUMENT.withDescription(
+        "the request cannot be parsed: " + wrong.getMessage() + "; strings must be UTF-8");
+  }
+
+  /// The answer to a call that is refused before anything of it is read.
+  public static HttpResponse refusal(ApiError error) {
+    ResponseHeaders start =
+        ResponseHeaders.builder(HttpStatus.OK)
+            .contentType(MediaType.parse("application/grpc"))
+            .build();
+    return HttpResponse.of(trailersOnly(start, error));
+  }
+
+  /// Returns a response that consists of the headers of `start` and the trailers of an error.
+  static ResponseHeaders trailersOnly(ResponseHeaders start, ApiError error) {
+    Metadata trailers = new Metadata();
+    Status status = status(error, trailers);
+    ResponseHeadersBuilder headers =
+        start.toBuilder()
+            .endOfStream(true)
+            .addInt("grpc-status", status.getCode().value())
+            .add("grpc-message", percentEncoded(error.reason()));
+    for (String name : trailers.keys()) {
+      headers.add(name, String.valueOf(trailers.get(key(name))));
+    }
+    return headers.build();
+  }
+
+  private static String percentEncoded(String text) {
+    return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+  }
+
+  private static String ascii(String text) {
+    return new String(text.getBytes(StandardCharsets.US_ASCII), StandardCharsets.US_ASCII);
+  }
+}

@@ -1,0 +1,125 @@
+package dev.gamut.gateway.grpc;
+
+import com.linecorp.armeria.common.util.SafeCloseable;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.gamut.api.v1.ScanRequest;
+import dev.gamut.api.v1.ScanResponse;
+import dev.gamut.base.Bytes;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.RequestMemoryLimiter;
+import dev.gamut.gateway.Revocation;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.netty.channel.EventLoop;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/// A scan as a stream of pages. The next page is read when the caller has room for it, so a slow
+/// caller holds one page here and no more. Lives on the connection's event loop.
+final class ScanStream {
+  private static final int PAGE_COUNT = 1_000;
+  private static final int PAGE_SIZE = 256 << 10;
+
+  private final GatewayClient client;
+  private final ScanRequest request;
+  private final ServerCallStreamObserver<ScanResponse> observer;
+  private final ServiceRequestContext context;
+  private final EventLoop loop;
+  private final long deadlineNanos;
+  private long left;
+  private @Nullable Bytes resume;
+  private boolean isReading;
+  private boolean isOver;
+
+  ScanStream(GatewayClient client, ScanRequest request, StreamObserver<ScanResponse> observer) {
+    this.client = client;
+    this.request = request;
+    this.observer = (ServerCallStreamObserver<ScanResponse>) observer;
+    context = ServiceRequestContext.current();
+    loop = context.eventLoop().withoutContext();
+    deadlineNanos =
+        System.nanoTime()
+            + GamutGrpcService.timeoutNanos(
+                GatewayClient.CHANGE_TIMEOUT_NANOS_DEFAULT + client.distanceNanos());
+    // The greatest numbers without a sign are negative here.
+    left = request.getLimit() <= 0 ? Long.MAX_VALUE : request.getLimit();
+    resume =
+        request.getResumeToken().isEmpty() ? null : Conversions.bytes(request.getResumeToken());
+  }
+
+  void start() {
+    try {
+      RequestMemoryLimiter.placeOf(ServiceRequestContext.current()).hold(2 * PAGE_SIZE);
+    } catch (ApiException full) {
+      isOver = true;
+      observer.onError(GrpcErrors.exception(full.error()));
+      return;
+    }
+    observer.setOnReadyHandler(() -> loop.execute(this::readMore));
+    observer.setOnCancelHandler(() -> loop.execute(() -> isOver = true));
+    readMore();
+  }
+
+  private void readMore() {
+    if (isReading || isOver || !observer.isReady()) {
+      return;
+    }
+    isReading = true;
+    int count = Math.clamp(left, 1, PAGE_COUNT);
+    long time = Math.max(1, deadlineNanos - System.nanoTime());
+    Call scan =
+        new Call.Scan(
+            request.getTable(),
+            Conversions.range(request),
+            new PageRequest(count, PAGE_SIZE, resume),
+            ReadTerms.within(time));
+    var _ =
+        ask(scan)
+            .whenCompleteAsync(
+                (reply, failure) -> {
+                  isReading = false;
+                  if (reply instanceof Reply.Page page && !isOver) {
+                    send(page);
+                  } else if (!isOver) {
+                    ApiError error = reply == null ? null : ApiError.of(reply);
+                    isOver = true;
+                    observer.onError(
+                        GrpcErrors.exception(
+                            error == null ? ApiError.of("a gRPC call", failure) : error));
+                  }
+                },
+                loop);
+  }
+
+  /// Each page has the priority and the session that the request names.
+  private CompletableFuture<Reply> ask(Call scan) {
+    try (SafeCloseable _ = context.push()) {
+      return Revocation.guard(context, client.ask(scan));
+    }
+  }
+
+  private void send(Reply.Page page) {
+    ScanResponse.Builder response = ScanResponse.newBuilder();
+    page.rows().forEach(row -> response.addRows(Conversions.row(row)));
+    left -= page.rows().size();
+    Bytes next = page.resume();
+    if (next != null) {
+      response.setResumeToken(Conversions.bytes(next));
+    }
+    resume = next;
+    observer.onNext(response.build());
+    if (next == null || left <= 0) {
+      isOver = true;
+      GatewayClient.tellSessionAtEnd(context);
+      observer.onCompleted();
+    } else {
+      readMore();
+    }
+  }
+}

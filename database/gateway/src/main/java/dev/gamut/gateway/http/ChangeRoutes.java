@@ -1,0 +1,237 @@
+package dev.gamut.gateway.http;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpResponseWriter;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import dev.gamut.client.ChangePages;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableChange;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Item;
+import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.Revocation;
+import dev.gamut.gateway.StreamWait;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+
+/// The changes of a table: a page of them, or server-sent events for as long as somebody listens,
+/// whose ids are positions. A browser that lost its connection goes on by itself.
+final class ChangeRoutes {
+  private static final String LAST_EVENT = "last-event-id";
+  private static final long WAIT_MILLIS_MAX = 60_000;
+
+  /// With the rest of a request's first line it is as long as that may be.
+  private static final int POSITION_LENGTH_MAX = 30 << 10;
+
+  private static final long ANSWER_BYTES = 512 << 10;
+
+  private final Routes routes;
+
+  ChangeRoutes(Routes routes) {
+    this.routes = routes;
+  }
+
+  List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.of(HttpMethod.GET, "/v1/tables/{table}/changes", this::read)
+            .withQuery("from", "partition", "waitMillis")
+            .withHeaders(Exchange.PRIORITY, LAST_EVENT)
+            .withAnswer(ANSWER_BYTES));
+  }
+
+  private CompletableFuture<HttpResponse> read(Exchange exchange) {
+    ChangePages pages =
+        routes.client().changes(exchange.table(), from(exchange), partition(exchange));
+    String accepted = exchange.request().headers().get(HttpHeaderNames.ACCEPT, "");
+    if (accepted.contains("text/event-stream")) {
+      // What cannot be is said before the stream begins: browsers would ask for it again and again.
+      return routes.answer(
+          exchange,
+          closingOnFailure(Revocation.guard(exchange.context(), pages.next(Duration.ZERO)), pages),
+          Reply.Changes.class,
+          first -> new Events(exchange, pages).start(first));
+    }
+    String asked = exchange.given("waitMillis");
+    long waitMillis = asked == null ? 0 : Exchange.number("waitMillis", asked);
+    if (waitMillis < 0 || waitMillis > WAIT_MILLIS_MAX) {
+      throw ApiException.invalid("waitMillis must be from 0 to " + WAIT_MILLIS_MAX);
+    }
+    Duration distance = Duration.ofNanos(routes.client().distanceNanos());
+    return routes.answer(
+        exchange,
+        Revocation.guardWait(
+                exchange.context(), pages.nextOrNone(Duration.ofMillis(waitMillis), distance))
+            .whenComplete((_, _) -> pages.close()),
+        Reply.Changes.class,
+        page -> {
+          String position = page.position().toString();
+          if (position.length() > POSITION_LENGTH_MAX) {
+            return JsonResponses.error(
+                ApiError.invalid(
+                    "the table has too many partitions for its position to fit in a"
+                        + " request: read each partition separately, with partition=0 and so on"));
+          }
+          return JsonResponses.ok(
+              json -> {
+                JsonResponses.list(json, "changes", page.changes(), ChangeRoutes::write);
+                json.writeStringProperty("position", position);
+              });
+        });
+  }
+
+  private static CompletableFuture<Reply> closingOnFailure(
+      CompletableFuture<Reply> first, ChangePages pages) {
+    return first.whenComplete(
+        (reply, _) -> {
+          if (!(reply instanceof Reply.Changes)) {
+            pages.close();
+          }
+        });
+  }
+
+  /// The one that is asked for; -1 for all.
+  private static int partition(Exchange exchange) {
+    String given = exchange.given("partition");
+    long number = given == null ? -1 : Exchange.number("partition", given);
+    if (given != null && (number < 0 || number > Integer.MAX_VALUE)) {
+      throw ApiException.invalid("partition is " + given + ", but partitions are numbered from 0");
+    }
+    return (int) number;
+  }
+
+  /// What a browser says of itself when it comes back counts more than where the page began.
+  private static ChangePosition from(Exchange exchange) {
+    String last = exchange.request().headers().get(LAST_EVENT, "");
+    String from = last.isEmpty() ? exchange.given("from") : last;
+    return from == null
+        ? ChangePosition.NOW
+        : ApiException.reading(() -> ChangePosition.parse(from));
+  }
+
+  private static void write(JsonGenerator json, TableChange change) {
+    JsonResponses.write(json, change.key());
+    json.writeStringProperty("version", change.version().token());
+    json.writeStringProperty("time", Instant.ofEpochMilli(change.time().millis()).toString());
+    write(json, "before", change.before());
+    write(json, "after", change.after());
+    long deadline = change.after() == null ? Long.MAX_VALUE : change.after().deadlineMillis();
+    if (deadline != Long.MAX_VALUE) {
+      json.writeStringProperty("expires", Instant.ofEpochMilli(deadline).toString());
+    }
+    json.writeStringProperty("position", change.position().toString());
+  }
+
+  private static void write(JsonGenerator json, String name, @Nullable Item item) {
+    if (item != null) {
+      json.writeName(name);
+      json.writeStartObject();
+      JsonResponses.write(json, item);
+      json.writeEndObject();
+    }
+  }
+
+  /// A stream of events. The next page is read when the caller has room for it.
+  private static final class Events {
+    private final Exchange exchange;
+    private final ChangePages pages;
+    private final HttpResponseWriter out = HttpResponse.streaming();
+    private final StreamWait waits = new StreamWait();
+
+    Events(Exchange exchange, ChangePages pages) {
+      this.exchange = exchange;
+      this.pages = pages;
+    }
+
+    HttpResponse start(Reply.Changes first) {
+      exchange.context().clearRequestTimeout();
+      // Most wait for news. What is sent is counted by itself.
+      exchange.place().release(ANSWER_BYTES);
+      exchange.place().hasSent(first);
+      boolean _ =
+          out.tryWrite(
+              ResponseHeaders.builder(HttpStatus.OK).contentType(MediaType.EVENT_STREAM).build());
+      var _ =
+          out.whenComplete()
+              .handle(
+                  (_, _) -> {
+                    pages.close();
+                    return true;
+                  });
+      send(first);
+      return out;
+    }
+
+    private void readMore(Duration wait) {
+      var _ =
+          Revocation.guardWait(exchange.context(), pages.next(wait))
+              .whenCompleteAsync(
+                  (reply, failure) -> {
+                    if (reply instanceof Reply.Changes page) {
+                      send(page);
+                    } else if (reply == null) {
+                      fail(ApiError.of("an event stream", failure));
+                    } else {
+                      fail(ApiError.of(reply));
+                    }
+                  },
+                  exchange.context().eventLoop());
+    }
+
+    private void send(Reply.Changes page) {
+      StringBuilder events = new StringBuilder();
+      for (TableChange change : page.changes()) {
+        events.append("id: ").append(change.position()).append("\nevent: change\ndata: ");
+        events.append(text(JsonResponses.json(json -> write(json, change)))).append("\n\n");
+      }
+      if (page.changes().isEmpty()) {
+        // No event: but the caller remembers where it is, if there is nothing more. Otherwise a
+        // comment says that the stream is alive.
+        events.append(page.isCaughtUp() ? "id: " + page.position() : ":").append("\n\n");
+      }
+      long size = 2L * events.length();
+      try {
+        exchange.place().hold(size);
+      } catch (ApiException full) {
+        fail(full.error());
+        return;
+      }
+      if (out.tryWrite(HttpData.ofUtf8(events))) {
+        var _ =
+            out.whenConsumed()
+                .thenRun(
+                    () -> {
+                      exchange.place().release(size);
+                      readMore(waits.after(page));
+                    });
+      }
+    }
+
+    /// Documents come as they were written, with their line breaks.
+    private static String text(HttpData json) {
+      return json.toString(StandardCharsets.UTF_8)
+          .strip()
+          .lines()
+          .collect(Collectors.joining("\ndata: "));
+    }
+
+    private void fail(@Nullable ApiError error) {
+      if (error != null) {
+        String body = text(JsonResponses.errorBody(error));
+        boolean _ = out.tryWrite(HttpData.ofUtf8("event: error\ndata: " + body + "\n\n"));
+      }
+      out.close();
+    }
+  }
+}

@@ -1,0 +1,217 @@
+package dev.gamut.gateway.http;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.RequestTarget;
+import dev.gamut.gateway.ApiException;
+import dev.gamut.gateway.FastResponse;
+import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.RequestMemoryLimiter;
+import dev.gamut.gateway.grpc.FastGrpc;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/// Serves the usual gets, puts and deletes of HTTP and gRPC without Armeria, whose machinery costs
+/// several times more per request than the database operation.
+///
+/// [Http1FastPath] and [Http2FastPath] take a request from Netty's codec and offer it here. It is
+/// accepted only if it is small, arrives without a pause, and passes all [Filters] and the memory
+/// limit immediately. Every other request goes to Armeria unchanged, before anything was done for
+/// it. So this class decides nothing itself: Armeria's path rejects requests and waits for slow
+/// ones, and both paths call the same filters, handlers and error mapping.
+///
+/// See `docs/internals/gateways.md`. Thread-safe.
+final class FastPath {
+  static final int BODY_MAX = 16 << 10;
+
+  /// Many clients send headers and body separately. Armeria takes over if the body is any later.
+  static final Duration BODY_DELAY_MAX = Duration.ofMillis(10);
+
+  /// Armeria closes a connection on which it sees no requests, so it gets one at this interval.
+  static final Duration UNNOTICED_MAX = Duration.ofSeconds(10);
+
+  /// A request has to end before Armeria considers its connection idle.
+  private static final long TIMEOUT_NANOS_MAX = TimeUnit.SECONDS.toNanos(100);
+
+  private static final String TABLES = "/v1/tables/";
+  private static final String ITEMS = "/items/";
+
+  private final RequestMemoryLimiter memory;
+  private final Filters filters;
+  private final Map<HttpMethod, Endpoint> endpoints = new EnumMap<>(HttpMethod.class);
+  private final FastGrpc grpc;
+  private final GatewayClient client;
+  private final BooleanSupplier isGrpcReady;
+  private final LongAdder served = new LongAdder();
+  private volatile boolean isEnabled = true;
+  private volatile boolean isStopping;
+  private volatile Timeouts timeouts = Timeouts.DEFAULT;
+
+  /// @param unnoticed after which Armeria gets the next request of a connection
+  /// @param unread after which the stream of an unread HTTP/2 response is reset
+  record Timeouts(Duration unnoticed, Duration unread) {
+    static final Timeouts DEFAULT = new Timeouts(UNNOTICED_MAX, HttpGateway.TIME_MAX);
+  }
+
+  /// The checks that precede every request, which Armeria runs as decorators.
+  ///
+  /// @param signIn null on a node without TLS, which authenticates no caller
+  record Filters(
+      LostNodeFilter lost,
+      @Nullable SignIn signIn,
+      WebPageFilter webPages,
+      RequestsAfterPause pauses) {}
+
+  /// @param isGrpcReady whether the gRPC classes are loaded, which must not delay an event loop
+  FastPath(
+      Routes routes, RequestMemoryLimiter memory, Filters filters, BooleanSupplier isGrpcReady) {
+    this.memory = memory;
+    this.filters = filters;
+    this.isGrpcReady = isGrpcReady;
+    client = routes.client();
+    grpc = new FastGrpc(client, TIMEOUT_NANOS_MAX);
+    new ItemRoutes(routes).fastEndpoints().forEach(each -> endpoints.put(each.method(), each));
+  }
+
+  /// Lets tests send the same request through both paths.
+  void setEnabled(boolean enabled) {
+    isEnabled = enabled;
+  }
+
+  /// From now on, each HTTP/1.1 connection ends after its next response, on either path.
+  void beginShutdown() {
+    isStopping = true;
+  }
+
+  boolean isStopping() {
+    return isStopping;
+  }
+
+  Timeouts timeouts() {
+    return timeouts;
+  }
+
+  /// Lets tests reach the timeouts without waiting for minutes.
+  void setTimeouts(Timeouts changed) {
+    timeouts = changed;
+  }
+
+  /// Returns the number of requests that have taken the fast path.
+  long served() {
+    return served.sum();
+  }
+
+  /// Returns whether a request is for a gRPC method of the fast path.
+  boolean isGrpcCall(@Nullable HttpMethod method, String path) {
+    return isEnabled
+        && method == HttpMethod.POST
+        && FastGrpc.hasMethod(path)
+        && isGrpcReady.getAsBoolean();
+  }
+
+  /// Returns whether a request is for an item, with a path that routing would not normalize.
+  boolean isItemRequest(@Nullable HttpMethod method, String path) {
+    if (!isEnabled
+        || method == null
+        || !endpoints.containsKey(method)
+        || !path.startsWith(TABLES)) {
+      return false;
+    }
+    int at = TABLES.length();
+    while (at < path.length() && isOfTableName(path.charAt(at))) {
+      at++;
+    }
+    if (at == TABLES.length() || !path.startsWith(ITEMS, at)) {
+      return false;
+    }
+    int key = at + ITEMS.length();
+    boolean isQuery = false;
+    for (at = key; at < path.length(); at++) {
+      char c = path.charAt(at);
+      isQuery |= c == '?';
+      if (c <= ' ' || c > '~' || c == '#' || (isQuery ? at == key : c == '/')) {
+        return false;
+      }
+    }
+    return at > key && RequestTarget.forServer(path) != null;
+  }
+
+  private static boolean isOfTableName(char c) {
+    return c < 0x80 && (Character.isLetterOrDigit(c) || c == '_' || c == '-' || c == '.');
+  }
+
+  /// Starts a request for which [#isGrpcCall] or [#isItemRequest] is true.
+  ///
+  /// @param send writes the response, on the connection's event loop
+  /// @return null if nothing was started, and Armeria has to serve the request
+  @Nullable FastRequest start(
+      FastConnection connection, RequestHeaders headers, byte[] body, FastRequest.Sender send) {
+    if (filters.lost().isLost()
+        || filters.pauses().isAfterPause()
+        || !filters.webPages().isFromProgram(headers)) {
+      return null;
+    }
+    SignIn signIn = filters.signIn();
+    String principal =
+        signIn == null
+            ? null
+            : signIn.principal(headers, connection.channel(), connection.sslSession());
+    RequestMemoryLimiter.Place place = signIn != null && principal == null ? null : memory.enter();
+    if (place == null) {
+      return null;
+    }
+    FastRequest request = new FastRequest(connection.channel(), headers, principal, place);
+    CompletableFuture<FastResponse> response;
+    try {
+      place.received(body.length, Routes.BODY_WEIGHT);
+      response =
+          headers.method() == HttpMethod.POST
+              ? grpc.start(request, body, place)
+              : startItem(request, body, place);
+    } catch (ApiException _) {
+      response = null;
+    }
+    if (response == null) {
+      place.leave();
+      return null;
+    }
+    served.increment();
+    request.respondWith(response, send);
+    return request;
+  }
+
+  /// @throws ApiException only if nothing was started
+  private @Nullable CompletableFuture<FastResponse> startItem(
+      FastRequest request, byte[] body, RequestMemoryLimiter.Place place) {
+    String path = request.headers().path();
+    Endpoint endpoint = Objects.requireNonNull(endpoints.get(request.headers().method()));
+    String table = path.substring(TABLES.length(), path.indexOf('/', TABLES.length()));
+    Exchange exchange =
+        new Exchange(
+            request,
+            null,
+            Map.of("table", table),
+            HttpData.wrap(body),
+            place,
+            new Target(path),
+            endpoint,
+            client.roundTripNanos());
+    if (exchange.timeoutNanos() > TIMEOUT_NANOS_MAX) {
+      return null;
+    }
+    place.hold(endpoint.answerBytes());
+    return CompletableFuture.completedFuture(exchange)
+        .thenCompose(Routes::respond)
+        .exceptionally(failure -> JsonResponses.error(Routes.error(failure)))
+        .thenCompose(response -> response.aggregate(request.eventLoop()))
+        .thenApply(whole -> new FastResponse(whole.headers(), whole.content(), whole.trailers()));
+  }
+}

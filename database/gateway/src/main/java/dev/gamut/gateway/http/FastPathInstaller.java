@@ -1,0 +1,71 @@
+package dev.gamut.gateway.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+
+/// Adds the [FastPath] to a connection after Armeria has chosen its codec, and before the codec
+/// sees the first request. Armeria has no callback for that moment: it chooses after the TLS
+/// handshake, or after the first bytes of a plain connection. If a pipeline is not the expected
+/// one, nothing is added and Armeria serves all requests.
+final class FastPathInstaller extends ChannelInboundHandlerAdapter {
+  /// Enough for Armeria to recognize TLS and the HTTP/2 preface, and less than any request.
+  private static final int DETECTION_SIZE = 5;
+
+  private final FastPath fastPath;
+  private int passedSize;
+
+  FastPathInstaller(FastPath fastPath) {
+    this.fastPath = fastPath;
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    if (message instanceof ByteBuf bytes) {
+      int size = Math.min(DETECTION_SIZE - passedSize, bytes.readableBytes());
+      passedSize += size;
+      context.fireChannelRead(bytes.readBytes(size));
+      if (passedSize == DETECTION_SIZE) {
+        ChannelPipeline pipeline = context.pipeline();
+        if (pipeline.get(ApplicationProtocolNegotiationHandler.class) != null) {
+          pipeline.addLast(new AfterHandshake());
+        } else {
+          install(pipeline);
+        }
+        pipeline.remove(this);
+      }
+    }
+    context.fireChannelRead(message);
+  }
+
+  private void install(ChannelPipeline pipeline) {
+    if (!Http2FastPath.install(pipeline, fastPath)) {
+      Http1FastPath.install(pipeline, fastPath);
+      UpgradeWithExpect.decline(pipeline);
+    }
+  }
+
+  /// Follows the handler that configures the pipeline for the negotiated protocol.
+  private final class AfterHandshake extends ChannelInboundHandlerAdapter {
+    /// Data before the end of the handshake may be a request, whose response would not be counted.
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+      context.pipeline().remove(this);
+      context.fireChannelRead(message);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+      if (event instanceof SslHandshakeCompletionEvent handshake) {
+        if (handshake.isSuccess()) {
+          install(context.pipeline());
+        }
+        context.pipeline().remove(this);
+      }
+      context.fireUserEventTriggered(event);
+    }
+  }
+}

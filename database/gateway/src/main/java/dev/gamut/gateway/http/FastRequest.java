@@ -1,0 +1,186 @@
+package dev.gamut.gateway.http;
+
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.RequestHeadersBuilder;
+import dev.gamut.gateway.CallerAttempt;
+import dev.gamut.gateway.CallerSite;
+import dev.gamut.gateway.FastResponse;
+import dev.gamut.gateway.GatewayRequest;
+import dev.gamut.gateway.ReceiptHeader;
+import dev.gamut.gateway.RequestMemoryLimiter;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.DateFormatter;
+import io.netty.util.AsciiString;
+import java.time.Instant;
+import java.util.Date;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// A request in progress on the [FastPath]. It holds its memory until its response is written.
+final class FastRequest extends GatewayRequest {
+  /// Netty copies an `AsciiString` in bulk and caches its hash code.
+  private static final List<Map.Entry<AsciiString, AsciiString>> DEFAULTS =
+      StandardHeaders.DEFAULTS.stream()
+          .map(field -> Map.entry(field.getKey(), AsciiString.of(field.getValue())))
+          .toList();
+
+  private static final AsciiString SESSION = HttpHeaderNames.of(Exchange.SESSION);
+  private static final AsciiString RECEIPT = HttpHeaderNames.of(ReceiptHeader.NAME);
+
+  private static volatile HttpDate date = new HttpDate(0, AsciiString.EMPTY_STRING);
+
+  private final Channel channel;
+  private final RequestHeaders headers;
+  private final @Nullable String principal;
+  private final RequestMemoryLimiter.Place place;
+  private final CompletableFuture<Void> gone = new CompletableFuture<>();
+  private volatile @Nullable String sessionToken;
+  private volatile String receipt = "";
+  private volatile String siteToken = "";
+
+  private record HttpDate(long second, AsciiString text) {}
+
+  /// The protocol's part of a response.
+  interface Sender {
+    /// Writes a response, with the headers of [FastRequest#addHeaders].
+    ///
+    /// @return completes when the response was written or discarded
+    ChannelFuture send(FastRequest request, FastResponse response);
+  }
+
+  FastRequest(
+      Channel channel,
+      RequestHeaders headers,
+      @Nullable String principal,
+      RequestMemoryLimiter.Place place) {
+    this.channel = channel;
+    this.headers = headers;
+    this.principal = principal;
+    this.place = place;
+  }
+
+  /// Adds decoded fields to `target` and builds it.
+  ///
+  /// @return null if a field is invalid, which Armeria reports to the caller
+  static @Nullable RequestHeaders headers(
+      RequestHeadersBuilder target, Iterator<Map.Entry<CharSequence, CharSequence>> fields) {
+    try {
+      fields.forEachRemaining(field -> target.add(field.getKey(), field.getValue().toString()));
+      return target.build();
+    } catch (IllegalArgumentException _) {
+      return null;
+    }
+  }
+
+  /// Sends the response when it is complete. If that fails, closes the connection, because the
+  /// caller would otherwise wait forever.
+  void respondWith(CompletableFuture<FastResponse> response, Sender sender) {
+    // A client for another priority completes its calls on its own thread.
+    EventLoop loop = eventLoop();
+    Executor onLoop =
+        task -> {
+          if (loop.inEventLoop()) {
+            task.run();
+          } else {
+            loop.execute(task);
+          }
+        };
+    var _ =
+        response
+            .thenAcceptAsync(
+                whole -> sender.send(this, whole).addListener(_ -> place.leave()), onLoop)
+            .exceptionally(
+                failure -> {
+                  place.leave();
+                  channel.pipeline().fireExceptionCaught(failure);
+                  var _ = channel.close();
+                  return null;
+                });
+  }
+
+  /// Abandons the request's writes, because its caller no longer waits for them.
+  void cancel() {
+    gone.complete(null);
+  }
+
+  /// Passes on the headers of a response except its status, and those that all responses have.
+  void addHeaders(FastResponse response, BiConsumer<CharSequence, CharSequence> target) {
+    BiConsumer<AsciiString, String> fields =
+        (name, value) -> {
+          if (name.byteAt(0) != ':') {
+            target.accept(name, value);
+          }
+        };
+    response.headers().forEach(fields);
+    for (Map.Entry<AsciiString, AsciiString> field : DEFAULTS) {
+      target.accept(field.getKey(), field.getValue());
+    }
+    target.accept(HttpHeaderNames.DATE, date());
+    String token = sessionToken;
+    if (token != null) {
+      target.accept(SESSION, token);
+    }
+    if (!siteToken.isEmpty()) {
+      target.accept(CallerSite.HEADER, siteToken);
+    }
+    if (!receipt.isEmpty()) {
+      target.accept(RECEIPT, receipt);
+    }
+  }
+
+  private static AsciiString date() {
+    long second = System.currentTimeMillis() / 1_000;
+    HttpDate known = date;
+    if (known.second() != second) {
+      String text = DateFormatter.format(Date.from(Instant.ofEpochSecond(second)));
+      known = new HttpDate(second, new AsciiString(text));
+      date = known;
+    }
+    return known.text();
+  }
+
+  @Override
+  public RequestHeaders headers() {
+    return headers;
+  }
+
+  @Override
+  public EventLoop eventLoop() {
+    return channel.eventLoop();
+  }
+
+  @Override
+  protected @Nullable String principal() {
+    return principal;
+  }
+
+  @Override
+  protected CompletionStage<?> whenGone() {
+    return gone;
+  }
+
+  @Override
+  protected @Nullable Long sentSinceNanos() {
+    return CallerAttempt.sentSinceNanos(channel);
+  }
+
+  @Override
+  protected void setSiteToken(String token) {
+    siteToken = token;
+  }
+
+  @Override
+  protected void setResultHeaders(String token, String receipt) {
+    this.receipt = receipt;
+    sessionToken = token;
+  }
+}

@@ -1,0 +1,312 @@
+package dev.gamut.gateway.http;
+
+import com.linecorp.armeria.common.AggregatedHttpResponse;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import com.linecorp.armeria.common.util.EventLoopGroups;
+import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
+import com.linecorp.armeria.server.HttpService;
+import com.linecorp.armeria.server.Server;
+import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServerErrorHandler;
+import com.linecorp.armeria.server.ServiceConfig;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.gamut.model.Limits;
+import dev.gamut.model.Refusal;
+import dev.gamut.iosystem.tls.TlsEndpoint;
+import dev.gamut.server.ServerNode;
+import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.CallerAttempt;
+import dev.gamut.gateway.ConsumerLagCache;
+import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.RequestMemoryLimiter;
+import dev.gamut.gateway.grpc.LateGrpcService;
+import dev.gamut.gateway.http.Routes.LargeBodies;
+import dev.gamut.server.metrics.PrometheusExporter;
+import dev.gamut.wire.ClientApi;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.EventLoopGroup;
+import java.io.IOException;
+import java.net.BindException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/// The gateway on the node's second port: HTTP with JSON, gRPC, the console, metrics and health.
+///
+///     authenticate   with TLS, identify the caller by token or certificate ([SignIn])
+///     parse          read the request, within the gateways' memory budget ([RequestMemoryLimiter])
+///     call           send it to the cluster in the caller's name ([GatewayClient])
+///     respond        translate the reply or the error ([ApiError])
+///
+/// The gateway is an ordinary client that runs inside a node. It sends frames to this node, or to
+/// the node that leads a partition, so every node serves all keys. Its requests pass through the
+/// same request chain as those of any client, which authorizes and admits them.
+///
+/// There is a worker for each of the node's event loops, and each worker runs its own client.
+/// Armeria serves all requests except the usual item requests, which take the [FastPath].
+///
+/// See `docs/internals/decisions/0020-gateways-are-clients.md`.
+public final class HttpGateway implements AutoCloseable {
+  private static final long BODY_MAX = 64 << 10;
+
+  /// Two minutes, plus the time for which Armeria may not have noticed a connection's requests.
+  private static final Duration IDLE_MAX = Duration.ofMinutes(2).plus(FastPath.UNNOTICED_MAX);
+
+  /// Longer than the longest time of a call, which ends by itself.
+  static final Duration TIME_MAX = Duration.ofSeconds(310);
+
+  /// A key of 4 KiB may take three characters a byte in a path.
+  private static final int FIRST_LINE_MAX = 32 << 10;
+
+  /// A gRPC client resets every call that misses its deadline. At Armeria's default of 400 resets a
+  /// minute, a brief stall would close a busy connection and fail all of its other calls.
+  private static final int RESETS_PER_SECOND_MAX = 10_000;
+
+  private static final long CLOSE_SECONDS_MAX = 10;
+  private static final long LOOK_NANOS = 1_000_000;
+
+  private final EventLoopGroup workers;
+  private final LargeBodies largeBodies = new LargeBodies();
+  private final GatewayClient client;
+  private final PrometheusExporter metrics;
+  private final FastPath fastPath;
+  private final Probes probes;
+  private final ConnectionDrain connections = new ConnectionDrain();
+  private final ConnectionLimit limit;
+  private final Server server;
+
+  private HttpGateway(ServerNode node) {
+    workers = EventLoopGroups.newEventLoopGroup(node.config().loops());
+    client = GatewayClient.open(node, ClientApi.GATEWAY, workers);
+    client.onBreakerChange(node::breakerChanged);
+    RequestMemoryLimiter gate = node.gatewayMemory();
+    ConsumerLagCache consumerLag = new ConsumerLagCache(client, node::catalog);
+    metrics = new PrometheusExporter(node, gate, consumerLag);
+    TlsEndpoint endpoint = node.tls();
+    HttpTls tls = endpoint == null ? null : new HttpTls(endpoint);
+    LostNodeFilter lost = new LostNodeFilter(node::isLost);
+    var filters =
+        new FastPath.Filters(
+            lost,
+            tls == null ? null : new SignIn(node::access, node::mayLackUsers, lost, tls),
+            new WebPageFilter(node.config()),
+            new RequestsAfterPause(workers));
+    limit = new ConnectionLimit(node.fileDescriptors().http());
+    ServerBuilder builder = builder(node, workers, filters, tls).decorator(limit);
+    Routes routes = new Routes(client, gate, largeBodies);
+    routes.install(builder, new NodeRoutes(metrics).endpoints());
+    install(builder, routes, node, consumerLag, PeerHistory.of(node, workers));
+    probes = new Probes(node);
+    probes.install(builder);
+    LateGrpcService grpc = routes.installGrpc(builder, probes::isServing);
+    fastPath = new FastPath(routes, gate, filters, grpc::isReady);
+    server = builder.childChannelPipelineCustomizer(this::opened).build();
+  }
+
+  private void opened(ChannelPipeline connection) {
+    connections.opened(connection.channel());
+    CallerAttempt.opened(connection);
+    if (limit.admit(connection.channel())) {
+      connection.addFirst(new FastPathInstaller(fastPath));
+    }
+  }
+
+  /// Loads what the interface is made of, which takes about as long as opening a journal: for a
+  /// thread that has nothing else to do meanwhile.
+  public static void prepare() {
+    var _ =
+        Server.builder()
+            .meterRegistry(new CompositeMeterRegistry())
+            .service("/health", (_, _) -> Probes.readiness("recovering"))
+            .build();
+  }
+
+  /// Blocks until the port is open.
+  public static HttpGateway open(ServerNode node) throws IOException {
+    HttpGateway gateway = new HttpGateway(node);
+    try {
+      gateway.server.start().join();
+    } catch (RuntimeException e) {
+      gateway.end();
+      BindException failure =
+          new BindException(
+              "cannot open HTTP port "
+                  + node.config().self().httpPort()
+                  + ": it may be in use. Choose another with --port");
+      failure.initCause(e);
+      throw failure;
+    }
+    return gateway;
+  }
+
+  /// The registry of each server is its own: one that two share warns of every meter that both
+  /// have.
+  private static ServerBuilder builder(
+      ServerNode node, EventLoopGroup workers, FastPath.Filters filters, @Nullable HttpTls tls) {
+    ServerBuilder builder =
+        Server.builder()
+            .workerGroup(workers, false)
+            .maxNumConnections(node.fileDescriptors().http())
+            .maxRequestLength(BODY_MAX)
+            .http1MaxInitialLineLength(FIRST_LINE_MAX)
+            .http1MaxHeaderSize(FIRST_LINE_MAX)
+            .http2MaxHeaderListSize(FIRST_LINE_MAX)
+            .http2MaxResetFramesPerWindow(RESETS_PER_SECOND_MAX, 1)
+            .idleTimeout(IDLE_MAX)
+            .requestTimeout(TIME_MAX)
+            .disableServerHeader()
+            .setHeaders(StandardHeaders.DEFAULTS)
+            .meterRegistry(new CompositeMeterRegistry())
+            .errorHandler(new JsonErrors())
+            .decorator(signIn(filters.signIn()))
+            .decorator(filters.lost())
+            .decorator(filters.webPages().decorator())
+            .decorator(filters.pauses())
+            .decorator(new CallerAttempt());
+    HttpTls.open(builder, node.config().listenAddress(node.config().self().httpPort()), tls);
+    return builder;
+  }
+
+  private static void install(
+      ServerBuilder builder,
+      Routes routes,
+      ServerNode node,
+      ConsumerLagCache consumerLag,
+      PeerHistory history) {
+    routes.install(builder, new ItemRoutes(routes).endpoints());
+    routes.install(builder, new ChangeRoutes(routes).endpoints());
+    routes.install(builder, new ClusterRoutes(routes).endpoints());
+    routes.install(builder, new LedgerRoutes(routes).endpoints());
+    routes.install(builder, new UserRoutes(routes).endpoints());
+    routes.install(builder, new OverviewRoutes(routes, node, consumerLag, history).endpoints());
+    routes.install(builder, new IndexRoutes(routes).endpoints());
+    routes.install(builder, new FlagRoutes(routes).endpoints());
+    routes.install(builder, new LockRoutes(routes).endpoints());
+    routes.install(builder, new FlagEvaluationRoutes(routes).endpoints());
+    ConsoleFiles.install(builder);
+  }
+
+  /// A node that is not encrypted knows nobody, whatever a header says that was meant for others.
+  private static DecoratingHttpServiceFunction signIn(@Nullable SignIn signIn) {
+    return signIn == null ? HttpService::serve : signIn;
+  }
+
+  /// All that the port answers.
+  List<ServiceConfig> services() {
+    return server.serviceConfigs();
+  }
+
+  FastPath fastPath() {
+    return fastPath;
+  }
+
+  LargeBodies largeBodies() {
+    return largeBodies;
+  }
+
+  /// Fails the readiness check, and asks HTTP/1.1 clients to reconnect. Requests are still served.
+  public void beginShutdown() {
+    probes.beginShutdown();
+    fastPath.beginShutdown();
+  }
+
+  /// Closes the port, and waits until the requests in flight have their responses.
+  ///
+  /// @return the number of connections that are still open at the deadline
+  public int drain(long deadlineNanos) {
+    return connections.run(deadlineNanos);
+  }
+
+  /// Returns when the port and all its connections are closed. The server says only seconds later
+  /// that it has stopped, because the thread of its port waits for two seconds of quiet.
+  @Override
+  public void close() {
+    var _ = server.stop();
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(CLOSE_SECONDS_MAX);
+    while (isOpen() && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+    end();
+  }
+
+  private boolean isOpen() {
+    return !server.activePorts().isEmpty() || server.numConnections() > 0;
+  }
+
+  private void end() {
+    probes.close();
+    client.close();
+    workers
+        .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
+        .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    largeBodies.close();
+    metrics.close();
+  }
+
+  /// Answers to requests that the HTTP server itself refuses, in the same form as everything else.
+  private static final class JsonErrors implements ServerErrorHandler {
+    @Override
+    public @Nullable HttpResponse onServiceException(
+        ServiceRequestContext context, Throwable cause) {
+      return null;
+    }
+
+    @Override
+    public AggregatedHttpResponse renderStatus(
+        @Nullable ServiceRequestContext context,
+        ServiceConfig config,
+        @Nullable RequestHeaders headers,
+        HttpStatus status,
+        @Nullable String description,
+        @Nullable Throwable cause) {
+      Refusal code =
+          switch (status.code()) {
+            case 413 -> Refusal.LIMIT_EXCEEDED;
+            case 503 -> Refusal.UNAVAILABLE;
+            default -> status.isServerError() ? Refusal.INTERNAL : Refusal.INVALID_REQUEST;
+          };
+      String path = headers == null ? "" : ": " + headers.method() + " " + headers.path();
+      ApiError error =
+          ApiError.of(code, status.reasonPhrase() + path + wayOut(config, status, headers));
+      ResponseHeadersBuilder response =
+          ResponseHeaders.builder(status)
+              .contentType(MediaType.JSON)
+              .add(StandardHeaders.DEFAULTS)
+              .add(StandardHeaders.of(code));
+      if (context != null && status.equals(HttpStatus.METHOD_NOT_ALLOWED)) {
+        response.set(HttpHeaderNames.ALLOW, StandardHeaders.allowedMethods(context));
+      }
+      return AggregatedHttpResponse.of(
+          response.build(),
+          FlagEvaluationRoutes.errorBody(headers == null ? "" : headers.path(), error));
+    }
+
+    /// For keys that a path cannot have, or only in another form.
+    private static String wayOut(
+        ServiceConfig config, HttpStatus status, @Nullable RequestHeaders headers) {
+      boolean isItem = headers != null && headers.path().contains("/items/");
+      return switch (status.code()) {
+        case 400 ->
+            "; a path must not contain control characters or a '..' segment, and each %"
+                + " must be followed by two hexadecimal digits: send such keys and lock names in"
+                + " base64url, with ?encoding=base64url";
+        case 404 ->
+            isItem
+                ? "; encode a '/' in a key as %2F, and pass the sort key in the parameter sort"
+                : "";
+        case 413 -> "; the body is limited to " + config.maxRequestLength() + " bytes";
+        case 414 -> "; a key is limited to " + Limits.KEY_SIZE_MAX + " bytes";
+        default -> "";
+      };
+    }
+  }
+}

@@ -1,0 +1,477 @@
+package dev.gamut.gateway.http;
+
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Text;
+import dev.gamut.base.Version;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Context;
+import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Limit;
+import dev.gamut.model.Limits;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Refusal;
+import dev.gamut.model.Value;
+import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.ApiException;
+import dev.gamut.admin.ApiFormats;
+import dev.gamut.gateway.CallerAttempt;
+import dev.gamut.gateway.CallerSite;
+import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.IdempotencyKey;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.databind.JsonNode;
+
+/// Items: one, those of a range, and several at once, each for itself.
+final class ItemRoutes {
+  private static final String ITEM = "/v1/tables/{table}/items/{key}";
+
+  /// A value, and some room for what surrounds it.
+  private static final long BODY_MAX = Limits.VALUE_SIZE_MAX + (64 << 10);
+
+  /// What a read reserves until its reply arrives. The actual value is counted then.
+  private static final long READ_BYTES = 4 << 10;
+
+  /// What the answer to a write takes.
+  private static final long WRITTEN_BYTES = 4 << 10;
+
+  /// Two values, of which base64 makes a third more.
+  private static final long SWAP_BODY_MAX = 3L * Limits.VALUE_SIZE_MAX + (64 << 10);
+
+  private static final int PAGE_COUNT = 100;
+  private static final String[] WRITE_HEADERS = {
+    Exchange.TIMEOUT,
+    Exchange.PRIORITY,
+    Exchange.SESSION,
+    Exchange.OPERATION,
+    IdempotencyKey.HEADER,
+    CallerAttempt.HEADER,
+    Exchange.LOWEST
+  };
+  private static final long BATCH_BODY_MAX = 8L << 20;
+
+  /// Base64 makes a third more of values, and escapes even more.
+  private static final long TRANSACTION_BODY_MAX = 2L * Limits.TRANSACTION_SIZE_MAX;
+
+  /// What an answer without values takes: up to a version, or a refusal in words, for each item.
+  private static final long BATCH_ANSWER_BYTES = 256 << 10;
+
+  private final Routes routes;
+
+  ItemRoutes(Routes routes) {
+    this.routes = routes;
+  }
+
+  List<Endpoint> endpoints() {
+    return List.of(
+        Endpoint.of(HttpMethod.GET, ITEM, this::get)
+            .withQuery("sort", "encoding", "level")
+            .withHeaders(
+                Exchange.TIMEOUT,
+                Exchange.PRIORITY,
+                Exchange.SESSION,
+                Precondition.MATCH,
+                Precondition.NONE_MATCH)
+            .withAnswer(READ_BYTES),
+        write(HttpMethod.PUT, this::put)
+            .withQuery("sort", "encoding", "fenced-by", "ttl")
+            .withBody(BODY_MAX),
+        write(HttpMethod.PATCH, this::change).withBody(BODY_MAX),
+        write(HttpMethod.DELETE, this::delete),
+        Endpoint.of(HttpMethod.POST, ITEM + "/compare-and-set", this::compareAndSet)
+            .withQuery("sort", "encoding", "fenced-by")
+            .withHeaders(WRITE_HEADERS)
+            .withBody(SWAP_BODY_MAX)
+            .withAnswer(WRITTEN_BYTES),
+        Endpoint.of(HttpMethod.GET, "/v1/tables/{table}/items", this::scan)
+            .withQuery(
+                "prefix", "from", "to", "within", "sort", "encoding", "limit", "token", "level")
+            .withHeaders(Exchange.TIMEOUT, Exchange.PRIORITY, Exchange.SESSION)
+            .withAnswer(Limits.PAGE_SIZE_MAX),
+        Endpoint.of(HttpMethod.POST, "/v1/tables/{table}/batch/get", this::batchGet)
+            .withQuery("level")
+            .withHeaders(Exchange.TIMEOUT, Exchange.PRIORITY, Exchange.SESSION)
+            .withBody(BATCH_BODY_MAX)
+            .withAnswer(BATCH_ANSWER_BYTES),
+        Endpoint.of(HttpMethod.POST, "/v1/tables/{table}/batch/put", this::batchPut)
+            .withHeaders(writeHeaders(CallerSite.HEADER))
+            .withBody(BATCH_BODY_MAX)
+            .withAnswer(BATCH_ANSWER_BYTES),
+        Endpoint.of(HttpMethod.POST, "/v1/transactions", this::transact)
+            .withHeaders(WRITE_HEADERS)
+            .withBody(TRANSACTION_BODY_MAX)
+            .withAnswer(WRITTEN_BYTES));
+  }
+
+  /// Returns the endpoints that [FastPath] serves too. Their handlers must not use
+  /// [Exchange#context].
+  List<Endpoint> fastEndpoints() {
+    return endpoints().stream()
+        .filter(endpoint -> endpoint.path().equals(ITEM) && endpoint.method() != HttpMethod.PATCH)
+        .toList();
+  }
+
+  private static Endpoint write(HttpMethod method, Routes.Handler handler) {
+    return Endpoint.of(method, ITEM, handler)
+        .withQuery("sort", "encoding", "fenced-by")
+        .withHeaders(
+            writeHeaders(
+                CallerSite.HEADER, Exchange.CONTEXT, Precondition.MATCH, Precondition.NONE_MATCH))
+        .withAnswer(WRITTEN_BYTES);
+  }
+
+  private static String[] writeHeaders(String... additional) {
+    return Stream.concat(Stream.of(WRITE_HEADERS), Stream.of(additional)).toArray(String[]::new);
+  }
+
+  static ReadTerms terms(Exchange exchange) {
+    return GatewayClient.terms(exchange.query("level"), exchange.timeoutNanos());
+  }
+
+  private CompletableFuture<HttpResponse> get(Exchange exchange) {
+    Call call = new Call.Get(exchange.table(), exchange.key(), terms(exchange));
+    return routes.answer(exchange, call, Reply.Read.class, read -> found(exchange, read.item()));
+  }
+
+  private static HttpResponse found(Exchange exchange, @Nullable Item item) {
+    if (item == null) {
+      return JsonResponses.error(
+          ApiError.of(Refusal.NOT_FOUND, "item not found in table '" + exchange.table() + "'"));
+    }
+    return item.siblings().size() == 1 ? single(exchange, item) : several(item);
+  }
+
+  private static HttpResponse single(Exchange exchange, Item item) {
+    Value value = item.single().value();
+    Version version = item.single().version();
+    if (!exchange.isWanted(version.token())) {
+      return JsonResponses.error(ApiError.rejected(version));
+    }
+    boolean isDocument = ApiFormats.isDocument(value);
+    boolean isKnown = exchange.isKnown(version.token());
+    ResponseHeadersBuilder headers =
+        ResponseHeaders.builder(isKnown ? HttpStatus.NOT_MODIFIED : HttpStatus.OK)
+            .contentType(isDocument ? MediaType.JSON : MediaType.OCTET_STREAM)
+            .set(HttpHeaderNames.ETAG, JsonResponses.etag(version));
+    if (!item.context().isEmpty()) {
+      headers.set(Exchange.CONTEXT, Context.of(item).token());
+    }
+    if (item.single().deadlineMillis() != Long.MAX_VALUE) {
+      headers.set(Exchange.EXPIRES, JsonResponses.expires(item.single()));
+    }
+    return isKnown
+        ? HttpResponse.of(headers.build())
+        : HttpResponse.of(headers.build(), HttpData.wrap(value.bytes().toByteArray()));
+  }
+
+  /// Concurrent values, of which none may be taken for the only one: the caller chooses.
+  private static HttpResponse several(Item item) {
+    ResponseHeaders headers =
+        ResponseHeaders.builder(HttpStatus.MULTIPLE_CHOICES)
+            .contentType(MediaType.JSON)
+            .set(Exchange.CONTEXT, Context.of(item).token())
+            .build();
+    return HttpResponse.of(headers, JsonResponses.json(json -> JsonResponses.write(json, item)));
+  }
+
+  private CompletableFuture<HttpResponse> put(Exchange exchange) {
+    exchange.refuseOtherParameters();
+    BodyType type = BodyType.of(exchange.request().headers().contentType());
+    byte[] body = exchange.body();
+    ApiException.require(Limit.VALUE, body.length);
+    Value plain = new Value(type.kind(), Bytes.wrap(body));
+    String ttl = exchange.given("ttl");
+    Value value = ttl == null ? plain : plain.expiringAfter(JsonRequests.ttl(ttl));
+    String table = exchange.table();
+    Key key = exchange.key();
+    return write(
+        exchange,
+        Precondition.of(exchange),
+        type.note(plain.bytes()),
+        (condition, timeout) -> new Call.Put(table, key, value, condition, timeout));
+  }
+
+  private CompletableFuture<HttpResponse> change(Exchange exchange) {
+    exchange.refuseOtherParameters();
+    BodyType.requireChange(exchange.request().headers().contentType());
+    DocumentChange change = ChangeJson.read(exchange.body());
+    String table = exchange.table();
+    Key key = exchange.key();
+    return write(
+        exchange,
+        Precondition.of(exchange),
+        (condition, timeout) ->
+            new Call.Update(table, key, change, condition, WriteTerms.within(timeout)),
+        reply ->
+            reply instanceof Reply.Written(Outcome.Changed(var version, var numbers), _)
+                ? ChangeJson.done(change, version, numbers)
+                : Routes.unexpected(reply));
+  }
+
+  private CompletableFuture<HttpResponse> delete(Exchange exchange) {
+    exchange.refuseOtherParameters();
+    String table = exchange.table();
+    Key key = exchange.key();
+    return write(
+        exchange,
+        Precondition.of(exchange),
+        "",
+        (condition, timeout) -> new Call.Delete(table, key, condition, timeout));
+  }
+
+  private CompletableFuture<HttpResponse> compareAndSet(Exchange exchange) {
+    exchange.refuseOtherParameters();
+    JsonNode body = JsonRequests.object(exchange.body(), 0);
+    JsonRequests.allow(body, List.of("expected", "value", "ttl"));
+    if (!body.has("expected") || !body.has("value")) {
+      throw ApiException.invalid("'expected' and 'value' are both required");
+    }
+    Condition expected = new Condition.ValueIs(JsonRequests.value(body.get("expected")));
+    Value value = JsonRequests.kept(body, JsonRequests.value(body.get("value")));
+    String table = exchange.table();
+    Key key = exchange.key();
+    return write(
+        exchange,
+        new Precondition(expected, null),
+        "",
+        (condition, timeout) -> new Call.Put(table, key, value, condition, timeout));
+  }
+
+  /// A write that is still without its condition and the time that is left for it.
+  private interface Write {
+    Call call(Condition condition, long timeoutNanos);
+  }
+
+  /// @param note for the caller, once it is done; empty for none
+  private CompletableFuture<HttpResponse> write(
+      Exchange exchange, Precondition precondition, String note, Write write) {
+    return write(
+        exchange,
+        precondition,
+        write,
+        reply ->
+            reply instanceof Reply.Written(Outcome.Applied(var version), _)
+                ? JsonResponses.written(version, note)
+                : Routes.unexpected(reply));
+  }
+
+  private CompletableFuture<HttpResponse> write(
+      Exchange exchange,
+      Precondition precondition,
+      Write write,
+      Function<Reply, HttpResponse> answer) {
+    if (precondition.allows() != null && exchange.operationId() != null) {
+      throw ApiException.invalid(
+          "a write with Gamut-Operation-Id allows only one version in If-Match, or * in"
+              + " If-None-Match: with several, a retry could be a different write");
+    }
+    long timeout = exchange.timeoutNanos();
+    return routes.answer(
+        exchange,
+        attempt(exchange, precondition, precondition.first(), write, System.nanoTime() + timeout),
+        Reply.class,
+        answer);
+  }
+
+  private CompletableFuture<Reply> attempt(
+      Exchange exchange,
+      Precondition precondition,
+      Condition condition,
+      Write write,
+      long deadlineNanos) {
+    long left = deadlineNanos - System.nanoTime();
+    Call call = write.call(JsonRequests.fenced(exchange, condition), Math.max(1, left));
+    return routes
+        .ask(exchange, named(exchange, call))
+        .thenCompose(
+            reply -> {
+              Condition next =
+                  reply instanceof Reply.Written(Outcome.Rejected(Version current), _)
+                      ? precondition.after(condition, current)
+                      : null;
+              return next == null
+                  ? CompletableFuture.completedFuture(reply)
+                  : attempt(exchange, precondition, next, write, deadlineNanos);
+            });
+  }
+
+  static Call named(Exchange exchange, Call write) {
+    OperationId name = exchange.operationId();
+    return name == null ? write : new Call.Named(write, name);
+  }
+
+  private CompletableFuture<HttpResponse> scan(Exchange exchange) {
+    Call call = new Call.Scan(exchange.table(), range(exchange), page(exchange), terms(exchange));
+    return routes.answer(
+        exchange,
+        call,
+        Reply.Page.class,
+        found -> JsonResponses.ok(json -> page(json, found.rows(), found.resume())));
+  }
+
+  static PageRequest page(Exchange exchange) {
+    int limit = limit(exchange, Limits.PAGE_COUNT_MAX);
+    String token = exchange.given("token");
+    return new PageRequest(limit, Limits.PAGE_SIZE_MAX, token == null ? null : token(token));
+  }
+
+  /// How many items are wanted.
+  static int limit(Exchange exchange, int most) {
+    String asked = exchange.given("limit");
+    long limit = asked == null ? PAGE_COUNT : Exchange.number("limit", asked);
+    if (limit < 1 || limit > most) {
+      throw ApiException.invalid(Text.format("limit is %d, but must be from 1 to %d", limit, most));
+    }
+    return (int) limit;
+  }
+
+  private static Bytes token(String text) {
+    return ApiException.reading(
+        "token is not a valid scan token: ", () -> Bytes.wrap(Base64.getUrlDecoder().decode(text)));
+  }
+
+  private static ScanRange range(Exchange exchange) {
+    boolean hasPrefix = exchange.hasQuery("prefix");
+    boolean hasBetween = exchange.hasQuery("from") || exchange.hasQuery("to");
+    String within = exchange.given("within");
+    if ((hasPrefix ? 1 : 0) + (hasBetween ? 1 : 0) + (within == null ? 0 : 1) > 1) {
+      throw ApiException.invalid("specify only one of prefix, from and to, or within");
+    }
+    if (within == null && !exchange.query("sort").isEmpty()) {
+      throw ApiException.invalid(
+          "the parameter sort requires the parameter within: a scan can filter by sort key only"
+              + " within one partition key");
+    }
+    if (hasPrefix) {
+      return new ScanRange.Prefix(exchange.bytes("prefix", exchange.query("prefix")));
+    }
+    if (within != null) {
+      return new ScanRange.Within(
+          exchange.bytes("within", within), exchange.bytes("sort", exchange.query("sort")));
+    }
+    if (!hasBetween) {
+      return new ScanRange.All();
+    }
+    Bytes to = exchange.bytes("to", exchange.query("to"));
+    return new ScanRange.Between(
+        exchange.bytes("from", exchange.query("from")), to.isEmpty() ? null : to);
+  }
+
+  static void page(JsonGenerator json, List<Reply.Row> rows, @Nullable Bytes resume) {
+    JsonResponses.list(
+        json,
+        "items",
+        rows,
+        (_, row) -> {
+          JsonResponses.write(json, row.key());
+          JsonResponses.write(json, row.item());
+        });
+    if (resume == null) {
+      json.writeNullProperty("token");
+    } else {
+      json.writeStringProperty(
+          "token", Base64.getUrlEncoder().withoutPadding().encodeToString(resume.toByteArray()));
+    }
+  }
+
+  private CompletableFuture<HttpResponse> batchGet(Exchange exchange) {
+    JsonNode body = JsonRequests.object(exchange.body(), Limits.BATCH_COUNT_MAX);
+    JsonRequests.allow(body, List.of("keys"));
+    var keys = JsonRequests.list(body, "keys").stream().map(JsonRequests::key).toList();
+    Call.GetMany call = new Call.GetMany(exchange.table(), keys, terms(exchange));
+    return routes.answer(
+        exchange,
+        routes.client().readMany(call, exchange.place()),
+        Reply.Many.class,
+        ItemRoutes::many);
+  }
+
+  private CompletableFuture<HttpResponse> batchPut(Exchange exchange) {
+    exchange.refuseOtherParameters();
+    JsonNode body = JsonRequests.object(exchange.body(), Limits.BATCH_COUNT_MAX);
+    JsonRequests.allow(body, List.of("items"));
+    List<Call.Entry> entries = new ArrayList<>();
+    for (JsonNode item : JsonRequests.list(body, "items")) {
+      if (!item.isObject()) {
+        throw ApiException.invalid("an element of 'items' is not an object");
+      }
+      JsonRequests.allow(
+          item,
+          List.of(
+              "key",
+              "keyBase64",
+              "sort",
+              "sortBase64",
+              "document",
+              "text",
+              "base64",
+              "ifAbsent",
+              "ifPresent",
+              "ifVersion",
+              "context",
+              "fencedBy",
+              "ttl"));
+      Value kept = JsonRequests.kept(item, JsonRequests.value(item));
+      entries.add(new Call.Entry(JsonRequests.key(item), kept, JsonRequests.condition(item)));
+    }
+    Call call =
+        named(exchange, new Call.PutMany(exchange.table(), entries, exchange.timeoutNanos()));
+    return routes.answer(exchange, call, Reply.Many.class, ItemRoutes::many);
+  }
+
+  private CompletableFuture<HttpResponse> transact(Exchange exchange) {
+    exchange.refuseOtherParameters();
+    Call call = TransactionJson.read(exchange.body(), exchange.timeoutNanos());
+    return routes.answer(
+        exchange,
+        named(exchange, call),
+        Reply.Written.class,
+        written -> JsonResponses.ok(json -> one(json, written)));
+  }
+
+  /// Each item stands for itself, so the whole is always done.
+  private static HttpResponse many(Reply.Many many) {
+    return JsonResponses.ok(
+        json -> JsonResponses.list(json, "results", many.replies(), ItemRoutes::one));
+  }
+
+  private static void one(JsonGenerator json, Reply reply) {
+    ApiError error = ApiError.of(reply);
+    if (error != null) {
+      JsonResponses.write(json, error);
+    } else {
+      json.writeStringProperty("outcome", "done");
+      if (reply instanceof Reply.Written(Outcome.Applied(var version), _)) {
+        json.writeStringProperty("version", version.token());
+      } else if (reply instanceof Reply.Read(Item item, _)) {
+        json.writeBooleanProperty("found", item != null);
+        if (item != null) {
+          JsonResponses.write(json, item);
+        }
+      }
+    }
+  }
+}

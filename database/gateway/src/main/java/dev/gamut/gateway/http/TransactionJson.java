@@ -1,0 +1,98 @@
+package dev.gamut.gateway.http;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Condition;
+import dev.gamut.model.Key;
+import dev.gamut.model.Limits;
+import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.ApiException;
+import java.util.ArrayList;
+import java.util.List;
+import tools.jackson.databind.JsonNode;
+
+/// Transactions, as HTTP and the command line have them. Each item has a value to put, a change,
+/// `"delete": true`, or only a condition:
+///
+///     {"items": [
+///       {"table": "stock", "key": "tv", "change": {"steps": [{"add": "count", "amount": -1}]}},
+///       {"table": "orders", "key": "o1", "document": {"article": "tv"}, "ifAbsent": true}]}
+public final class TransactionJson {
+  private static final List<String> FIELDS =
+      List.of(
+          "table",
+          "key",
+          "keyBase64",
+          "sort",
+          "sortBase64",
+          "document",
+          "text",
+          "base64",
+          "ttl",
+          "change",
+          "delete",
+          "ifAbsent",
+          "ifPresent",
+          "ifVersion");
+
+  private TransactionJson() {}
+
+  /// Throws an [ApiException] for what is no transaction; it names the item.
+  public static Call.Transact read(byte[] json, long timeoutNanos) {
+    JsonNode body =
+        JsonRequests.object(json, Limits.TRANSACTION_KEY_COUNT_MAX, "document", "change");
+    JsonRequests.allow(body, List.of("items"));
+    WriteTerms terms = WriteTerms.within(timeoutNanos);
+    List<Call.Part> parts = new ArrayList<>();
+    for (JsonNode item : JsonRequests.list(body, "items")) {
+      try {
+        parts.add(part(item, terms));
+      } catch (ApiException e) {
+        String reason = e.error().reason().replaceFirst("^the body", "'change'");
+        throw new ApiException(
+            ApiError.of(e.error().code(), "items[" + parts.size() + "]: " + reason));
+      }
+    }
+    if (parts.isEmpty()) {
+      throw ApiException.invalid("'items' is empty: a transaction requires at least one item");
+    }
+    return new Call.Transact(parts, terms);
+  }
+
+  private static Call.Part part(JsonNode item, WriteTerms terms) {
+    if (!item.isObject()) {
+      throw ApiException.invalid("the item is " + item + ", not an object");
+    }
+    JsonRequests.allow(item, FIELDS);
+    String table = JsonRequests.text(item, "table");
+    Key key = JsonRequests.key(item);
+    Condition condition = JsonRequests.condition(item);
+    boolean isDeleted = JsonRequests.flag(item, "delete");
+    Bytes change = JsonRequests.document(item, "change");
+    boolean isPut = item.has("document") || item.has("text") || item.has("base64");
+    if ((isPut ? 1 : 0) + (isDeleted ? 1 : 0) + (change == null ? 0 : 1) > 1) {
+      throw ApiException.invalid("specify only one of a value, 'change' and 'delete'");
+    }
+    if (item.has("ttl") && !isPut) {
+      throw ApiException.invalid("'ttl' requires a value; for a change, put it inside 'change'");
+    }
+    if (isPut) {
+      var value = JsonRequests.kept(item, JsonRequests.value(item));
+      return Call.Part.of(new Call.Put(table, key, value, condition, terms));
+    }
+    if (change != null) {
+      var steps = ChangeJson.read(change.toByteArray());
+      return Call.Part.of(new Call.Update(table, key, steps, condition, terms));
+    }
+    if (isDeleted) {
+      return Call.Part.of(new Call.Delete(table, key, condition, terms));
+    }
+    if (condition instanceof Condition.Always) {
+      throw ApiException.invalid(
+          "the item has no operation: specify a value, 'change', \"delete\": true, or a"
+              + " condition to check");
+    }
+    return new Call.Part(table, key, condition, null);
+  }
+}

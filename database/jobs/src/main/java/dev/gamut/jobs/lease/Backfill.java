@@ -1,0 +1,137 @@
+package dev.gamut.jobs.lease;
+
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Defect;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableChange;
+import dev.gamut.model.ChangePosition;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/// Brings all items of a table elsewhere, while they change.
+///
+/// Behind each page come the changes since the one before: so they need to be kept only for as long
+/// as a page takes, however large the table is. What they say of items that are still to come is
+/// written again with those. How far it is gets noted, and another node goes on from there.
+public final class Backfill {
+  /// A table that is written without a pause always has some more.
+  private static final Limit CHANGE_PAGES_MAX = new Limit("jobs.change-pages", 8, 1, 2);
+
+  private static final RarePath HANDOVER = new RarePath("jobs.backfill-handover");
+
+  private final Turn turn;
+  private final TableReader reader;
+  private final Pages pages;
+  private final Target target;
+
+  /// How the items are read.
+  public interface Pages {
+    /// Reads the items that follow a progress, and responds with the progress after them.
+    void next(BuildProgress from, BiConsumer<List<Reply.Row>, BuildProgress> done);
+  }
+
+  /// Where the items go.
+  public interface Target {
+    /// Nothing has been written yet.
+    default void begun(BuildProgress progress, Runnable then) {
+      then.run();
+    }
+
+    /// @param then called once all of it is written
+    void write(List<Reply.Row> page, Runnable then);
+
+    /// @param then called once all of it is written
+    void follow(List<TableChange> changes, Runnable then);
+
+    /// Notes how far it is.
+    void note(BuildProgress progress, Runnable then);
+
+    /// All items were written; changes have been up to the progress's position.
+    void finished(BuildProgress progress);
+  }
+
+  public Backfill(Turn turn, TableReader reader, Pages pages, Target target) {
+    this.turn = turn;
+    this.reader = reader;
+    this.pages = pages;
+    this.target = target;
+  }
+
+  /// Begins with the first item.
+  ///
+  /// @param build tells it from earlier ones
+  public void begin(long build) {
+    reader.readFrom(ChangePosition.NOW);
+    open(build);
+  }
+
+  /// Finds out where the changes are now, which come behind what is read of the table.
+  private void open(long build) {
+    long askedMillis = turn.surroundings().nowMillis();
+    reader.next(
+        0,
+        changes -> {
+          if (changes.position().kind() == ChangePosition.Kind.OF_TABLE) {
+            BuildProgress first = BuildProgress.begin(build, askedMillis, changes.position());
+            target.begun(first, () -> copy(first));
+          } else {
+            open(build);
+          }
+        });
+  }
+
+  /// Goes on with what an earlier node has begun.
+  public void goOn(BuildProgress progress) {
+    reader.readFrom(progress.position());
+    follow(progress, 0);
+  }
+
+  private void copy(BuildProgress progress) {
+    pages.next(
+        progress,
+        (rows, next) -> {
+          if (Defect.WRITE_PAGE_LATE.isPlanted()) {
+            copied(next);
+            target.write(rows, () -> {});
+          } else {
+            target.write(rows, () -> copied(next));
+          }
+        });
+  }
+
+  private void copied(BuildProgress progress) {
+    if (progress.isPartway()) {
+      follow(progress, 0);
+    } else {
+      target.finished(progress);
+    }
+  }
+
+  /// Writes what has changed meanwhile, and notes how far it is.
+  private void follow(BuildProgress progress, int pages) {
+    long askedMillis = turn.surroundings().nowMillis();
+    reader.next(
+        0,
+        found -> {
+          List<TableChange> changes = found.changes();
+          boolean hasAll = changes.isEmpty() && found.trouble().isEmpty();
+          long known = hasAll ? askedMillis : latest(changes);
+          BuildProgress next =
+              progress.at(found.position(), Math.max(progress.knownMillis(), known));
+          target.follow(
+              changes,
+              () -> {
+                if (changes.isEmpty() || CHANGE_PAGES_MAX.isReachedBy(pages + 1)) {
+                  target.note(next, HANDOVER.isTaken() ? turn::end : () -> copy(next));
+                } else {
+                  follow(next, pages + 1);
+                }
+              });
+        });
+  }
+
+  private static long latest(List<TableChange> changes) {
+    return changes.isEmpty() ? 0 : changes.getLast().time().millis();
+  }
+}

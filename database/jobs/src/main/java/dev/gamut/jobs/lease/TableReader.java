@@ -1,0 +1,190 @@
+package dev.gamut.jobs.lease;
+
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.PageRequest;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.ScanRange;
+import dev.gamut.client.core.call.ChangeReader;
+import dev.gamut.client.core.call.Confirmation;
+import dev.gamut.model.ChangePosition;
+import dev.gamut.model.Level;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PartitionPosition;
+import dev.gamut.model.Table;
+import dev.gamut.model.UndoMark;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a table in a [Turn]: its items page by page, and its changes behind a position.
+public final class TableReader {
+  private static final Limit FIRST_PAGE_ROWS =
+      new Limit("jobs.first-page-rows", Integer.MAX_VALUE, 1, 4);
+
+  private final Turn turn;
+  private final BiConsumer<Call, Consumer<Reply>> client;
+  private final Table table;
+  private final Runnable whenGone;
+  private ChangeReader changes;
+
+  /// Behind the changes that were handed out.
+  private ChangePosition position = ChangePosition.NOW;
+
+  /// @param client takes calls for the table
+  /// @param whenGone called when changes are not kept any more that were asked for: only the items
+  ///   themselves say what was missed
+  public TableReader(
+      Turn turn, BiConsumer<Call, Consumer<Reply>> client, Table table, Runnable whenGone) {
+    this.turn = turn;
+    this.client = client;
+    this.table = table;
+    this.whenGone = whenGone;
+    this.changes = changes(ChangePosition.NOW);
+    turn.whenOver(() -> changes.close());
+  }
+
+  private ChangeReader changes(ChangePosition from) {
+    Surroundings of = turn.surroundings();
+    // A job follows the table under any name, so it misses nothing when a restore is undone.
+    ChangePosition valid = UndoMark.marked(from, UndoMark.millis(table.spec()));
+    ChangeReader reader = new ChangeReader(client, of.loop(), of.clock(), table.name(), valid, -1);
+    reader.setConfirmation(Confirmation.NEVER);
+    return reader;
+  }
+
+  Table table() {
+    return table;
+  }
+
+  /// Returns the position after the changes that were handed out.
+  public ChangePosition position() {
+    return position;
+  }
+
+  /// Goes on with the changes behind a position.
+  public void readFrom(ChangePosition from) {
+    changes.close();
+    changes = changes(from);
+    position = from;
+  }
+
+  /// Answers with the next changes, or with none when the time is up.
+  public void next(long waitNanos, Consumer<Reply.Changes> done) {
+    changes.next(
+        waitNanos,
+        reply -> {
+          if (turn.isOver()) {
+            return;
+          }
+          switch (reply) {
+            case Reply.Changes found -> {
+              position = found.position();
+              done.accept(found);
+            }
+            case Reply.ChangesGone _ -> whenGone.run();
+            default -> turn.end();
+          }
+        });
+  }
+
+  /// Answers with the position after the table's latest change. It has no partitions if some did
+  /// not respond.
+  public void findEnd(Consumer<ChangePosition> done) {
+    ChangeReader probe = changes(ChangePosition.NOW);
+    probe.next(
+        0,
+        reply -> {
+          probe.close();
+          if (!turn.isOver()) {
+            done.accept(
+                reply instanceof Reply.Changes found ? found.position() : ChangePosition.NOW);
+          }
+        });
+  }
+
+  /// Returns whether all changes up to a result of [#findEnd] were handed out.
+  public boolean hasRead(ChangePosition end) {
+    for (PartitionDescriptor partition : table.partitions()) {
+      PartitionPosition wanted = positionIn(end, partition.id());
+      PartitionPosition read = positionIn(partition.id());
+      if (wanted == null) {
+        continue;
+      }
+      if (read == null
+          || (partition.isLeaderless()
+              ? !read.seen().coversAll(wanted.seen())
+              : read.index() < wanted.index())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Answers with a page of the items as the last write has left them: a replica that is behind
+  /// could miss changes that were read already.
+  public void page(int countMax, int sizeMax, @Nullable Bytes resume, Consumer<Reply.Page> done) {
+    Call scan =
+        new Call.Scan(
+            table.name(),
+            new ScanRange.All(),
+            new PageRequest(
+                resume == null ? FIRST_PAGE_ROWS.cap(countMax) : countMax, sizeMax, resume),
+            new ReadTerms(Level.linearizable(), false, Turn.TIMEOUT_NANOS));
+    turn.ask(client, scan, turn.inPage(done));
+  }
+
+  /// The same as it is stored: items whose time is up are there until they are deleted.
+  ///
+  /// Of a leaderless partition the replica is read whose changes were. While that does not answer
+  /// the page is empty and ends where it began: the next changes come from another one.
+  public void storedPage(int countMax, int sizeMax, Bytes from, Consumer<Reply.Page> done) {
+    PartitionDescriptor partition = table.locate(from);
+    int count = from.equals(partition.from()) ? FIRST_PAGE_ROWS.cap(countMax) : countMax;
+    Call scan =
+        new CopyCall.ScanStored(
+            table.name(), from, origin(partition), count, sizeMax, Turn.TIMEOUT_NANOS);
+    if (!partition.isLeaderless()) {
+      turn.ask(client, scan, turn.inPage(done));
+      return;
+    }
+    client.accept(
+        scan,
+        reply -> {
+          if (turn.isOver()) {
+            return;
+          }
+          if (reply instanceof Reply.Page page) {
+            done.accept(page);
+          } else {
+            turn.pause(() -> done.accept(new Reply.Page(List.of(), from)));
+          }
+        });
+  }
+
+  private long origin(PartitionDescriptor partition) {
+    PartitionPosition read = positionIn(partition.id());
+    return read == null ? 0 : read.origin();
+  }
+
+  /// Up to where the changes of a partition were handed out; null before it has said where they
+  /// begin.
+  public @Nullable PartitionPosition positionIn(PartitionId partition) {
+    return positionIn(position, partition);
+  }
+
+  private static @Nullable PartitionPosition positionIn(
+      ChangePosition position, PartitionId partition) {
+    try {
+      return PartitionPosition.read(position.partitions().getOrDefault(partition, Bytes.EMPTY));
+    } catch (MalformedException _) {
+      return null;
+    }
+  }
+}

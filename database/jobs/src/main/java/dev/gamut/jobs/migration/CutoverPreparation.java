@@ -1,0 +1,99 @@
+package dev.gamut.jobs.migration;
+
+import dev.gamut.base.PartitionId;
+import dev.gamut.jobs.migration.PartRequests.Answer;
+import dev.gamut.jobs.lease.Surroundings;
+import dev.gamut.jobs.lease.Turn;
+import dev.gamut.model.Cutover;
+import dev.gamut.model.Table;
+import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CopyRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// The work that precedes each [CopySwitch], while the table still serves requests:
+///
+///     probe      every partition or replica that the attempt needs responds, and no former leader
+///                has writes to report; otherwise the table is not locked at all
+///     estimate   the budget is raised if the probe's round trip shows that it cannot suffice
+///     transfer   the copy gets the fencing tokens and write outcomes known so far, so that only
+///                the rest is sent under the lock
+final class CutoverPreparation {
+  /// An attempt takes about eight round trips like the probe's.
+  private static final int BUDGET_ROUND_TRIPS = 10;
+
+  private final CopyTurn copying;
+  private final Surroundings surroundings;
+  private final Table original;
+  private final Cutover cutover;
+  private final PartRequests requests;
+  private final Consumer<Map<PartitionId, Long>> done;
+
+  /// The log index of each partition up to which the copy has the outcomes.
+  private final Map<PartitionId, Long> transferred = new TreeMap<>();
+
+  /// @param done gets [#transferred] if an attempt may begin
+  /// @param notReady runs otherwise
+  CutoverPreparation(
+      CopyTurn copying,
+      Table original,
+      Cutover cutover,
+      Consumer<Map<PartitionId, Long>> done,
+      Runnable notReady) {
+    this.copying = copying;
+    this.surroundings = copying.turn.surroundings();
+    this.original = original;
+    this.cutover = cutover;
+    this.done = done;
+    this.requests = new PartRequests(copying.turn, () -> Turn.TIMEOUT_NANOS, notReady);
+  }
+
+  void begin() {
+    List<CopyPart> parts = new ArrayList<>(CopyPart.writing(original));
+    parts.addAll(CopyPart.of(copying.worker.copy));
+    long beganNanos = surroundings.nowNanos();
+    requests.ask(
+        parts,
+        _ -> new CopyRequest.ReadLosses(),
+        answers -> {
+          long roundTripMillis = (surroundings.nowNanos() - beganNanos) / 1_000_000;
+          copying.checkLosses(cutover, answers, () -> estimate(roundTripMillis), requests::abort);
+        });
+  }
+
+  private void estimate(long roundTripMillis) {
+    long neededMillis = BUDGET_ROUND_TRIPS * roundTripMillis;
+    if (cutover.withBudgetAtLeast(neededMillis).equals(cutover)) {
+      transfer();
+    } else {
+      copying.change(CopyStep.EXTEND_BUDGET, neededMillis, this::transfer);
+    }
+  }
+
+  private void transfer() {
+    copying.fences.prepare(requests, this::transferOutcomes);
+  }
+
+  /// A leaderless replica has a bounded number of outcomes, which it reports under the lock.
+  private void transferOutcomes() {
+    if (!original.spec().strategy().ordersWrites()) {
+      done.accept(transferred);
+      return;
+    }
+    OutcomeTransfer outcomes = new OutcomeTransfer(copying);
+    requests.askPages(
+        CopyPart.writing(original),
+        (_, from) -> new CopyRequest.ReadOutcomes(0, surroundings.entryBytes(), from),
+        (answers, next) -> {
+          for (Answer answer : answers) {
+            transferred.putIfAbsent(answer.partition(), answer.state().at().dot().sequence());
+            outcomes.add(answer.partition(), answer.state().state());
+          }
+          outcomes.sendPages(next);
+        },
+        () -> done.accept(transferred));
+  }
+}

@@ -1,0 +1,500 @@
+package dev.gamut.replication.leaderless;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Now;
+import dev.gamut.base.Version;
+import dev.gamut.model.CallerWrites;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Context;
+import dev.gamut.model.Item;
+import dev.gamut.model.Marker;
+import dev.gamut.model.Markers;
+import dev.gamut.model.Value;
+import dev.gamut.model.WriteName;
+import dev.gamut.replication.leaderless.antientropy.AntiEntropy;
+import dev.gamut.replication.leaderless.antientropy.AntiEntropy.ReplicaLag;
+import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck;
+import dev.gamut.replication.leaderless.merkle.KeyPage;
+import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessEffect;
+import dev.gamut.replication.leaderless.message.LeaderlessEvent;
+import dev.gamut.replication.leaderless.message.LeaderlessMessage;
+import dev.gamut.replication.leaderless.message.LeaderlessTimer;
+import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.Marking;
+import dev.gamut.replication.leaderless.message.TransferredItem;
+import dev.gamut.replication.leaderless.message.Write;
+import dev.gamut.replication.leaderless.state.HybridClock;
+import dev.gamut.replication.leaderless.state.LeaderlessConfig;
+import dev.gamut.replication.leaderless.state.LeaderlessInitialState;
+import dev.gamut.replication.leaderless.state.LeaderlessState;
+import dev.gamut.replication.leaderless.state.ReplicaSet;
+import dev.gamut.replication.leaderless.state.WritePermits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A replica or handoff node of a leaderless or multi-leader partition, as a deterministic state
+/// machine: it receives events and the time, and emits effects. Any replica can coordinate a
+/// request.
+///
+///     write      assign a dot (the write's unique id) and a timestamp, and log the write; then
+///                [WriteCoordinator] replicates it and waits for a quorum
+///     read       [ReadCoordinator] compares the local item with those of other replicas, and
+///                [ReadRepair] updates the replicas that are behind
+///     serve      store the writes, and respond to the requests, of other replicas
+///     converge   [AntiEntropy] fetches the writes that did not arrive
+///
+/// A dot is sent only after its record is durable and applied, so a crash cannot cause it to be
+/// assigned twice. A multi-leader write waits only for a quorum in its own site, and reaches the
+/// other sites asynchronously. Conditional writes to leaderless tables use Paxos (`Proposer`).
+///
+/// See `docs/internals/protocols/leaderless.md`.
+public final class Leaderless {
+  private final LeaderlessState state;
+  private final ReplicaSet replicaSet;
+  private final HybridClock clock;
+  private final WriteCoordinator writing;
+  private final ReadCoordinator reading;
+  private final AntiEntropy antiEntropy;
+  private final ConsistencyCheck consistencyCheck;
+  private final WriteDeduplication deduplication;
+
+  public Leaderless(LeaderlessInitialState start) {
+    state = new LeaderlessState(start);
+    replicaSet = start.replicaSet();
+    clock = state.clock();
+    antiEntropy = new AntiEntropy(state);
+    deduplication = new WriteDeduplication(state, antiEntropy);
+    writing = new WriteCoordinator(state, deduplication);
+    reading = new ReadCoordinator(state);
+    consistencyCheck = new ConsistencyCheck(state, antiEntropy);
+  }
+
+  /// Sets what this replica may write. By default, it writes no markers.
+  public void setPermits(WritePermits permits) {
+    state.setPermits(permits);
+  }
+
+  /// Sets which operation IDs may have been used, if the replica has forgotten later ones.
+  public void setUsedNumbers(Supplier<WriteNumbers> numbers) {
+    deduplication.numbers = numbers;
+  }
+
+  /// Sets the source of the round trip to the most distant node. By default, it is negligible.
+  public void setRoundTrip(LongSupplier nanos) {
+    deduplication.lookups().roundTripNanos = nanos;
+  }
+
+  /// To be called once, before any event.
+  ///
+  /// @param seen what it has applied, everything of its log
+  /// @param left writes that the last process gave a dot, as far as the log still has them
+  public void start(
+      Frontier seen,
+      List<LeaderlessInitialState.Left> left,
+      Now now,
+      List<LeaderlessEffect> effects) {
+    state.begin(now, effects);
+    clock.dots().begin(seen);
+    deduplication.start(seen, left);
+    antiEntropy.leases().honor();
+    antiEntropy.start(seen);
+    consistencyCheck.start();
+    state.end();
+  }
+
+  /// The catalog's next epoch has begun: only those that are in it as well are heard from now on.
+  public void reconfigure(ReplicaSet.Members members, Now now, List<LeaderlessEffect> effects) {
+    state.begin(now, effects);
+    List<NodeId> before = replicaSet.askedOfNames();
+    // The remaining replicas take over from a removed one, without its record of recent writes.
+    boolean wasTakingOver = replicaSet.isTakingOver() || replicaSet.shrinksTo(members);
+    replicaSet.reconfigure(members);
+    deduplication.reconfigure(before, wasTakingOver);
+    antiEntropy.reconfigure();
+    consistencyCheck.reconfigure();
+    reading.reconfigure();
+    askAgain();
+    state.end();
+  }
+
+  /// Others may count now, and what was on its way to who has not been in this epoch is dropped.
+  private void askAgain() {
+    writing.askAgain();
+    reading.askAgain();
+    deduplication.lookups().askAgain(seen());
+  }
+
+  /// How far it has what others have, and others what it has.
+  public AntiEntropy antiEntropy() {
+    return antiEntropy;
+  }
+
+  /// Whether callers wait.
+  public boolean isBusy() {
+    return pendingWrites() > 0 || reading.isBusy();
+  }
+
+  /// Returns the number of writes that this replica coordinates and that wait for a quorum.
+  public int pendingWrites() {
+    return writing.pendingWrites();
+  }
+
+  /// Returns whether any two write quorums of a size have a node in common.
+  public boolean quorumsOverlap(int quorum) {
+    return replicaSet.quorumsOverlap(quorum);
+  }
+
+  /// Returns whether a node is a replica in another site.
+  public boolean isInOtherSite(NodeId node) {
+    return replicaSet.isFar(node);
+  }
+
+  public void step(LeaderlessEvent event, Now now, List<LeaderlessEffect> effects) {
+    state.begin(now, effects);
+    if (clock.correct(now)) {
+      antiEntropy.clockReset();
+    }
+    switch (event) {
+      case LeaderlessEvent.Put put -> put(put);
+      case LeaderlessEvent.LookUpRetry recall -> deduplication.lookups().begin(recall, seen());
+      case LeaderlessEvent.Get get -> reading.begin(get);
+      case LeaderlessEvent.Received(NodeId from, LeaderlessMessage message) ->
+          received(from, message);
+      case LeaderlessEvent.Applied applied -> applied(applied);
+      case LeaderlessEvent.ItemRead(Continuation purpose, Item item) -> itemRead(purpose, item);
+      case LeaderlessEvent.MissedRead(
+              Continuation.Missed(NodeId to, long id),
+              List<TransferredItem> items) ->
+          state.send(to, new LeaderlessMessage.Fetched(id, items));
+      case LeaderlessEvent.WalkRead(
+              Continuation.Walk(NodeId to, long id),
+              List<TransferredItem> items,
+              Bytes next) -> {
+        if (to.equals(replicaSet.self())) {
+          antiEntropy.catching().ownItemsRead(id, items, next, seen());
+        } else {
+          state.send(to, new LeaderlessMessage.FullSyncResponse(id, items, next));
+        }
+      }
+      case LeaderlessEvent.KeysRead(Continuation.OfKeys purpose, KeyPage page) ->
+          consistencyCheck.keysRead(purpose, page);
+      case LeaderlessEvent.TimerFired(LeaderlessTimer timer) -> timerFired(timer);
+      case LeaderlessEvent.Converge() -> antiEntropy.exchangeNow();
+      case LeaderlessEvent.ConvergenceLogged(var writes) -> antiEntropy.convergenceLogged(writes);
+      case LeaderlessEvent.PeerEnded(NodeId peer) -> {
+        writing.ended(peer);
+        reading.ended(peer);
+      }
+    }
+    state.end();
+  }
+
+  /// The writes that this replica has seen.
+  public Frontier seen() {
+    return antiEntropy.seen();
+  }
+
+  /// How the others stand; for a handoff node, the replicas that it hands over to.
+  public List<ReplicaLag> standings(Now now) {
+    state.at(now);
+    return antiEntropy.standings(consistencyCheck);
+  }
+
+  private void put(LeaderlessEvent.Put put) {
+    if (deduplication.isOfAnother(put.encodedKey(), put.name(), put.value())) {
+      state.add(LeaderlessEffect.WriteRefused.idReused(put.call()));
+      return;
+    }
+    if (deduplication.isUnderWay(put, seen())) {
+      return;
+    }
+    if (antiEntropy.isBeginning()) {
+      state.add(LeaderlessEffect.WriteRefused.beginning(put.call()));
+      return;
+    }
+    Version version = TokenStamps.assign(put, seen(), state);
+    if (version == null) {
+      state.add(LeaderlessEffect.WriteRefused.clockAhead(put.call()));
+      return;
+    }
+    Item.Sibling sibling = new Item.Sibling(version, put.value(), put.name());
+    deduplication.note(put.encodedKey(), sibling);
+    LogRecord.CoordinatedWrite mint =
+        new LogRecord.CoordinatedWrite(
+            put.encodedKey(), sibling, replaced(put), marking(put, sibling));
+    state.add(new LeaderlessEffect.Log(mint, new Continuation.Write(put, mint.dot())));
+  }
+
+  private @Nullable Marking marking(LeaderlessEvent.Put put, Item.Sibling sibling) {
+    if (!marksWrites(put.view())) {
+      return null;
+    }
+    List<Marker> markers = markersReplacing(put.view());
+    // An application can retry without an age, on any side of a network partition.
+    boolean mayBeMissed = put.name().isOfCaller() && !replicaSet.quorumsOverlap(put.quorum());
+    if ((mayBeMissed || replicaSet.canHandOff())
+        && !put.value().isTombstone()
+        && !put.name().isNone()) {
+      markers = new ArrayList<>(markers);
+      markers.add(Marker.Attempt.of(sibling));
+    }
+    return new Marking(
+        put.isRetry(),
+        !put.name().isNone() && antiEntropy.leases().isGranted(),
+        put.past(),
+        put.isRetry() ? antiEntropy.converged() : antiEntropy.common(),
+        markers);
+  }
+
+  private boolean marksWrites(Item view) {
+    return state.writesMarkers() || (state.start().rules().keepsSiblings() && Markers.areIn(view));
+  }
+
+  /// Returns the markers of a write that replaces everything in an item.
+  public List<Marker> markersReplacing(Item view) {
+    if (view.siblings().isEmpty() || !marksWrites(view)) {
+      return List.of();
+    }
+    return new Marking(false, Frontier.EMPTY, antiEntropy.common(), List.of())
+        .replacing(view, view.seen(), state.start().rules().counts());
+  }
+
+  /// What a caller's write takes the place of. Where adds win, who does not say so means what every
+  /// replica has: whoever is shown this write has seen that too.
+  private @Nullable Context replaced(LeaderlessEvent.Put put) {
+    boolean isAdd =
+        state.start().rules().conflict() == ConflictPolicy.ADD_WINS && !put.value().isTombstone();
+    return put.context() == null && isAdd
+        ? new Context(antiEntropy.common(), HybridTime.ZERO)
+        : put.context();
+  }
+
+  /// Gives a dot, and a stamp later than what its writer has seen, to a write that is decided
+  /// elsewhere; null when the clock is not believed. It must be logged in this turn, lest a later
+  /// dot outlive it in a crash, be durable before others have it, and be seen in the end.
+  public @Nullable Version give(HybridTime after, Now now) {
+    return clock.next(after, now);
+  }
+
+  /// Returns a write of only a marker, to be logged in this turn; null if none is permitted now.
+  public @Nullable LogRecord mark(Bytes encodedKey, Marker marker, Now now) {
+    state.at(now);
+    Version version = state.nextOwnVersion(HybridTime.ZERO);
+    return version == null
+        ? null
+        : new LogRecord.CoordinatedWrite(
+            encodedKey, marker.carriedBy(version), null, Marking.PLAIN);
+  }
+
+  /// For what gets into this replica's log by another way than its events.
+  public HybridClock clock() {
+    return clock;
+  }
+
+  /// A write that was decided elsewhere gets into the log.
+  public void decided(Write write, Now now) {
+    state.at(now);
+    deduplication.note(write.encodedKey(), write.sibling());
+  }
+
+  /// Whether an attempt that is said to be the first may be a late one, after which the write was
+  /// carried out elsewhere: this replica has forgotten what it knew by then. Another may not have.
+  public boolean mayBeForgotten(long sentNanos) {
+    return deduplication.mayBeForgotten(sentNanos);
+  }
+
+  /// Whether a caller may have sent a write before, so long ago that its name is no longer known.
+  public boolean mayHaveForgotten(WriteName name) {
+    return deduplication.mayHaveForgotten(name);
+  }
+
+  /// The version that a write of a name was given, if it is remembered.
+  public @Nullable Version known(Bytes encodedKey, WriteName name) {
+    return deduplication.known(encodedKey, name);
+  }
+
+  /// Returns the dots of a key's remembered writes that first arrived at or after a time.
+  public Frontier arrivedSince(Bytes encodedKey, long nanos) {
+    return deduplication.arrivedSince(encodedKey, nanos);
+  }
+
+  /// What is remembered of the latest so many writes that callers have numbered.
+  public List<CallerWrites> callerWrites(int countMax) {
+    return deduplication.ofCallers(seen(), countMax);
+  }
+
+  /// Whether another write to this key has the name already, as far as is remembered here.
+  public boolean isOfAnother(Bytes encodedKey, WriteName name, Value value) {
+    return deduplication.isOfAnother(encodedKey, name, value);
+  }
+
+  /// Returns whether this replica remembers an operation ID only for other keys.
+  public boolean isOfAnotherKey(Bytes encodedKey, WriteName name) {
+    return deduplication.isOfAnotherKey(encodedKey, name);
+  }
+
+  public boolean grantCheck(NodeId coordinator, WriteName name, long untilNanos) {
+    return deduplication.grantCheck(coordinator, name, untilNanos);
+  }
+
+  private void received(NodeId from, LeaderlessMessage message) {
+    state.unresponsive().contacted(from);
+    if (message.isLogged() && antiEntropy.isBeginning()) {
+      return;
+    }
+    switch (message) {
+      case LeaderlessMessage.Question question -> state.add(read(from, question));
+      case LeaderlessMessage.WriteRequest(long id, Write write) -> store(from, id, write);
+      case LeaderlessMessage.WriteResponse(long id) -> {
+        writing.stored(from, id);
+        reading.repairing().stored(from, id);
+      }
+      case LeaderlessMessage.ClockSkewRejected _ -> clock.refused(from, state.now());
+      case LeaderlessMessage.DigestResponse(long id, List<Dot> dots) ->
+          reading.dotsAre(from, id, dots);
+      case LeaderlessMessage.RetryLookupRequest question ->
+          state.send(from, deduplication.lookups().answer(from, question, seen()));
+      case LeaderlessMessage.RetryLookupResponse answer -> deduplication.answered(from, answer);
+      case LeaderlessMessage.ItemResponse(long id, Item item) -> {
+        reading.itemIs(from, id, item);
+        deduplication.lookups().itemIs(from, id, item);
+      }
+      case LeaderlessMessage.Repair(long id, TransferredItem transferred) ->
+          repair(transferred, new Continuation.Stored(from, id));
+      case LeaderlessMessage.FrontierUpdate frontierIs -> {
+        if (antiEntropy.frontierIs(from, frontierIs)) {
+          askAgain();
+        }
+      }
+      case LeaderlessMessage.Fetched fetched ->
+          antiEntropy.catching().fetched(from, fetched, transferred(fetched.items()));
+      case LeaderlessMessage.FullSyncResponse walked ->
+          antiEntropy.catching().fullSyncPage(from, walked, transferred(walked.items()), seen());
+      case LeaderlessMessage.AboutHashes about -> consistencyCheck.received(from, about);
+    }
+  }
+
+  /// What is read for another replica, to be sent to it.
+  private LeaderlessEffect read(NodeId from, LeaderlessMessage.Question question) {
+    LeaderlessConfig config = state.start().config();
+    return switch (question) {
+      case LeaderlessMessage.DigestRequest(long id, Bytes encodedKey) ->
+          new LeaderlessEffect.ReadItem(encodedKey, new Continuation.Dots(from, id));
+      case LeaderlessMessage.ItemRequest(long id, Bytes encodedKey) ->
+          new LeaderlessEffect.ReadItem(encodedKey, new Continuation.WholeItem(from, id));
+      case LeaderlessMessage.Fetch(long id, Frontier wanted, int bytesMax) ->
+          new LeaderlessEffect.ReadMissed(
+              wanted,
+              config.page(bytesMax),
+              config.window(bytesMax),
+              new Continuation.Missed(from, id));
+      case LeaderlessMessage.FullSyncRequest(long id, Bytes start, int bytesMax, var filter) ->
+          new LeaderlessEffect.ReadAll(
+              start,
+              config.page(bytesMax),
+              config.window(bytesMax),
+              filter,
+              new Continuation.Walk(from, id));
+    };
+  }
+
+  private void store(NodeId from, long id, Write write) {
+    HybridTime stamp = write.sibling().version().time();
+    long ahead = clock.aheadMillis(stamp, state.now());
+    if (ahead > 0) {
+      state.send(from, new LeaderlessMessage.ClockSkewRejected(id, ahead));
+      return;
+    }
+    clock.observe(stamp, state.now());
+    boolean isSeen = seen().covers(write.dot());
+    boolean responds = deduplication.mayAcknowledge(from, write.sibling().name());
+    if (responds && isSeen) {
+      state.send(from, new LeaderlessMessage.WriteResponse(id));
+    }
+    if (isSeen) {
+      deduplication.acknowledged(write);
+      return;
+    }
+    deduplication.arrived(write.encodedKey(), write.sibling());
+    deduplication.markersArrived(write.encodedKey(), write.item());
+    Continuation then =
+        responds ? new Continuation.Stored(from, id) : new Continuation.Housekeeping();
+    state.add(new LeaderlessEffect.Log(new LogRecord.ReplicatedWrite(write), then));
+  }
+
+  /// Of what another replica hands over, what is believed.
+  private List<TransferredItem> transferred(List<TransferredItem> items) {
+    List<TransferredItem> believed = clock.believed(items, state.now());
+    deduplication.transferred(believed);
+    return believed;
+  }
+
+  private void repair(TransferredItem item, Continuation purpose) {
+    if (!transferred(List.of(item)).isEmpty()) {
+      state.add(new LeaderlessEffect.Log(state.frontierLimit().repair(item), purpose));
+    }
+  }
+
+  private void applied(LeaderlessEvent.Applied applied) {
+    antiEntropy.seenMore(applied.frontier(), applied.unlisted());
+    switch (applied.purpose()) {
+      case Continuation.Write of -> {
+        Write coordinated = applied.coordinated();
+        if (coordinated == null) {
+          deduplication.forget(of);
+          state.add(
+              new LeaderlessEffect.WriteRefused(
+                  of.call(), LeaderlessEffect.Reason.TOO_MANY_SIBLINGS));
+        } else {
+          deduplication.applied(coordinated);
+          writing.begin(of, coordinated);
+        }
+      }
+      case Continuation.Stored(NodeId from, long id) ->
+          state.send(from, new LeaderlessMessage.WriteResponse(id));
+      case Continuation.WrittenBack(long id) -> reading.repairing().storedHere(id);
+      case Continuation.Fetched(long id) -> antiEntropy.catching().merged(id, seen());
+      case Continuation.Walked(long id, Bytes next) ->
+          antiEntropy.catching().proceed(id, next, seen());
+      case Continuation.Listed(Bytes next) -> antiEntropy.catching().unlistedScan().proceed(next);
+      case Continuation.Floor(HybridTime time) -> antiEntropy.stated(time);
+      case Continuation.Housekeeping() -> {}
+      default -> throw new IllegalStateException("nothing is logged for " + applied.purpose());
+    }
+  }
+
+  private void itemRead(Continuation purpose, Item item) {
+    switch (purpose) {
+      case Continuation.Read(long id) -> reading.ownRead(id, item);
+      case Continuation.Dots(NodeId from, long id) ->
+          state.send(
+              from,
+              new LeaderlessMessage.DigestResponse(id, LeaderlessMessage.DigestResponse.of(item)));
+      case Continuation.WholeItem(NodeId from, long id) ->
+          state.send(from, new LeaderlessMessage.ItemResponse(id, item));
+      case Continuation.Twins duplicates -> deduplication.itemRead(duplicates, item);
+      case Continuation.Suspect(long id) -> consistencyCheck.suspectRead(id, item);
+      default -> throw new IllegalStateException("no item is read for " + purpose);
+    }
+  }
+
+  private void timerFired(LeaderlessTimer timer) {
+    if (state.fired(timer)) {
+      switch (timer) {
+        case WRITES -> writing.timerFired();
+        case READS -> reading.timerFired();
+        case EXCHANGE -> antiEntropy.timerFired();
+        case RECALLS, TWINS -> deduplication.timerFired(timer, seen());
+        case COMPARE -> consistencyCheck.timerFired();
+      }
+    }
+  }
+}

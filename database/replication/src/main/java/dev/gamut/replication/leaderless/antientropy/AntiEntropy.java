@@ -1,0 +1,483 @@
+package dev.gamut.replication.leaderless.antientropy;
+
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Defect;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.NodeId;
+import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
+import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessEffect;
+import dev.gamut.replication.leaderless.message.LeaderlessMessage;
+import dev.gamut.replication.leaderless.message.LeaderlessTimer;
+import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.SyncState;
+import dev.gamut.replication.leaderless.state.HybridClock;
+import dev.gamut.replication.leaderless.state.LeaderlessConfig;
+import dev.gamut.replication.leaderless.state.LeaderlessState;
+import dev.gamut.replication.leaderless.state.ReplicaSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Anti-entropy: makes the replicas of a leaderless partition converge, whichever messages were
+/// lost. Replicas compare frontiers, which are the sets of writes that they have seen.
+///
+///     exchange   periodically send this replica's frontier to its peers, and record theirs
+///     fetch      request the writes that have been missing here for some time ([CatchUp])
+///     collect    compute the writes that all replicas have seen ([#common]), and from them the
+///                tombstones that can be removed ([TombstoneHorizon])
+///
+/// A handoff node fetches nothing, and discards a write only when every replica has it. Frontiers
+/// received in an earlier epoch of the replica set do not count.
+///
+/// A network partition can isolate a site for hours. Writes are not sent there during that time,
+/// but the frontier is sent every second, so both sides start to catch up when the link returns.
+///
+/// See `docs/internals/protocols/leaderless.md`.
+public final class AntiEntropy {
+  /// So many exchanges are between two that a silent replica of another site is sent.
+  private static final int PROBE_EXCHANGES = 2;
+
+  /// What is missing for more exchanges than these is not just under way.
+  private static final int APART_EXCHANGES = 4;
+
+  private static final RarePath EARLY_FETCH = new RarePath("leaderless.early-fetch");
+
+  private final LeaderlessState state;
+  private final ReplicaSet replicaSet;
+  private final LeaderlessConfig config;
+  private final HybridClock clock;
+  private final Map<NodeId, PeerState> peers = new TreeMap<>();
+  private Frontier seen = Frontier.EMPTY;
+  private Frontier unlisted = Frontier.EMPTY;
+  private Frontier common = Frontier.EMPTY;
+  private TombstoneHorizon horizon;
+  private boolean moved;
+
+  /// Earlier than whatever a handoff node will stamp, durably.
+  private HybridTime floor;
+
+  private UnaryOperator<HybridTime> floorLimit = UnaryOperator.identity();
+  private long floorStatedNanos = Long.MIN_VALUE;
+  private final FloorHolds floorHolds = new FloorHolds();
+  private final MarkerLeases leases;
+  private final ConvergedWrites convergedWrites;
+
+  private final CatchUp catching;
+
+  /// How another replica or handoff node of a partition stands, as this replica knows.
+  ///
+  /// @param lacks writes that this replica has and it is not known to have; 0 for a handoff node,
+  ///   which needs none
+  /// @param holds writes that it has and this replica has not
+  /// @param behindNanos for how long one of them has been missing, there or here; 0 when none is
+  /// @param silentNanos since when it was not heard; -1 for never since this process began
+  /// @param compared what came of comparing this replica with it
+  public record ReplicaLag(
+      NodeId node,
+      long lacks,
+      long holds,
+      long behindNanos,
+      long silentNanos,
+      ConsistencyCheckResult compared) {}
+
+  public AntiEntropy(LeaderlessState state) {
+    this.state = state;
+    this.replicaSet = state.start().replicaSet();
+    this.config = state.start().config();
+    this.clock = state.clock();
+    this.floor = state.start().time();
+    this.leases = new MarkerLeases(state, peers);
+    this.convergedWrites = new ConvergedWrites(state, peers.values());
+    meetPeers();
+    this.horizon = newBarrier();
+    this.catching = new CatchUp(state, peers);
+  }
+
+  private TombstoneHorizon newBarrier() {
+    return new TombstoneHorizon(replicaSet.isReplica() ? replicaSet.handoffNodes() : List.of());
+  }
+
+  /// Whoever has seen something that this replica may have to fetch, or lacks what it has.
+  private void meetPeers() {
+    peers.clear();
+    replicaSet.others().forEach(replica -> peers.put(replica, new PeerState(true)));
+    if (replicaSet.isReplica()) {
+      replicaSet.handoffNodes().forEach(fallback -> peers.put(fallback, new PeerState(false)));
+      NodeId leaver = replicaSet.leaver();
+      if (leaver != null) {
+        peers.put(leaver, new PeerState(false));
+      }
+    }
+  }
+
+  /// The catalog's next epoch has begun. What others told in an older one does not count: they may
+  /// have dropped since what one that joins has not seen.
+  public void reconfigure() {
+    moved = true;
+    meetPeers();
+    horizon = newBarrier();
+    catching.reconfigure();
+    start(seen);
+  }
+
+  /// Whether this replica has seen all that every replica had when it was first heard in this
+  /// epoch. Before that nobody counted this one, and after that everybody does.
+  public boolean isCaughtUp() {
+    for (NodeId elder : replicaSet.sourceReplicas()) {
+      PeerState peer = peers.get(elder);
+      if (peer != null && !(peer.isResponsive() && seen.coversAll(peer.first()))) {
+        return false;
+      }
+    }
+    return replicaSet.sourceReplicas().isEmpty() || !clock.isBehind();
+  }
+
+  /// Whether this replica stands in, but may not take anything yet.
+  public boolean isBeginning() {
+    return clock.isBehind() && !replicaSet.isReplica();
+  }
+
+  /// All that anybody has seen; null before everybody who takes part was heard in this epoch.
+  public @Nullable Frontier everybodys() {
+    return peers.values().stream().allMatch(PeerState::isResponsive) ? everything() : null;
+  }
+
+  /// Whether every replica that is not lost has seen all that this replica has.
+  public boolean isHandedOver() {
+    for (NodeId elder : replicaSet.sourceReplicas()) {
+      PeerState peer = peers.get(elder);
+      if (peer != null && !(peer.isResponsive() && peer.seen().coversAll(seen))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /// Returns whether a peer has reported all the given writes in this epoch.
+  public boolean hasSeen(NodeId node, Frontier writes) {
+    PeerState peer = peers.get(node);
+    return peer != null && peer.seen().coversAll(writes);
+  }
+
+  public Frontier seen() {
+    return seen;
+  }
+
+  /// The writes that every replica has seen, as far as this one knows.
+  public Frontier common() {
+    return common;
+  }
+
+  /// Returns [#common], together with the writes that a peer or an earlier process has logged as
+  /// such.
+  public Frontier converged() {
+    return common.join(convergedWrites.known());
+  }
+
+  public ConvergedWrites convergedWrites() {
+    return convergedWrites;
+  }
+
+  /// Reports durably logged [#converged] writes in the next exchange.
+  public void convergenceLogged(Frontier writes) {
+    convergedWrites.logged(writes);
+    for (PeerState peer : peers.values()) {
+      if (!convergedWrites.reportTo(peer).isEmpty()) {
+        peer.resendFrontier();
+        state.ensure(LeaderlessTimer.EXCHANGE, config.nextExchange(state.nowNanos()));
+      }
+    }
+  }
+
+  /// Returns the dots whose tombstones can be collected. Every replica has all writes that were
+  /// executed without knowledge of them.
+  public Frontier collectable() {
+    return horizon.passed();
+  }
+
+  /// Returns whether this handoff node has stated a floor since the given time. Until it does, the
+  /// replicas retain the markers of all later writes.
+  public boolean hasStatedFloorSince(long nanos) {
+    return floorStatedNanos >= nanos;
+  }
+
+  public FloorHolds floorHolds() {
+    return floorHolds;
+  }
+
+  public MarkerLeases leases() {
+    return leases;
+  }
+
+  /// Sets a function that can lower the floor that a handoff node reports, to retain tombstones.
+  public void limitFloor(UnaryOperator<HybridTime> limit) {
+    floorLimit = limit;
+  }
+
+  /// Restores the stored sync state. Call it before the replica starts.
+  public void restore(SyncState stored) {
+    unlisted = stored.unlisted();
+    catching.restore(stored.position());
+  }
+
+  public void start(Frontier applied) {
+    seen = applied;
+    state.frontierLimit().update(seen);
+    if (peers.isEmpty()) {
+      // No exchange will follow that would find this out.
+      seenByAll();
+    }
+    if (!peers.isEmpty() || !unlisted.isEmpty()) {
+      exchange(config.exchangeNanos());
+    }
+  }
+
+  public void seenMore(Frontier frontier, Frontier highestUnlisted) {
+    if (frontier.equals(seen) && highestUnlisted.equals(unlisted)) {
+      return;
+    }
+    seen = frontier;
+    unlisted = highestUnlisted;
+    state.frontierLimit().update(seen);
+    if (replicaSet.isReplica() && replicaSet.others().isEmpty()) {
+      seenByAll();
+    }
+    if (!peers.isEmpty()) {
+      state.ensure(LeaderlessTimer.EXCHANGE, config.nextExchange(state.nowNanos()));
+    }
+  }
+
+  /// Whether the other was heard for the first time in an epoch that is not this replica's first.
+  public boolean frontierIs(NodeId from, LeaderlessMessage.FrontierUpdate told) {
+    PeerState peer = peers.get(from);
+    if (peer == null) {
+      return false;
+    }
+    if (clock.dots().hasLostAny(told.frontier())) {
+      state.add(new LeaderlessEffect.StateLost(from));
+    }
+    boolean isFirst = moved && !peer.isResponsive();
+    boolean isBack = isSilent(from, peer);
+    peer.contacted(told.frontier(), state.now());
+    convergedWrites.received(peer, told.converged());
+    if (told.grantsLease()) {
+      leases.received(from);
+    }
+    if (isFirst || isBack) {
+      // What it was told before it entered this epoch is dropped, or lost with the link.
+      peer.resendFrontier();
+      sendFrontiers(from, peer);
+    }
+    boolean mayTell =
+        clock.isBehind() ? replicaSet.sourceReplicas().contains(from) : !replicaSet.isReplica();
+    if (mayTell && !replicaSet.isLeaving()) {
+      // After a restart, a floor of zero would look as if no replica had been heard.
+      boolean isUnwritten = told.floor().equals(HybridTime.ZERO) && !replicaSet.isReplica();
+      state(isUnwritten ? new HybridTime(1) : told.floor());
+    }
+    if (replicaSet.isReplica()) {
+      contacted(from, peer, told);
+    } else if (!replicaSet.isLeaving()) {
+      seenByAll();
+    }
+    return isFirst;
+  }
+
+  private void contacted(NodeId from, PeerState peer, LeaderlessMessage.FrontierUpdate told) {
+    // A future floor does not hold once the handoff node resets its clock.
+    if (!peer.replica
+        && !from.equals(replicaSet.leaver())
+        && !clock.isFuture(told.floor(), state.now())) {
+      horizon.stated(from, told.floor(), peer.seen());
+    }
+    peer.compare(seen, state.now());
+    if (!peer.missingThere().isEmpty()) {
+      state.ensure(LeaderlessTimer.EXCHANGE, config.nextExchange(state.nowNanos()));
+    }
+    seenByAll();
+  }
+
+  /// A handoff node never sees the deletes of replicas, and who takes over from them not those that
+  /// are gone. That it stamps nothing earlier than them any more it must be told, and state, and
+  /// keep to when it is restarted.
+  private void state(HybridTime time) {
+    if (time.compareTo(floor) <= 0) {
+      clock.knows();
+    } else if (clock.excessMillis(time, state.now()) <= 0) {
+      clock.adopt(time);
+      HybridTime next = clock.isBehind() ? time : floorHolds.limit(time, state.nowNanos());
+      if (next.compareTo(floor) > 0) {
+        state.add(
+            new LeaderlessEffect.Log(new LogRecord.ClockFloor(next), new Continuation.Floor(next)));
+      }
+    }
+  }
+
+  /// Discards what depended on a fast clock, and logs its new time for the next start.
+  public void clockReset() {
+    floor = HybridTime.ZERO;
+    horizon.restart();
+    LogRecord record = new LogRecord.ClockFloor(clock.last());
+    state.add(new LeaderlessEffect.Log(record, new Continuation.Housekeeping()));
+  }
+
+  /// What was stated is durable.
+  public void stated(HybridTime time) {
+    floorStatedNanos = state.nowNanos();
+    clock.knows();
+    floor = time.compareTo(floor) > 0 ? time : floor;
+    state.ensure(LeaderlessTimer.EXCHANGE, config.nextExchange(state.nowNanos()));
+  }
+
+  /// How the others stand.
+  public List<ReplicaLag> standings(ConsistencyCheck consistencyCheck) {
+    List<ReplicaLag> all = new ArrayList<>(peers.size());
+    peers.forEach(
+        (node, peer) ->
+            all.add(peer.standing(node, seen, consistencyCheck.with(node), state.now())));
+    return all;
+  }
+
+  /// Whether another replica lacks for a while what this one has, or has what this one lacks.
+  boolean isOutOfSync(NodeId node) {
+    PeerState peer = peers.get(node);
+    return peer == null
+        || peer.isOutOfSyncFor(APART_EXCHANGES * config.exchangeNanos(), state.now());
+  }
+
+  private void seenByAll() {
+    if (replicaSet.isLeaving()) {
+      return;
+    }
+    Frontier all = replicaSet.isReplica() ? seen.bases() : null;
+    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
+      PeerState peer = entry.getValue();
+      boolean isSkipped =
+          replicaSet.isFar(entry.getKey()) && Defect.COLLECT_WITHOUT_FAR_SITES.isPlanted();
+      if (!peer.replica || isSkipped) {
+        continue;
+      }
+      if (!peer.isResponsive()) {
+        return;
+      }
+      all =
+          all == null
+              ? peer.seen()
+              : all.meet(replicaSet.isReplica() ? peer.seen().bases() : peer.seen());
+    }
+    if (all == null) {
+      return;
+    }
+    if (!replicaSet.isReplica()) {
+      boolean early = Defect.FORGET_BEFORE_HANDED_OVER.isPlanted();
+      state.add(new LeaderlessEffect.TombstonesCollectable(early ? seen : all));
+      return;
+    }
+    // Until a leaving replica responds in this epoch, it may still serve reads of the previous one,
+    // so sessions must remember the writes that it lacks.
+    PeerState leaver = replicaSet.leaver() == null ? null : peers.get(replicaSet.leaver());
+    if (leaver != null && !leaver.isResponsive()) {
+      return;
+    }
+    if (!all.equals(common)) {
+      common = all;
+      state.add(new LeaderlessEffect.SeenByAll(all));
+    }
+    convergedWrites.update(common);
+    // A retiring handoff node states no clock floor, and takes writes again if its move is
+    // canceled.
+    if (leaver == null
+        && !hasFutureMarker()
+        && horizon.pass(common, everything(), clock.latest())) {
+      state.add(new LeaderlessEffect.TombstonesCollectable(horizon.passed()));
+    }
+  }
+
+  /// Such a marker would remove later adds, but only on the replicas that have not collected it.
+  private boolean hasFutureMarker() {
+    return state.start().rules().keepsSiblings() && !clock.latest().equals(clock.last());
+  }
+
+  private Frontier everything() {
+    Frontier all = seen.join(unlisted);
+    for (PeerState peer : peers.values()) {
+      all = all.join(peer.seen());
+    }
+    return all;
+  }
+
+  public void timerFired() {
+    exchange(config.exchangeNanos());
+  }
+
+  /// Tells all others what was seen here, and fetches at once what they have told.
+  public void exchangeNow() {
+    peers.values().forEach(PeerState::resendFrontier);
+    exchange(0);
+  }
+
+  /// @param lackedNanos what is missing for a shorter time may be on its way, and is not fetched
+  private void exchange(long lackedNanos) {
+    boolean lacking = false;
+    boolean silent = false;
+    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
+      PeerState peer = entry.getValue();
+      silent |= noteSilence(entry.getKey(), peer);
+      sendFrontiers(entry.getKey(), peer);
+      if (replicaSet.isReplica()) {
+        peer.compare(seen, state.now());
+      }
+      lacking |= !peer.missingThere().isEmpty();
+    }
+    if (replicaSet.isReplica()) {
+      catching.beginIfDue(seen, EARLY_FETCH.isTaken() ? 0 : lackedNanos);
+      catching.scanIfDue(seen, unlisted);
+      // The peers may have reported these writes before they were applied here.
+      seenByAll();
+    }
+    long idle = silent ? probeNanos() : config.idleExchangeNanos();
+    state.ensure(
+        LeaderlessTimer.EXCHANGE,
+        lacking || catching.isBusy() || !unlisted.isEmpty()
+            ? config.nextExchange(state.nowNanos())
+            : state.nowNanos() + idle);
+  }
+
+  private long probeNanos() {
+    return PROBE_EXCHANGES * config.exchangeNanos();
+  }
+
+  /// Whether it is in another site and says nothing, though it should.
+  private boolean noteSilence(NodeId node, PeerState peer) {
+    boolean isSilent = isSilent(node, peer);
+    if (isSilent && peer.isResponsive()) {
+      state.unresponsive().unresponsive(node);
+    }
+    return isSilent;
+  }
+
+  private boolean isSilent(NodeId node, PeerState peer) {
+    return replicaSet.isFar(node) && peer.isSilentFor(2 * config.idleExchangeNanos(), state.now());
+  }
+
+  private void sendFrontiers(NodeId to, PeerState peer) {
+    HybridTime stated = replicaSet.isReplica() ? clock.last() : floorLimit.apply(floor);
+    long idle = isSilent(to, peer) ? probeNanos() : config.idleExchangeNanos();
+    // With the highest unlisted dots, so that tombstones wait until all replicas have the others.
+    Frontier reported = seen.join(unlisted);
+    if (peer.sendFrontier(reported, stated, idle, state.now())) {
+      Frontier logged = convergedWrites.reportTo(peer);
+      state.send(
+          to, new LeaderlessMessage.FrontierUpdate(reported, stated, leases.grant(), logged));
+    }
+  }
+
+  public CatchUp catching() {
+    return catching;
+  }
+}

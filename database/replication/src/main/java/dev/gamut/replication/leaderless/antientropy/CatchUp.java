@@ -1,0 +1,433 @@
+package dev.gamut.replication.leaderless.antientropy;
+
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.NodeId;
+import dev.gamut.replication.leaderless.message.Continuation;
+import dev.gamut.replication.leaderless.message.LeaderlessEffect;
+import dev.gamut.replication.leaderless.message.LeaderlessMessage;
+import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.replication.leaderless.message.SyncFilter;
+import dev.gamut.replication.leaderless.message.SyncPosition;
+import dev.gamut.replication.leaderless.message.TransferredItem;
+import dev.gamut.replication.leaderless.state.LeaderlessState;
+import dev.gamut.replication.leaderless.state.ReplicaSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/// Transfers the writes that a replica has been missing for some time.
+///
+///     fetch       request the keys of the missing dots from a peer's dot log
+///     full sync   if no dot log has them, scan a peer's items in key order ([FullSync]), and
+///                 copy those that may differ ([SyncFilter])
+///
+/// The next page is requested only when the previous one is applied, and the dots of a full sync
+/// are added to the frontier only at its end. Memory use therefore depends neither on the size of
+/// the partition nor on the speed of the store. During a full sync, the replica also fetches the
+/// new writes that it misses, because the dot logs may drop them before the sync ends. From a
+/// replica in another site, each origin is fetched by a separate request. A distant source sends
+/// a *window* of several pages in one response.
+public final class CatchUp {
+  /// The number of request timeouts without progress after which a full sync yields to other
+  /// transfers.
+  private static final int STALLED_TIMEOUTS_MAX = 30;
+
+  private static final RarePath SUSPEND = new RarePath("leaderless.sync-suspension");
+  private static final RarePath INTERRUPT = new RarePath("leaderless.sync-interruption");
+  private static final RarePath FULL_SYNC = new RarePath("leaderless.full-sync");
+  private static final RarePath UNFILTERED = new RarePath("leaderless.sync-unfiltered");
+
+  private final LeaderlessState state;
+  private final ReplicaSet replicaSet;
+  private final Map<NodeId, PeerState> peers;
+  private final TransferRequests requests;
+  private final UnlistedDotScan unlistedScan;
+  private @Nullable FullSync sync;
+
+  /// The position of an interrupted full sync, until the next exchange resumes it.
+  private @Nullable SyncPosition interrupted;
+
+  /// The position of a full sync that had no source. A later sync may continue from it.
+  private @Nullable SyncPosition suspended;
+
+  /// During a full sync, the dots that peers had reported by the previous exchange.
+  private Frontier reported = Frontier.EMPTY;
+
+  /// Rotates the fetches during a full sync among the peers.
+  private int fetchCount;
+
+  private int pageBytesMax;
+  private int windowBytesMax;
+  private long receivedBytes;
+  private @Nullable NodeId latestSource;
+
+  CatchUp(LeaderlessState state, Map<NodeId, PeerState> peers) {
+    this.state = state;
+    this.replicaSet = state.start().replicaSet();
+    this.peers = peers;
+    this.requests = new TransferRequests(state);
+    this.unlistedScan = new UnlistedDotScan(state, peers);
+    this.pageBytesMax = state.start().config().fetchBytesMax();
+    this.windowBytesMax = pageBytesMax;
+  }
+
+  void restore(@Nullable SyncPosition position) {
+    interrupted = position;
+  }
+
+  /// Drops the requests of the previous epoch. A full sync keeps its position.
+  void reconfigure() {
+    requests.clear();
+    if (sync != null) {
+      interrupted = sync.resumableAt(sync.position().next());
+      sync = null;
+    }
+  }
+
+  boolean isBusy() {
+    return !requests.isEmpty() || sync != null;
+  }
+
+  /// Returns whether a full sync is in progress, or a peer has more than `count` missing writes.
+  public boolean isBehindBy(long count) {
+    return sync != null
+        || interrupted != null
+        || peers.values().stream().anyMatch(peer -> peer.missingThere().dotCount() > count);
+  }
+
+  /// Limits the size of the responses that are requested from now on.
+  public void limitPages(int bytesMax) {
+    pageBytesMax = state.start().config().page(bytesMax);
+    windowBytesMax = state.start().config().window(bytesMax);
+  }
+
+  /// Returns the approximate size of all items that were accepted since the replica started.
+  public long receivedBytes() {
+    return receivedBytes;
+  }
+
+  /// Returns the peer that sent the latest items, or null if none has.
+  public @Nullable NodeId latestSource() {
+    return latestSource;
+  }
+
+  public UnlistedDotScan unlistedScan() {
+    return unlistedScan;
+  }
+
+  void scanIfDue(Frontier seen, Frontier unlisted) {
+    if (sync == null) {
+      unlistedScan.beginIfDue(seen, unlisted);
+    }
+  }
+
+  /// Continues the full sync, if there is one, or starts a transfer.
+  void beginIfDue(Frontier seen, long lackedNanos) {
+    requests.expire();
+    if (interrupted != null) {
+      sync = new FullSync(interrupted, state.nowNanos());
+      interrupted = null;
+    }
+    if (sync != null && sync.scan == null && !requests.hasPage()) {
+      resume(sync, seen);
+    }
+    if (sync != null) {
+      fetchNewWrites(seen.join(sync.position().target()));
+    } else if (requests.isEmpty()) {
+      begin(seen, lackedNanos);
+    }
+  }
+
+  /// Requests the next page after an interruption, or suspends a sync that has no source.
+  private void resume(FullSync current, Frontier seen) {
+    long stalledNanos = state.nowNanos() - current.advancedNanos();
+    if (seen.coversAll(current.position().target())) {
+      sync = null;
+      return;
+    }
+    if (stalledNanos >= STALLED_TIMEOUTS_MAX * requests.timeoutNanos() || SUSPEND.isTaken()) {
+      suspend(current);
+      return;
+    }
+    NodeId source = current.chooseSource(peers, seen, state.unresponsive());
+    if (source != null) {
+      DefensiveBranch.FULL_SYNC_RESUMED.taken();
+      requestPage(source, current, pageBytesMax, seen);
+    } else if (replicaSet.sourceReplicas().stream().allMatch(this::hasReported)) {
+      suspend(current);
+    }
+  }
+
+  private void suspend(FullSync current) {
+    SyncPosition position = current.resumableAt(current.position().next());
+    suspended = position == null ? suspended : position;
+    sync = null;
+  }
+
+  private void beginFullSync(NodeId source, PeerState peer, Frontier seen) {
+    DefensiveBranch.FULL_SYNC_STARTED.taken();
+    SyncPosition start = new SyncPosition(peer.seen(), Bytes.EMPTY);
+    if (suspended != null && FullSync.canContinue(suspended, peer, seen)) {
+      start = FullSync.continuedBy(suspended, peer);
+      suspended = null;
+    }
+    sync = new FullSync(source, peer.replica, start, state.nowNanos());
+    requestPage(source, sync, pageBytesMax, seen);
+  }
+
+  private boolean hasReported(NodeId replica) {
+    PeerState peer = peers.get(replica);
+    return peer == null || peer.isResponsive();
+  }
+
+  /// @param covered the dots that are seen, or will be at the end of the full sync
+  private void fetchNewWrites(Frontier covered) {
+    Frontier missing = reported.minus(covered);
+    List<NodeId> holders = new ArrayList<>();
+    reported = Frontier.EMPTY;
+    peers.forEach(
+        (node, peer) -> {
+          reported = reported.join(peer.seen());
+          if (!state.unresponsive().isAway(node) && missing.intersects(peer.seen())) {
+            holders.add(node);
+          }
+        });
+    if (!holders.isEmpty() && !requests.hasFetch()) {
+      fetch(holders.get(Math.floorMod(fetchCount++, holders.size())), missing, pageBytesMax);
+    }
+  }
+
+  /// Asks the one that has most of what is missing for long enough; rather one that is present, and
+  /// knows which keys that are.
+  private void begin(Frontier seen, long lackedNanos) {
+    NodeId best = null;
+    PeerState of = null;
+    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
+      PeerState peer = entry.getValue();
+      if (peer.isLackedFor(lackedNanos, state.now())
+          && mayBeAsked(peer, seen)
+          && (of == null || compare(entry.getKey(), peer, best, of) > 0)) {
+        best = entry.getKey();
+        of = peer;
+      }
+    }
+    if (best == null || of == null) {
+      return;
+    }
+    if (of.isForgotten() || (of.replica && FULL_SYNC.isTaken())) {
+      if (!unlistedScan.isRunning()) {
+        beginFullSync(best, of, seen);
+      }
+    } else {
+      Frontier missing = of.missingThere().minus(seen);
+      if (!replicaSet.isFar(best)) {
+        fetch(best, missing, pageBytesMax);
+        return;
+      }
+      for (int i = 0; i < missing.originCount(); i++) {
+        long origin = missing.origin(i);
+        fetch(best, missing.meet(Frontier.ofRange(origin, 1, missing.last(origin))), pageBytesMax);
+      }
+    }
+  }
+
+  /// Who is no replica may have seen what it does not hold any more: it forgot it once every
+  /// replica had it, so it is in what any replica tells first, but for one that joins or has lost
+  /// what it had. A walk through what such a one holds makes up only for what no replica has.
+  private boolean mayBeAsked(PeerState peer, Frontier seen) {
+    if (peer.replica || !peer.isForgotten()) {
+      return true;
+    }
+    List<PeerState> sourceReplicas =
+        replicaSet.sourceReplicas().stream().map(peers::get).filter(Objects::nonNull).toList();
+    List<PeerState> heard = sourceReplicas.stream().filter(PeerState::isResponsive).toList();
+    return heard.isEmpty()
+        ? sourceReplicas.isEmpty()
+        : heard.stream().allMatch(replica -> seen.coversAll(replica.first()));
+  }
+
+  private int compare(NodeId one, PeerState of, @Nullable NodeId other, PeerState than) {
+    int present =
+        Boolean.compare(
+            other != null && state.unresponsive().isAway(other), state.unresponsive().isAway(one));
+    int knowing = Boolean.compare(than.isForgotten(), of.isForgotten());
+    if (present != 0 || knowing != 0) {
+      return present != 0 ? present : knowing;
+    }
+    int more = Long.compare(of.missingThere().dotCount(), than.missingThere().dotCount());
+    // A full sync from a handoff node copies only its hints, not the partition.
+    return more == 0 && of.isForgotten() ? Boolean.compare(than.replica, of.replica) : more;
+  }
+
+  private void fetch(NodeId from, Frontier wanted, int bytesMax) {
+    if (!wanted.isEmpty()) {
+      long id = requests.add(from, wanted);
+      state.send(from, new LeaderlessMessage.Fetch(id, wanted, bytesMax));
+    }
+  }
+
+  private void requestPage(NodeId source, FullSync current, int bytesMax, Frontier seen) {
+    Bytes from = current.position().next();
+    SyncFilter filter = canFilter(seen) && !UNFILTERED.isTaken() ? current.filter : SyncFilter.ALL;
+    if (filter != null && filter.reaches(from)) {
+      long id = requests.add(source, Frontier.EMPTY);
+      state.send(
+          source, new LeaderlessMessage.FullSyncRequest(id, from, bytesMax, filter.from(from)));
+      return;
+    }
+    Continuation.Walk purpose = new Continuation.Walk(replicaSet.self(), state.nextId());
+    current.scan = new FullSync.Scan(purpose.id(), seen, source, bytesMax);
+    state.add(
+        new LeaderlessEffect.ReadAll(
+            from, pageBytesMax, windowBytesMax, SyncFilter.of(seen), purpose));
+  }
+
+  /// A new replica can lack deletes whose tombstones are collected, so no item names them.
+  private boolean canFilter(Frontier seen) {
+    return state.isUpgraded()
+        && !seen.isEmpty()
+        && replicaSet.completeReplicas().contains(replicaSet.self());
+  }
+
+  /// Continues with the result of a scan of this replica's own items.
+  public void ownItemsRead(
+      long id, List<TransferredItem> items, @Nullable Bytes next, Frontier seen) {
+    if (id == UnlistedDotScan.READ_ID) {
+      unlistedScan.pageRead(items, next, seen);
+    } else if (sync != null && sync.scan != null && sync.scan.id() == id) {
+      FullSync.Scan scan = sync.scan;
+      List<Bytes> keys = items.stream().map(TransferredItem::encodedKey).toList();
+      sync.filter = new SyncFilter(scan.seen(), new TreeSet<>(keys), next);
+      sync.scan = null;
+      requestPage(scan.source(), sync, scan.bytesMax(), seen);
+    }
+  }
+
+  /// What was fetched arrived; it is merged, and then the next is fetched.
+  ///
+  /// @param believed those of its items that may be taken now
+  public void fetched(
+      NodeId from, LeaderlessMessage.Fetched fetched, List<TransferredItem> believed) {
+    if (!requests.isAwaited(from, fetched.id())) {
+      return;
+    }
+    PeerState peer = peers.get(from);
+    if (fetched.items().isEmpty() && peer != null) {
+      // What somebody else knows is fetched from there at the next exchange.
+      TransferRequests.Request request = requests.remove(fetched.id());
+      if (request != null && request.wanted().intersects(peer.missingThere())) {
+        peer.forgot();
+      }
+    } else if (!believed.isEmpty()) {
+      accept(from, fetched.id(), believed);
+      logPages(
+          believed,
+          (page, _) -> state.frontierLimit().fetched(page),
+          new Continuation.Fetched(fetched.id()));
+    }
+  }
+
+  private void accept(NodeId from, long id, List<TransferredItem> items) {
+    requests.received(id);
+    latestSource = from;
+    receivedBytes += items.stream().mapToLong(TransferredItem::sizeBytes).sum();
+  }
+
+  public void merged(long id, Frontier seen) {
+    TransferRequests.Request answered = requests.remove(id);
+    PeerState peer = answered == null ? null : peers.get(answered.peer());
+    if (answered == null || peer == null) {
+      return;
+    }
+    if (answered.isPage()) {
+      peers.values().forEach(PeerState::retryFetch);
+    }
+    boolean isPart = sync != null || replicaSet.isFar(answered.peer());
+    Frontier left = (isPart ? answered.wanted() : peer.missingThere()).minus(seen);
+    peer.compare(seen, state.now());
+    int shareBytes = Math.max(pageBytesMax, windowBytesMax / (requests.count() + 1));
+    fetch(answered.peer(), left, answered.isLatencyBound() ? shareBytes : pageBytesMax);
+  }
+
+  /// Some of what the other holds arrived. All of it must be taken, or none of the rest: in the end
+  /// this replica will say that it has seen all that the other had.
+  public void fullSyncPage(
+      NodeId from,
+      LeaderlessMessage.FullSyncResponse page,
+      List<TransferredItem> believed,
+      Frontier seen) {
+    FullSync current = sync;
+    if (!requests.isAwaited(from, page.id())
+        || current == null
+        || believed.size() < page.items().size()) {
+      return;
+    }
+    accept(from, page.id(), believed);
+    if (believed.isEmpty()) {
+      proceed(page.id(), page.next(), seen);
+    } else {
+      logPages(
+          believed,
+          (items, next) ->
+              partialMerge(items, current.resumableAt(next == null ? page.next() : next)),
+          new Continuation.Walked(page.id(), page.next()));
+    }
+  }
+
+  private interface PageRecord {
+    /// @param next the first key of the following page, or null for the last page of a window
+    LogRecord of(List<TransferredItem> page, @Nullable Bytes next);
+  }
+
+  /// Logs one record per page, because a whole window can exceed the size limit of a record.
+  private void logPages(List<TransferredItem> window, PageRecord record, Continuation then) {
+    List<TransferredItem> page = new ArrayList<>();
+    long bytes = 0;
+    for (TransferredItem item : window) {
+      if (bytes >= state.start().config().fetchBytesMax()) {
+        state.add(
+            new LeaderlessEffect.Log(
+                record.of(page, item.encodedKey()), new Continuation.Housekeeping()));
+        page = new ArrayList<>();
+        bytes = 0;
+      }
+      page.add(item);
+      bytes += item.sizeBytes();
+    }
+    state.add(new LeaderlessEffect.Log(record.of(page, null), then));
+  }
+
+  private static LogRecord partialMerge(List<TransferredItem> items, @Nullable SyncPosition end) {
+    Frontier listed =
+        Defect.LIST_DOTS_OF_FULL_SYNC.isPlanted() ? TransferredItem.dotsOf(items) : Frontier.EMPTY;
+    return new LogRecord.PartialMerge(items, listed, end);
+  }
+
+  /// A page of the full sync is durable and applied.
+  public void proceed(long id, @Nullable Bytes next, Frontier seen) {
+    FullSync current = sync;
+    if (!requests.contains(id) || current == null) {
+      return;
+    }
+    if (next != null && !Defect.END_WALK_EARLY.isPlanted()) {
+      current.advance(next, state.nowNanos());
+      TransferRequests.Request answered = Objects.requireNonNull(requests.remove(id));
+      int bytesMax = answered.isLatencyBound() ? windowBytesMax : pageBytesMax;
+      if (!INTERRUPT.isTaken()) {
+        requestPage(answered.peer(), current, bytesMax, seen);
+      }
+      return;
+    }
+    sync = null;
+    state.add(
+        new LeaderlessEffect.Log(
+            new LogRecord.CaughtUp(current.position().target()), new Continuation.Fetched(id)));
+  }
+}

@@ -1,0 +1,105 @@
+package dev.gamut.replication.leaderless.antientropy;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.NodeId;
+import dev.gamut.replication.leaderless.message.SyncFilter;
+import dev.gamut.replication.leaderless.message.SyncPosition;
+import dev.gamut.replication.leaderless.state.UnresponsiveReplicas;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// The position and the source of a full sync: a copy of a peer's items in key order.
+///
+/// Any replica can continue a sync that another began. The target then shrinks to the dots that
+/// both had seen. A handoff node or a leaving replica may have discarded writes that it has seen,
+/// so it neither continues another's sync nor has its own continued.
+final class FullSync {
+  private final boolean fromReplica;
+  private SyncPosition position;
+
+  /// Null after a restart or a change of epoch.
+  private @Nullable NodeId source;
+
+  private long advancedNanos;
+
+  /// The result of the latest scan of this replica's own items.
+  @Nullable SyncFilter filter;
+
+  /// The scan that is in progress.
+  @Nullable Scan scan;
+
+  /// A scan of this replica's own items, and the request that waits for it.
+  record Scan(long id, Frontier seen, NodeId source, int bytesMax) {}
+
+  /// Starts a sync from a source that has seen the position's target.
+  FullSync(NodeId source, boolean fromReplica, SyncPosition position, long nowNanos) {
+    this.fromReplica = fromReplica;
+    this.position = position;
+    this.source = source;
+    this.advancedNanos = nowNanos;
+  }
+
+  /// Resumes a sync from whichever replica can continue it.
+  FullSync(SyncPosition position, long nowNanos) {
+    this.fromReplica = true;
+    this.position = position;
+    this.advancedNanos = nowNanos;
+  }
+
+  SyncPosition position() {
+    return position;
+  }
+
+  /// Returns the position at a key, or null if no other source could continue from there.
+  @Nullable SyncPosition resumableAt(@Nullable Bytes next) {
+    return fromReplica && next != null ? new SyncPosition(position.target(), next) : null;
+  }
+
+  void advance(Bytes next, long nowNanos) {
+    position = new SyncPosition(position.target(), next);
+    advancedNanos = nowNanos;
+  }
+
+  long advancedNanos() {
+    return advancedNanos;
+  }
+
+  /// Returns the peer to ask for the next page: the current source unless it is unresponsive and
+  /// another can take over. Returns null if no peer can continue.
+  @Nullable NodeId chooseSource(
+      Map<NodeId, PeerState> peers, Frontier seen, UnresponsiveReplicas unresponsive) {
+    if (!fromReplica || (source != null && !unresponsive.isAway(source))) {
+      return source;
+    }
+    Frontier missing = position.target().minus(seen);
+    long most = 0;
+    SyncPosition continued = position;
+    for (Map.Entry<NodeId, PeerState> entry : peers.entrySet()) {
+      PeerState peer = entry.getValue();
+      long count = missing.meet(peer.seen()).dotCount();
+      if (count > most
+          && canContinue(position, peer, seen)
+          && !unresponsive.isAway(entry.getKey())) {
+        most = count;
+        source = entry.getKey();
+        continued = continuedBy(position, peer);
+      }
+    }
+    position = continued;
+    return source;
+  }
+
+  /// Returns whether a peer can continue from a position. One with less than half of the missing
+  /// writes would waste most of the progress.
+  static boolean canContinue(SyncPosition position, PeerState peer, Frontier seen) {
+    Frontier missing = position.target().minus(seen);
+    long count = missing.meet(peer.seen()).dotCount();
+    return peer.replica && count > 0 && 2 * count >= missing.dotCount();
+  }
+
+  /// Returns the position with its target reduced to what the new source has seen.
+  static SyncPosition continuedBy(SyncPosition position, PeerState peer) {
+    return new SyncPosition(position.target().meet(peer.seen()), position.next());
+  }
+}

@@ -1,0 +1,87 @@
+package dev.gamut.replication.leaderless.merkle;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.Item;
+import dev.gamut.model.Token;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A page of a replica's keys in some buckets, from a place on.
+///
+/// @param before what the replica had seen when it began to read: all of that was applied
+/// @param after what it had seen when it had read: nothing else was
+/// @param keys those with a value, in their order
+/// @param next where to go on; null at the end
+public record KeyPage(Frontier before, Frontier after, List<KeyHashes> keys, @Nullable Bytes next) {
+  public KeyPage {
+    keys = List.copyOf(keys);
+  }
+
+  public void write(ByteWriter out) {
+    before.write(out);
+    after.write(out);
+    out.list(keys, key -> key.write(out)).optional(next, out::bytes);
+  }
+
+  public static KeyPage read(ByteReader in) throws MalformedException {
+    Frontier before = Frontier.read(in);
+    Frontier after = Frontier.read(in);
+    List<KeyHashes> keys = in.list(2, KeyHashes::read);
+    return new KeyPage(before, after, keys, in.bool() ? in.bytes() : null);
+  }
+
+  /// Which values a key holds, as replicas are compared: their dots and a hash of each.
+  public record KeyHashes(Bytes encodedKey, List<Live> live) {
+    public record Live(Dot dot, long hash) {}
+
+    public KeyHashes {
+      live = List.copyOf(live);
+    }
+
+    /// Null for a key without a value.
+    public static @Nullable KeyHashes of(Bytes encodedKey, Item item) {
+      List<Live> live = new ArrayList<>(item.siblings().size());
+      long at = Token.of(encodedKey);
+      for (Item.Sibling sibling : item.siblings()) {
+        if (ItemHashes.isCompared(sibling)) {
+          live.add(new Live(sibling.dot(), ItemHashes.of(at, sibling)));
+        }
+      }
+      return live.isEmpty() ? null : new KeyHashes(encodedKey, live);
+    }
+
+    @Nullable
+    public Live of(Dot dot) {
+      for (Live each : live) {
+        if (each.dot().equals(dot)) {
+          return each;
+        }
+      }
+      return null;
+    }
+
+    public List<Dot> dots() {
+      return live.stream().map(Live::dot).toList();
+    }
+
+    void write(ByteWriter out) {
+      out.bytes(encodedKey).varint(live.size());
+      for (Live each : live) {
+        out.varint(each.dot().origin()).varint(each.dot().sequence()).i64(each.hash());
+      }
+    }
+
+    static KeyHashes read(ByteReader in) throws MalformedException {
+      Bytes encodedKey = in.bytes();
+      List<Live> live =
+          in.list(10, each -> new Live(new Dot(each.varint(), each.varint()), each.i64()));
+      return new KeyHashes(encodedKey, live);
+    }
+  }
+}

@@ -1,0 +1,398 @@
+package dev.gamut.replication.paxos;
+
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Now;
+import dev.gamut.base.RandomSource;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The Paxos proposer, which lets any replica decide the changes of a key one at a time. It repeats
+/// Paxos (Lamport 2001) for each key, as CASPaxos does (Rystsov 2018), and adds a commit phase that
+/// writes the decision into the item, as Cassandra does.
+///
+///     prepare   collect promises from a quorum, and first finish any proposal that is in doubt
+///     choose    let the caller choose a proposal, based on what the quorum holds
+///     accept    store the proposal locally, so that a crash cannot reuse its dot, then on a quorum
+///     commit    send the decision to all acceptors, and report a write once it is applied locally
+///
+/// An operation takes two round trips, or one if this proposer made the key's previous decision. A
+/// proposer that meets a higher ballot retries after a randomized backoff.
+///
+/// Once an operation has proposed, it may have been decided until the opposite is decided. Its
+/// outcome is looked up in what a quorum holds, and it is reported as failed only after a proposal
+/// that changes nothing has been decided at a higher ballot.
+///
+/// See `docs/internals/protocols/paxos.md`.
+public final class Proposer {
+  /// Keys whose last ballot is remembered, so that the next operation needs one round trip.
+  private static final Limit KEYS_MAX = new Limit("paxos.cached-keys", 10_000, 0, 3);
+
+  /// The backoff can grow to this many round trips. A competing proposer needs up to three without
+  /// interruption: to prepare, to finish a proposal that is in doubt, and to decide its own.
+  private static final int BACKOFF_ROUND_TRIPS = 4;
+
+  private static final RarePath PREPARE_AGAIN = new RarePath("paxos.prepare-again");
+  private static final RarePath PREEMPTED = new RarePath("paxos.preempted");
+
+  private final NodeId self;
+  private Acceptors acceptors;
+  private final long proposer;
+  private final PaxosConfig config;
+  private final RandomSource entropy;
+
+  /// The idle keys are in the order of their last use.
+  private final LinkedHashMap<Bytes, KeyRound> keys = new LinkedHashMap<>();
+
+  /// Exceeds the rounds of all evicted keys, so that no ballot is used for two proposals.
+  private long unusedRound;
+
+  private final Map<Long, KeyRound> byRound = new LinkedHashMap<>();
+  private final Map<Long, KeyRound> byOperation = new HashMap<>();
+  private long lastId;
+
+  /// This replica's acceptor refuses ballots of rounds below.
+  private long floor;
+
+  /// When the outstanding timer fires.
+  private long timerNanos = Long.MAX_VALUE;
+
+  /// The step being made.
+  private Now now = new Now(0, 0);
+
+  private List<PaxosEffect> effects = List.of();
+
+  /// @param origin of this replica: makes its ballots its own
+  /// @param seed differs between starts: for pauses, numbers of rounds, and names in ballots
+  public Proposer(NodeId self, Acceptors acceptors, long origin, PaxosConfig config, long seed) {
+    this.self = self;
+    this.acceptors = acceptors;
+    this.config = config;
+    this.entropy = RandomSource.seeded(seed);
+    this.lastId = entropy.nextLong() >>> 8;
+    this.proposer = Ballot.newProposer(origin, entropy);
+  }
+
+  public void step(PaxosEvent event, Now now, List<PaxosEffect> effects) {
+    begin(now, effects);
+    switch (event) {
+      case PaxosEvent.Begin begun -> begin(begun);
+      case PaxosEvent.Propose(long operation, Bytes proposal) ->
+          propose(operation, KeyRound.Aim.OWN, proposal);
+      case PaxosEvent.ProposeNothing(long operation, Bytes view) ->
+          propose(operation, KeyRound.Aim.NOTHING, view);
+      case PaxosEvent.Finish(long operation) -> finish(operation);
+      case PaxosEvent.Cancel(long operation) -> cancel(operation);
+      case PaxosEvent.Received(NodeId from, PaxosMessage.Answer answer) -> received(from, answer);
+      case PaxosEvent.Raised(long refusedBelow) -> floor = Math.max(floor, refusedBelow);
+      case PaxosEvent.TimerFired() -> timerFired();
+    }
+    end();
+  }
+
+  /// Others promise and accept from now on. What some of the former have promised or accepted may
+  /// not be enough of them: every round begins anew.
+  public void reconfigure(Acceptors next, Now now, List<PaxosEffect> effects) {
+    begin(now, effects);
+    acceptors = next;
+    keys.values().forEach(key -> key.held = null);
+    for (KeyRound key : List.copyOf(byRound.values())) {
+      if (key.isAsking()) {
+        prepare(key);
+      } else {
+        key.isVoid = true;
+      }
+    }
+    end();
+  }
+
+  private void begin(Now stepNow, List<PaxosEffect> stepEffects) {
+    now = stepNow;
+    effects = stepEffects;
+  }
+
+  /// Effects can be large, and are not kept until the next step.
+  private void end() {
+    effects = List.of();
+  }
+
+  private void begin(PaxosEvent.Begin begun) {
+    KeyRound key = keys.computeIfAbsent(begun.key(), KeyRound::new);
+    key.operations.add(new KeyRound.Operation(begun));
+    byOperation.put(begun.operation(), key);
+    if (key.phase == KeyRound.Phase.IDLE) {
+      next(key);
+    }
+  }
+
+  /// Begins the first operation of a key.
+  private void next(KeyRound key) {
+    Ballot held = key.held;
+    Ballot following = held == null || BallotFloor.isBelow(held, floor) ? null : held.following();
+    if (held == null || following == null || key.needsPromises() || PREPARE_AGAIN.isTaken()) {
+      prepare(key);
+      return;
+    }
+    // Nobody has come between as far as is known; acceptors will say if somebody has.
+    newRound(key, following, held);
+    effects.add(key.choose(List.of()));
+  }
+
+  private void newRound(KeyRound key, Ballot ballot, Ballot after) {
+    byRound.remove(key.id);
+    key.renew(++lastId, ballot, after);
+    byRound.put(key.id, key);
+  }
+
+  private void prepare(KeyRound key) {
+    key.held = null;
+    long roundMin = Math.max(Math.max(floor, unusedRound), now.wallMillis());
+    Ballot ballot = key.highest.next(proposer, roundMin);
+    newRound(key, ballot, ballot);
+    key.phase = KeyRound.Phase.PREPARE;
+    key.preparedAtNanos = now.monotonicNanos();
+    send(key);
+  }
+
+  /// Sends what the key's round is about to every acceptor that has not answered.
+  private void send(KeyRound key) {
+    due(key, now.monotonicNanos() + config.resendNanos());
+    for (NodeId acceptor : acceptors.asked()) {
+      PaxosMessage message = key.messageTo(acceptor, self);
+      if (message != null) {
+        effects.add(new PaxosEffect.Send(acceptor, message));
+      }
+    }
+  }
+
+  private void due(KeyRound key, long atNanos) {
+    key.dueNanos = atNanos;
+    ensureTimer(atNanos);
+  }
+
+  private void ensureTimer(long atNanos) {
+    if (atNanos < timerNanos) {
+      timerNanos = atNanos;
+      effects.add(new PaxosEffect.SetTimer(atNanos));
+    }
+  }
+
+  private void received(NodeId from, PaxosMessage.Answer answer) {
+    KeyRound key = byRound.get(answer.id());
+    if (key == null) {
+      return;
+    }
+    switch (answer) {
+      case PaxosMessage.Promise promise -> promised(key, from, promise);
+      case PaxosMessage.Accepted(_, Ballot ballot) -> accepted(key, from, ballot);
+      case PaxosMessage.Refused refused -> refused(key, from, refused);
+      case PaxosMessage.Committed(_, Ballot ballot) -> {
+        if (key.phase == KeyRound.Phase.COMMIT_HERE
+            && from.equals(self)
+            && ballot.equals(key.ballot)) {
+          committed(key);
+        }
+      }
+    }
+  }
+
+  private void promised(KeyRound key, NodeId from, PaxosMessage.Promise promise) {
+    if (key.phase != KeyRound.Phase.PREPARE || !promise.ballot().equals(key.ballot)) {
+      return;
+    }
+    key.promises.put(from, promise);
+    key.forgetOutdated();
+    if (!acceptors.isQuorum(key.promises.keySet())) {
+      return;
+    }
+    key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
+    PaxosMessage.Promise doubtful = key.doubtful();
+    if (doubtful == null) {
+      effects.add(key.choose(key.views()));
+    } else {
+      key.isContended = true;
+      key.aim = KeyRound.Aim.ANOTHERS;
+      key.proposal = doubtful.state().proposal();
+      accept(key);
+    }
+  }
+
+  private void propose(long operation, KeyRound.Aim aim, Bytes proposal) {
+    KeyRound key = choosing(operation);
+    key.aim = aim;
+    key.proposal = proposal;
+    if (key.isVoid) {
+      prepare(key);
+      return;
+    }
+    key.operations.getFirst().proposed |= aim == KeyRound.Aim.OWN;
+    accept(key);
+  }
+
+  /// Whether whatever it proposes now counts for nothing: others promise, and it is asked again.
+  public boolean isVoid(long operation) {
+    return choosing(operation).isVoid;
+  }
+
+  /// Returns the id that the messages about an operation's next proposal will have.
+  public long round(long operation) {
+    return choosing(operation).id;
+  }
+
+  /// Returns whether a new operation on a key can probably skip the prepare phase.
+  public boolean mayContinue(Bytes key) {
+    KeyRound round = keys.get(key);
+    return round != null && (round.held != null || !round.operations.isEmpty());
+  }
+
+  private KeyRound choosing(long operation) {
+    KeyRound key = byOperation.get(operation);
+    if (key == null || key.phase != KeyRound.Phase.CHOOSE) {
+      throw new IllegalStateException("operation " + operation + " has nothing to choose");
+    }
+    return key;
+  }
+
+  /// First here: a proposal, with the dot in it, is durable at its proposer before anybody else has
+  /// it, so that no crash can give the dot twice.
+  private void accept(KeyRound key) {
+    key.phase = KeyRound.Phase.ACCEPT_HERE;
+    send(key);
+  }
+
+  private void accepted(KeyRound key, NodeId from, Ballot ballot) {
+    if (!key.isAccepting() || !ballot.equals(key.ballot) || key.accepted.contains(from)) {
+      return;
+    }
+    key.accepted.add(from);
+    boolean here = key.phase == KeyRound.Phase.ACCEPT_HERE;
+    key.phase = KeyRound.Phase.ACCEPT;
+    if (key.refusals == 0 && PREEMPTED.isTaken()) {
+      pause(key);
+    } else if (acceptors.isQuorum(key.accepted)) {
+      decided(key);
+    } else if (here) {
+      send(key);
+    }
+  }
+
+  private void decided(KeyRound key) {
+    for (NodeId acceptor : acceptors.asked()) {
+      if (!acceptor.equals(self)) {
+        effects.add(new PaxosEffect.Send(acceptor, key.commit()));
+      }
+    }
+    key.refusals = 0;
+    if (key.aim == KeyRound.Aim.NOTHING) {
+      reportOutcome(key);
+    }
+    key.phase = KeyRound.Phase.COMMIT_HERE;
+    send(key);
+  }
+
+  private void reportOutcome(KeyRound key) {
+    long done = key.operations.removeFirst().id;
+    byOperation.remove(done);
+    effects.add(key.outcome(done));
+  }
+
+  /// The local replica has applied the decision, so its reads and the next operation see it.
+  private void committed(KeyRound key) {
+    if (key.aim == KeyRound.Aim.OWN) {
+      reportOutcome(key);
+    }
+    key.held = key.isVoid ? null : key.ballot;
+    proceed(key);
+  }
+
+  private void proceed(KeyRound key) {
+    if (key.operations.isEmpty()) {
+      key.phase = KeyRound.Phase.IDLE;
+      key.isContended = false;
+      byRound.remove(key.id);
+      key.dueNanos = Long.MAX_VALUE;
+      keys.putLast(key.name, key);
+      if (KEYS_MAX.isExceededBy(keys.size())) {
+        evictOldestKey();
+      }
+    } else {
+      next(key);
+    }
+  }
+
+  /// Evicting a recent key instead would make the rounds outrun the clock.
+  private void evictOldestKey() {
+    for (KeyRound key : keys.values()) {
+      if (key.phase == KeyRound.Phase.IDLE) {
+        unusedRound = Math.max(unusedRound, key.ballot.round() + 1);
+        keys.remove(key.name);
+        return;
+      }
+    }
+  }
+
+  private void finish(long operation) {
+    KeyRound key = choosing(operation);
+    key.operations.removeFirst();
+    byOperation.remove(operation);
+    key.refusals = 0;
+    proceed(key);
+  }
+
+  private void cancel(long operation) {
+    KeyRound key = byOperation.get(operation);
+    if (key != null && key.operations.getFirst().id != operation) {
+      byOperation.remove(operation);
+      key.operations.removeIf(queued -> queued.id == operation);
+    }
+  }
+
+  private void refused(KeyRound key, NodeId from, PaxosMessage.Refused refused) {
+    Ballot promised = refused.promised();
+    key.highest = promised.compareTo(key.highest) > 0 ? promised : key.highest;
+    if (!key.isAsking() || !refused.ballot().equals(key.ballot)) {
+      return;
+    }
+    if (promised.compareTo(key.ballot) > 0) {
+      if (key.phase == KeyRound.Phase.PREPARE && !from.equals(self)) {
+        key.roundTripNanos = now.monotonicNanos() - key.preparedAtNanos;
+      }
+      pause(key);
+    } else if (key.isStuck(from, self, acceptors)) {
+      // One that only lacks the decision that this round continues is no reason to give up.
+      prepare(key);
+    }
+  }
+
+  private void pause(KeyRound key) {
+    key.held = null;
+    key.isContended = true;
+    key.phase = KeyRound.Phase.PAUSE;
+    long limit = Math.max(config.backoffNanosMax(), BACKOFF_ROUND_TRIPS * key.roundTripNanos);
+    long most =
+        Math.min(
+            limit,
+            Math.max(config.backoffNanosMin() << key.refusals, key.refusals * key.roundTripNanos));
+    key.refusals = Math.min(key.refusals + 1, 16);
+    due(key, now.monotonicNanos() + entropy.below(most));
+  }
+
+  private void timerFired() {
+    timerNanos = Long.MAX_VALUE;
+    long next = Long.MAX_VALUE;
+    for (KeyRound key : List.copyOf(byRound.values())) {
+      if (now.monotonicNanos() < key.dueNanos) {
+        next = Math.min(next, key.dueNanos);
+      } else if (key.phase == KeyRound.Phase.PAUSE || key.isStuck()) {
+        prepare(key);
+      } else {
+        send(key);
+      }
+    }
+    ensureTimer(next);
+  }
+}

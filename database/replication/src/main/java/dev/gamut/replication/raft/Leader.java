@@ -1,0 +1,477 @@
+package dev.gamut.replication.raft;
+
+import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.NodeId;
+import dev.gamut.replication.raft.FollowerStatus.Stage;
+import dev.gamut.replication.raft.ProposalInbox.EntryTimes;
+import dev.gamut.replication.raft.log.Entries;
+import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.message.Membership;
+import dev.gamut.replication.raft.message.Membership.MemberRole;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftEffect.ChangeRefusal;
+import dev.gamut.replication.raft.message.RaftEvent.Proposal;
+import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesAccepted;
+import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesRejected;
+import dev.gamut.replication.raft.message.RaftMessage.FollowerResponse;
+import dev.gamut.replication.raft.message.RaftMessage.HeartbeatResponse;
+import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshotResponse;
+import dev.gamut.replication.raft.message.RaftMessage.LostTail;
+import dev.gamut.replication.raft.message.RaftMessage.LostTailTaken;
+import dev.gamut.replication.raft.message.RaftMessage.NonVotingResponse;
+import dev.gamut.replication.raft.message.RaftMessage.SnapshotDeferred;
+import dev.gamut.replication.raft.message.RaftTimer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The leader (Raft §3.5, §3.6.2): counts copies, commits, and keeps the followers fed. Its own
+/// copy counts once it is durable, like any other; entries leave for the followers meanwhile
+/// (§10.2.1).
+final class Leader {
+  private final RaftState state;
+  private final CommittedEntries applier;
+  private final ReadIndex readIndex;
+  private final SnapshotSender snapshots;
+  private final LogRetention retention;
+  private final Replicator replicator;
+  private final LeadershipTransfer transfer;
+  private final Followers followers;
+  private final Heartbeats heartbeats;
+  private final EntryTimes times;
+  private final ProposalInbox inbox;
+  private final MemberChanges changes;
+  private final Backlog backlog = new Backlog();
+
+  /// Entries of this leader that are not committed, or not durable here.
+  private final InflightBytes uncommitted = new InflightBytes();
+
+  Leader(
+      RaftState state, CommittedEntries applier, SnapshotSender snapshots, LogRetention retention) {
+    this.state = state;
+    this.applier = applier;
+    readIndex = new ReadIndex(state);
+    this.snapshots = snapshots;
+    this.retention = retention;
+    replicator = new Replicator(state, applier, snapshots, readIndex);
+    transfer = new LeadershipTransfer(state);
+    followers = new Followers();
+    heartbeats = new Heartbeats(state, followers, readIndex);
+    times = new EntryTimes(state);
+    inbox = new ProposalInbox(state, transfer, times);
+    changes = new MemberChanges(state, followers, transfer, backlog);
+  }
+
+  // Taking and leaving office.
+
+  void begin() {
+    long last = state.log.lastIndex();
+    state.ownFirstIndex = last + 1;
+    followers.begin(state.quorum, last, state.nowNanos());
+    retention.inherit(followers);
+    uncommitted.clear();
+    transfer.clear();
+    readIndex.beginLeading();
+    heartbeats.begin();
+    watchQuorum(state.nowNanos());
+    times.beginLeading();
+    backlog.begin(last, state.nowNanos());
+    append(inbox.begin());
+  }
+
+  void end() {
+    readIndex.endLeading(state.leader);
+    followers.forEach(snapshots::detach);
+    followers.clear();
+    uncommitted.clear();
+    transfer.clear();
+  }
+
+  void propose(List<Proposal> proposals) {
+    append(inbox.take(proposals, uncommitted));
+  }
+
+  void changeMember(NodeId node, MemberRole role, @Nullable NodeId replaced) {
+    Membership present = state.members.latest().members();
+    if (present.roleOf(node) == role) {
+      return;
+    }
+    ChangeRefusal refusal = changes.refusal(node, role);
+    if (refusal == null) {
+      Membership next = present.toward(node, role, replaced);
+      if (!next.isMember(node)) {
+        append(inbox.gone(followers.of(node)));
+      }
+      append(inbox.members(next));
+    } else {
+      state.effects.add(new RaftEffect.ChangeRefused(node, role, refusal));
+    }
+  }
+
+  /// The followers are those of the lists in force. Called after every step, so that nobody goes
+  /// while an answer of his is being handled.
+  void followMembers() {
+    if (!followers.areOf(state.quorum)) {
+      long last = state.log.lastIndex();
+      followers
+          .follow(state.quorum, last, state.nowNanos(), readIndex.latest())
+          .forEach(snapshots::end);
+      followers.forEach(replicator::feed);
+      countCopies();
+    }
+  }
+
+  /// A follower has what this log contradicts, and gives that up once it is noted here.
+  private void lost(NodeId from, LostTail tail) {
+    append(inbox.lost(tail.entries()));
+    Entry last = tail.entries().getLast();
+    LostTailTaken taken = new LostTailTaken(state.term, last.index(), last.term());
+    state.sendOncePersisted(from, taken, Defect.ACK_BEFORE_PERSIST);
+  }
+
+  private void append(Entries entries) {
+    if (entries.isEmpty()) {
+      return;
+    }
+    for (int i = 0; i < entries.size(); i++) {
+      state.append(entries.get(i));
+    }
+    uncommitted.add(state.log.lastIndex(), entries.bytes());
+    backlog.appended(state.log.lastIndex(), entries.bytes());
+    state.persist(entries);
+    followers.forEach(replicator::feed);
+    if (Defect.LEADER_COUNTS_ITSELF_EARLY.isPlanted()) {
+      countCopies();
+    }
+  }
+
+  // Answers.
+
+  /// What a follower says of how far it is: what one says that recovers does not count, and neither
+  /// does what it had said before.
+  void take(NodeId from, FollowerResponse message) {
+    if (message instanceof NonVotingResponse || isOfNow(from, message)) {
+      hand(from, message);
+    }
+  }
+
+  private void hand(NodeId from, FollowerResponse message) {
+    switch (message) {
+      case AppendEntriesAccepted appended -> appended(from, appended);
+      case AppendEntriesRejected refused -> refused(from, refused);
+      case HeartbeatResponse response -> heartbeatAnswered(from, response);
+      case InstallSnapshotResponse response -> chunkAnswered(from, response);
+      case LostTail tail -> lost(from, tail);
+      case NonVotingResponse(FollowerResponse answer) -> {
+        recovering(from);
+        hand(from, answer);
+      }
+    }
+  }
+
+  /// A follower recovers what it lost: what it had acknowledged is void.
+  void recovering(NodeId from) {
+    Progress follower = contacted(from);
+    if (follower != null) {
+      if (follower.counted) {
+        DefensiveBranch.RECOVERING_FOLLOWER_NOT_COUNTED.taken();
+        snapshots.end(follower);
+      }
+      follower.recovering(readIndex.latest());
+    }
+  }
+
+  /// Whether what a follower says without reserve is of now, and not of before it lost its log.
+  private boolean isOfNow(NodeId from, FollowerResponse answer) {
+    Progress follower = followers.of(from);
+    if (follower == null || follower.counted) {
+      return true;
+    }
+    if (follower.speaksOfNow(answer.round())) {
+      countCopies();
+    }
+    return follower.counted;
+  }
+
+  /// Of the commit index, what a replica has to have that takes part in this leader's term; 0 when
+  /// that is not known yet, or nobody waits for the replica to learn of the latest members.
+  ///
+  /// In a group that reports lost writes, it is also 0 until a majority has the entry that records
+  /// the replica's loss. Once the replica has recovered, no later leader would learn of that loss.
+  /// The replica must then have that entry too: it may have lost it again since acknowledging it.
+  long ownCommit(NodeId recovering) {
+    Progress follower = followers.of(recovering);
+    long required = state.commit;
+    if (state.config.reportsTails() && follower != null && follower.hasLostLog) {
+      if (!followers.haveJoinOf(follower, ownCopy())) {
+        return 0;
+      }
+      required = Math.max(required, follower.joinedIndex);
+    }
+    boolean isKnown = state.commit >= state.ownFirstIndex && !state.quorum.replacesAll();
+    return isKnown ? required : 0;
+  }
+
+  private void appended(NodeId from, AppendEntriesAccepted message) {
+    Progress follower = contacted(from);
+    if (follower != null) {
+      acknowledged(follower, message.matchIndex());
+      append(inbox.joined(follower));
+      confirmRounds(follower, message.round());
+      replicator.feed(follower);
+      transfer.maybeTell(follower);
+    }
+  }
+
+  private void acknowledged(Progress follower, long index) {
+    Invariant.check(
+        index <= state.log.lastIndex() || Defect.ACCEPT_STALE_TERM_APPEND.isPlanted(),
+        "a follower has entry %d, the leader only %d",
+        index,
+        state.log.lastIndex());
+    boolean news = index > follower.matchIndex;
+    boolean hasEnough = index >= Math.max(follower.nextIndex, state.log.baseIndex());
+    follower.acknowledged(index);
+    switch (follower.stage) {
+      case PROBE -> {
+        if (index >= follower.matchIndex) {
+          follower.replicateFrom(follower.matchIndex + 1);
+        }
+      }
+      case REPLICATE -> {}
+      case SNAPSHOT -> {
+        if (hasEnough || snapshots.isCovered(follower, index)) {
+          snapshots.end(follower);
+          follower.replicateFrom(follower.matchIndex + 1);
+        }
+      }
+    }
+    if (news && (follower.voter || state.quorum.replacesAll())) {
+      countCopies();
+    }
+  }
+
+  private void refused(NodeId from, AppendEntriesRejected message) {
+    Progress follower = contacted(from);
+    if (follower == null) {
+      return;
+    }
+    confirmRounds(follower, message.round());
+    if (!follower.counted) {
+      // It may have lost its log once more meanwhile.
+      follower.matchIndex = Math.min(follower.matchIndex, message.hintIndex());
+    }
+    if (follower.stage == Stage.SNAPSHOT) {
+      return;
+    }
+    if (message.needsSnapshot()) {
+      follower.matchIndex = 0;
+      follower.probeFrom(1);
+      snapshots.begin(follower);
+    } else if (follower.stage == Stage.REPLICATE) {
+      if (message.prevIndex() > follower.matchIndex) {
+        replicator.startOver(follower);
+      }
+    } else if (message.prevIndex() == follower.nextIndex - 1) {
+      long hint = Math.min(message.hintIndex(), message.prevIndex() - 1);
+      long common = state.log.lastIndexUpToTerm(hint, message.hintTerm());
+      follower.probeFrom(Math.max(common, follower.matchIndex) + 1);
+      replicator.feed(follower);
+    }
+  }
+
+  private void heartbeatAnswered(NodeId from, HeartbeatResponse message) {
+    Progress follower = contacted(from);
+    if (follower == null) {
+      return;
+    }
+    confirmRounds(follower, message.round());
+    if (message.matchIndex() > follower.matchIndex) {
+      acknowledged(follower, message.matchIndex());
+      append(inbox.joined(follower));
+      replicator.feed(follower);
+    }
+    boolean lost =
+        follower.tellsOfLoss(
+            message.round(),
+            message.receivedIndex(),
+            state.nowNanos(),
+            state.config.heartbeatNanos());
+    switch (follower.stage) {
+      case PROBE -> replicator.heard(follower, message.receivedIndex(), lost);
+      case REPLICATE -> {
+        if (lost) {
+          long known = Math.max(message.receivedIndex(), follower.matchIndex);
+          follower.probeFrom(known + 1);
+          replicator.feed(follower);
+        }
+      }
+      case SNAPSHOT -> snapshots.heartbeatAnswered(follower);
+    }
+    transfer.maybeTell(follower);
+  }
+
+  private void chunkAnswered(NodeId from, InstallSnapshotResponse message) {
+    Progress follower = contacted(from);
+    if (follower != null) {
+      snapshots.answered(follower, message.snapshotId(), message.nextChunk());
+    }
+  }
+
+  void snapshotDeferred(NodeId from, SnapshotDeferred message) {
+    Progress follower = followers.of(from);
+    if (follower != null) {
+      snapshots.deferred(follower, message);
+    }
+  }
+
+  void loaded(long from, List<Entry> entries) {
+    followers.forEach(follower -> replicator.loaded(follower, from, entries));
+  }
+
+  void peerEnded(NodeId peer) {
+    Progress follower = followers.of(peer);
+    if (follower != null && follower.stage == Stage.REPLICATE) {
+      follower.probeWhenHeard();
+    }
+  }
+
+  /// Its own copy, too, is a copy once it is durable.
+  void persisted() {
+    countCopies();
+  }
+
+  private @Nullable Progress contacted(NodeId from) {
+    Progress follower = followers.of(from);
+    if (follower != null) {
+      follower.contactNanos = state.nowNanos();
+    }
+    return follower;
+  }
+
+  // Committing.
+
+  /// §3.6.2 and figure 3.7 (§5.4.2 of the paper): counting copies commits entries of the leader's
+  /// own term only, and with them all before.
+  private void countCopies() {
+    long copies = followers.agreed(follower -> follower.matchIndex, ownCopy(), 0);
+    long agreed = Math.min(copies, followers.matchOfReplaced(ownCopy()));
+    boolean own = agreed >= state.ownFirstIndex || Defect.COMMIT_OLDER_TERM.isPlanted();
+    DefensiveBranch.OLDER_TERM_NOT_COMMITTED.takenIf(agreed > state.commit && !own);
+    if (agreed > state.commit && own) {
+      boolean isChangePending = state.members.pending() != null;
+      state.advanceCommit(agreed);
+      if (isChangePending) {
+        // A departing voter may now receive its removal, see Replicator.lastSendable.
+        followers.forEach(replicator::feed);
+      }
+      heartbeats.committed();
+      startWaitingReads();
+    }
+    uncommitted.releaseUpTo(Math.min(state.commit, state.durability.durableIndex()));
+    applier.run();
+  }
+
+  private long ownCopy() {
+    return Defect.LEADER_COUNTS_ITSELF_EARLY.isPlanted()
+        ? state.log.lastIndex()
+        : state.durability.durableIndex();
+  }
+
+  // Reads.
+
+  void readRequested(long id, boolean isUrgent) {
+    readIndex.requested(id);
+    if (isUrgent || readIndex.wantsRound()) {
+      beginRound();
+    }
+  }
+
+  private void startWaitingReads() {
+    if (readIndex.wantsRound()) {
+      beginRound();
+    }
+  }
+
+  private void beginRound() {
+    readIndex.begin();
+    followers.forEach(heartbeats::send);
+    if (state.quorum.isSelfEnough()) {
+      readIndex.confirmed(readIndex.latest(), applier.applied());
+    }
+  }
+
+  private void confirmRounds(Progress follower, long round) {
+    if (!followers.counts(follower)
+        || (round <= follower.confirmedRound && !Defect.REUSE_READ_ID.isPlanted())) {
+      return;
+    }
+    follower.confirmedRound = Math.max(round, follower.confirmedRound);
+    long agreed = followers.agreed(other -> other.confirmedRound, readIndex.latest(), 0);
+    readIndex.confirmed(agreed, applier.applied());
+    startWaitingReads();
+  }
+
+  // Time.
+
+  void heartbeatTimerFired() {
+    heartbeats.timerFired(
+        () -> {
+          beginRound();
+          backlog.beat(followers.slowestMatch(), state.nowNanos());
+          retention.update(followers, backlog);
+        });
+  }
+
+  /// §6.2: whether to step down, so that clients look elsewhere, because no majority has answered
+  /// for an election timeout. A leader that stood still itself asks again first. Sets the timer by
+  /// which it looks again.
+  boolean hasLostQuorum() {
+    long now = state.nowNanos();
+    transfer.expire();
+    long since = now - state.config.electionTimeoutMinNanos() - state.roundTripNanos;
+    long contact = followers.agreed(follower -> follower.contactNanos, now, since);
+    boolean silent = contact <= since;
+    state.excused &= silent;
+    watchQuorum(silent ? now : contact);
+    if (silent && state.excusesSilence()) {
+      beginRound();
+      return false;
+    }
+    DefensiveBranch.LEADER_LOST_QUORUM.takenIf(silent);
+    return silent;
+  }
+
+  private void watchQuorum(long contactNanos) {
+    long due = contactNanos + state.config.electionTimeoutMinNanos() + state.roundTripNanos;
+    state.ensure(RaftTimer.ELECTION, Math.min(due, transfer.deadlineNanos()));
+  }
+
+  // Handing over.
+
+  void transfer(NodeId to) {
+    Progress follower = followers.of(to);
+    if (follower == null || !follower.voter || !follower.counted) {
+      return;
+    }
+    transfer.begin(follower);
+    state.ensure(RaftTimer.ELECTION, transfer.deadlineNanos());
+    replicator.feed(follower);
+    transfer.maybeTell(follower);
+  }
+
+  /// Up to where every follower has the log, and this node was given it to apply.
+  long settled() {
+    return Math.min(applier.given(), followers.slowestMatch());
+  }
+
+  boolean hasJoined(NodeId node) {
+    Progress follower = followers.of(node);
+    return follower != null && follower.matchIndex >= state.ownFirstIndex;
+  }
+
+  List<FollowerStatus> statuses() {
+    return followers.statuses(backlog, state.nowNanos());
+  }
+}

@@ -1,0 +1,60 @@
+package dev.gamut.replication.raft;
+
+/// Determines the entries that a follower needs after its snapshot. If they were compacted during
+/// the transfer, it would need another snapshot, and under sustained writes it would never catch
+/// up.
+///
+/// The leader protects these entries from the start of a snapshot until the follower has caught up
+/// or has been unresponsive for too long. Heartbeats carry the first protected index
+/// ([RaftState#firstRetained]), so that the next leader has the entries too.
+final class LogRetention {
+  /// The value of an index when no entry is protected.
+  static final long NONE = 0;
+
+  private final RaftState state;
+
+  LogRetention(RaftState state) {
+    this.state = state;
+  }
+
+  void protect(Progress follower, long firstIndex) {
+    follower.firstRetained = firstIndex;
+    include(firstIndex);
+  }
+
+  /// A new leader does not know which follower needs the protected entries, so it assumes that each
+  /// one does.
+  void inherit(Followers followers) {
+    followers.forEach(follower -> follower.firstRetained = state.firstRetained);
+  }
+
+  /// Releases the entries that no follower needs any more.
+  void update(Followers followers, Backlog backlog) {
+    state.firstRetained = NONE;
+    followers.forEach(
+        follower -> {
+          if (follower.firstRetained != NONE) {
+            long first = Math.max(follower.firstRetained, follower.matchIndex + 1);
+            boolean isLost = first <= state.log.baseIndex() || isUnresponsive(follower);
+            protect(follower, isLost || hasCaughtUp(follower, backlog) ? NONE : first);
+          }
+        });
+  }
+
+  private void include(long index) {
+    if (index != NONE && (state.firstRetained == NONE || index < state.firstRetained)) {
+      state.firstRetained = index;
+    }
+  }
+
+  private boolean isUnresponsive(Progress follower) {
+    return state.nowNanos() - follower.contactNanos >= state.config.snapshotTimeoutNanos();
+  }
+
+  private boolean hasCaughtUp(Progress follower, Backlog backlog) {
+    return follower.stage == FollowerStatus.Stage.REPLICATE
+        && follower.matchIndex >= state.ownFirstIndex
+        && backlog.nanosBehind(follower.matchIndex, state.nowNanos())
+            < state.config.electionTimeoutMinNanos();
+  }
+}

@@ -1,0 +1,103 @@
+package dev.gamut.replication.raft;
+
+import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.base.NodeId;
+import dev.gamut.replication.raft.message.Membership;
+import dev.gamut.replication.raft.message.Membership.MemberRole;
+import dev.gamut.replication.raft.message.Quorum;
+import dev.gamut.replication.raft.message.RaftEffect.ChangeRefusal;
+import org.jspecify.annotations.Nullable;
+
+/// Which changes of members a leader makes (Raft §4): of one node at a time, so that majorities of
+/// the old and the new list always meet, and only if the group can go on afterwards.
+final class MemberChanges {
+  private final RaftState state;
+  private final Followers followers;
+  private final LeadershipTransfer transfer;
+  private final Backlog backlog;
+
+  MemberChanges(
+      RaftState state, Followers followers, LeadershipTransfer transfer, Backlog backlog) {
+    this.state = state;
+    this.followers = followers;
+    this.transfer = transfer;
+    this.backlog = backlog;
+  }
+
+  /// Why a node does not get another role than it has; null if it may.
+  @Nullable ChangeRefusal refusal(NodeId node, MemberRole role) {
+    Membership present = state.members.latest().members();
+    if (transfer.isUnderWay()) {
+      return ChangeRefusal.TRANSFERRING;
+    }
+    boolean hasCommittedOwn = state.commit >= state.ownFirstIndex;
+    if (!hasCommittedOwn && !Defect.CHANGE_MEMBERS_BEFORE_OWN_COMMIT.isPlanted()) {
+      DefensiveBranch.RECONFIGURATION_BEFORE_OWN_COMMIT.taken();
+      return ChangeRefusal.OWN_TERM_UNCOMMITTED;
+    }
+    if (state.members.pending() != null) {
+      return ChangeRefusal.CHANGE_PENDING;
+    }
+    if (node.equals(state.self)) {
+      return ChangeRefusal.IS_LEADER;
+    }
+    if (role == MemberRole.VOTER || present.isVoter(node)) {
+      return refusalOfVoters(node, role, present);
+    }
+    boolean isFull = role == MemberRole.LEARNER && present.size() == Quorum.MEMBERS_MAX;
+    return isFull ? ChangeRefusal.TOO_MANY : null;
+  }
+
+  private @Nullable ChangeRefusal refusalOfVoters(
+      NodeId node, MemberRole role, Membership present) {
+    if (role == MemberRole.VOTER) {
+      Progress learner = followers.of(node);
+      if (learner == null) {
+        return ChangeRefusal.NO_LEARNER;
+      }
+      if (!hasNearlyAll(learner) && !Defect.PROMOTE_EARLY.isPlanted()) {
+        DefensiveBranch.LAGGING_LEARNER_NOT_PROMOTED.taken();
+        return ChangeRefusal.LEARNER_BEHIND;
+      }
+    }
+    if (state.quorum.needsAll() && present.voters().stream().anyMatch(this::isRecovering)) {
+      return ChangeRefusal.VOTER_RECOVERING;
+    }
+    boolean goesOn = hasLiveMajority(present) && hasLiveMajority(present.toward(node, role, null));
+    DefensiveBranch.RECONFIGURATION_WITHOUT_MAJORITY.takenIf(!goesOn);
+    return goesOn ? null : ChangeRefusal.NO_LIVE_MAJORITY;
+  }
+
+  /// Whether it can take part at once: it lacks no more than what came within an election timeout
+  /// (§4.2.1), and has the list that made it a learner.
+  private boolean hasNearlyAll(Progress learner) {
+    return isLive(learner)
+        && learner.matchIndex >= state.members.latest().index()
+        && backlog.nanosBehind(learner.matchIndex, state.nowNanos())
+            < state.config.electionTimeoutMinNanos() + state.roundTripNanos;
+  }
+
+  private boolean hasLiveMajority(Membership members) {
+    return members.isQuorum(this::isLive);
+  }
+
+  private boolean isLive(NodeId node) {
+    Progress follower = followers.of(node);
+    return follower == null ? node.equals(state.self) : isLive(follower);
+  }
+
+  /// Whether it is there, and takes part in this term: a new leader cannot know yet who recovers.
+  private boolean isLive(Progress follower) {
+    long silence = state.nowNanos() - follower.contactNanos;
+    return follower.counted
+        && follower.stage != FollowerStatus.Stage.SNAPSHOT
+        && follower.matchIndex >= state.ownFirstIndex
+        && silence < state.config.electionTimeoutMinNanos();
+  }
+
+  private boolean isRecovering(NodeId node) {
+    Progress follower = followers.of(node);
+    return follower != null && !follower.counted;
+  }
+}

@@ -1,0 +1,175 @@
+package dev.gamut.replication.raft;
+
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.LogClock;
+import dev.gamut.base.NodeId;
+import dev.gamut.replication.raft.log.Entries;
+import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.log.Joined;
+import dev.gamut.replication.raft.message.Membership;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftEffect.ProposalRefusal;
+import dev.gamut.replication.raft.message.RaftEvent.Proposal;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a leader's entries: those of its proposals, as many as may be uncommitted (Raft §3.5),
+/// each of which it answers, and those that say what became of other logs.
+final class ProposalInbox {
+  private static final RarePath LOG_FULL = new RarePath("raft.proposal-rejected");
+
+  private final RaftState state;
+  private final LeadershipTransfer transfer;
+  private final EntryTimes times;
+
+  /// The last entry that was noted as lost, in this term: its index and term in the log that it was
+  /// in.
+  private long lostIndex;
+
+  private long lostTerm;
+  private long notedTerm;
+
+  ProposalInbox(RaftState state, LeadershipTransfer transfer, EntryTimes times) {
+    this.state = state;
+    this.transfer = transfer;
+    this.times = times;
+  }
+
+  /// The first entry of a term, by which its leader can commit what came before.
+  Entries begin() {
+    if (!state.config.reportsTails()) {
+      return entry(Entry.Kind.NOOP, Bytes.EMPTY);
+    }
+    List<NodeId> voters = state.members.latest().members().voters();
+    boolean isUpgraded = state.clusterVersion.get().isAtLeast(ClusterVersion.V0_6);
+    return joined(new Joined(state.self, false, state.closed.time(), voters, isUpgraded));
+  }
+
+  /// What a follower's latest answer gives rise to: an entry that says that it has joined this
+  /// leader's term, in a group whose leaders may acknowledge writes before they are committed.
+  /// Until a former leader has joined, nobody knows what else it acknowledged.
+  Entries joined(Progress follower) {
+    if (follower.joined
+        || !state.config.reportsTails()
+        || follower.matchIndex < state.ownFirstIndex) {
+      return Entries.NONE;
+    }
+    follower.joined = true;
+    follower.joinedIndex = state.log.lastIndex() + 1;
+    return joined(Joined.of(follower.node, follower.hasLostLog));
+  }
+
+  /// A member goes that has not joined this term: it will not say any more what it held.
+  Entries gone(@Nullable Progress follower) {
+    return follower == null || follower.joined || !state.config.reportsTails()
+        ? Entries.NONE
+        : joined(Joined.of(follower.node, true));
+  }
+
+  private Entries joined(Joined joined) {
+    return entry(Entry.Kind.JOINED, joined.encode());
+  }
+
+  Entries members(Membership members) {
+    return entry(Entry.Kind.MEMBERS, members.encode());
+  }
+
+  private Entries entry(Entry.Kind kind, Bytes payload) {
+    Entry entry = new Entry(state.log.lastIndex() + 1, state.term, times.next(), kind, payload);
+    return new Entries(new Entry[] {entry}, entry.sizeBytes());
+  }
+
+  /// All that came together is written and sent together.
+  Entries take(List<Proposal> proposals, InflightBytes uncommitted) {
+    Entry[] entries = new Entry[proposals.size()];
+    long budget = state.config.uncommittedBytesMax() - uncommitted.bytes();
+    long bytes = 0;
+    int count = 0;
+    while (count < entries.length) {
+      Proposal proposal = proposals.get(count);
+      long index = state.log.lastIndex() + 1 + count;
+      Entry entry = entryFor(proposal, index, count == 0 ? null : entries[count - 1]);
+      boolean fits = bytes + entry.sizeBytes() <= budget;
+      boolean alone = count == 0 && uncommitted.count() == 0;
+      if (transfer.isUnderWay() || (!alone && (!fits || LOG_FULL.isTaken()))) {
+        break;
+      }
+      entries[count] = entry;
+      bytes += entry.sizeBytes();
+      state.effects.add(
+          new RaftEffect.ProposalAppended(proposal.id(), entry.index(), state.term, entry.time()));
+      count++;
+    }
+    refuse(proposals, count);
+    if (count == 0) {
+      return Entries.NONE;
+    }
+    return new Entries(count == entries.length ? entries : Arrays.copyOf(entries, count), bytes);
+  }
+
+  /// What a replica has beyond this log, as entries that say so; none if it says it again. However
+  /// much that is: until it is here, the replica takes nothing, and without it others may be too
+  /// few to commit anything.
+  Entries lost(List<Entry> tail) {
+    Entry last = tail.getLast();
+    if (last.index() == lostIndex && last.term() == lostTerm && notedTerm == state.term) {
+      return Entries.NONE;
+    }
+    notedTerm = state.term;
+    lostIndex = last.index();
+    lostTerm = last.term();
+    Entry[] entries = new Entry[tail.size()];
+    long bytes = 0;
+    for (int i = 0; i < entries.length; i++) {
+      long index = state.log.lastIndex() + 1 + i;
+      HybridTime time = i == 0 ? times.next() : times.after(entries[i - 1].time());
+      ByteWriter payload = new ByteWriter((int) tail.get(i).sizeBytes());
+      tail.get(i).write(payload);
+      entries[i] = new Entry(index, state.term, time, Entry.Kind.LOST, payload.take());
+      bytes += entries[i].sizeBytes();
+    }
+    return new Entries(entries, bytes);
+  }
+
+  private void refuse(List<Proposal> proposals, int from) {
+    ProposalRefusal reason =
+        transfer.isUnderWay() ? ProposalRefusal.TRANSFERRING : ProposalRefusal.TOO_MUCH_UNCOMMITTED;
+    for (int i = from; i < proposals.size(); i++) {
+      state.effects.add(
+          new RaftEffect.ProposalRefused(proposals.get(i).id(), reason, state.leader));
+    }
+  }
+
+  private Entry entryFor(Proposal proposal, long index, @Nullable Entry before) {
+    HybridTime time = before == null ? times.next() : times.after(before.time());
+    return new Entry(index, state.term, time, Entry.Kind.COMMAND, proposal.payload());
+  }
+
+  /// Assigns timestamps to a leader's entries.
+  static final class EntryTimes {
+    private final RaftState state;
+    private final LogClock clock = new LogClock();
+
+    EntryTimes(RaftState state) {
+      this.state = state;
+    }
+
+    void beginLeading() {
+      clock.reset(state.log.lastTime(), state.nowNanos());
+    }
+
+    /// Of the first of some entries.
+    HybridTime next() {
+      return after(state.log.lastTime());
+    }
+
+    HybridTime after(HybridTime last) {
+      return clock.next(last, state.now.wallMillis(), state.nowNanos());
+    }
+  }
+}

@@ -1,0 +1,422 @@
+package dev.gamut.replication.raft;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.Now;
+import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.message.InitialState;
+import dev.gamut.replication.raft.message.MemberLists;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftEffect.ChangeRefusal;
+import dev.gamut.replication.raft.message.RaftEffect.ProposalRefusal;
+import dev.gamut.replication.raft.message.RaftEvent;
+import dev.gamut.replication.raft.message.RaftEvent.Applied;
+import dev.gamut.replication.raft.message.RaftEvent.Campaign;
+import dev.gamut.replication.raft.message.RaftEvent.ChangeMember;
+import dev.gamut.replication.raft.message.RaftEvent.ChunkInstalled;
+import dev.gamut.replication.raft.message.RaftEvent.Compact;
+import dev.gamut.replication.raft.message.RaftEvent.EntriesLoaded;
+import dev.gamut.replication.raft.message.RaftEvent.PeerEnded;
+import dev.gamut.replication.raft.message.RaftEvent.PeerSilent;
+import dev.gamut.replication.raft.message.RaftEvent.Persisted;
+import dev.gamut.replication.raft.message.RaftEvent.Proposal;
+import dev.gamut.replication.raft.message.RaftEvent.Propose;
+import dev.gamut.replication.raft.message.RaftEvent.ReadRequested;
+import dev.gamut.replication.raft.message.RaftEvent.Received;
+import dev.gamut.replication.raft.message.RaftEvent.SnapshotChunkRead;
+import dev.gamut.replication.raft.message.RaftEvent.SnapshotFailed;
+import dev.gamut.replication.raft.message.RaftEvent.TimerFired;
+import dev.gamut.replication.raft.message.RaftEvent.TransferLeadership;
+import dev.gamut.replication.raft.message.RaftMessage;
+import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
+import dev.gamut.replication.raft.message.RaftMessage.FollowerResponse;
+import dev.gamut.replication.raft.message.RaftMessage.Heartbeat;
+import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshot;
+import dev.gamut.replication.raft.message.RaftMessage.LostTailTaken;
+import dev.gamut.replication.raft.message.RaftMessage.PreVote;
+import dev.gamut.replication.raft.message.RaftMessage.PreVoteResponse;
+import dev.gamut.replication.raft.message.RaftMessage.RecoveryResponse;
+import dev.gamut.replication.raft.message.RaftMessage.RequestVote;
+import dev.gamut.replication.raft.message.RaftMessage.RequestVoteResponse;
+import dev.gamut.replication.raft.message.RaftMessage.SnapshotDeferred;
+import dev.gamut.replication.raft.message.RaftMessage.TimeoutNow;
+import dev.gamut.replication.raft.message.RaftTimer;
+import dev.gamut.replication.raft.message.Role;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// One replica of a Raft group, as a deterministic state machine: the same initial state and the
+/// same events at the same times produce the same effects. It performs no I/O and is not
+/// thread-safe. This class only dispatches each event to the part that handles it:
+///
+///     elect       Candidate and Voter run the pre-vote and the election; RoleTransitions checks
+///                 the term of a message and changes roles
+///     replicate   Leader (with Replicator and Heartbeats) sends entries, and Follower appends them
+///     catch up    SnapshotSender and SnapshotReceiver replace a log that is too far behind
+///     apply       CommittedEntries passes committed entries to the node
+///     read        ReadIndex confirms leadership with a majority before a linearizable read
+///     transfer    LeadershipTransfer passes leadership to another replica
+///
+/// [RaftState] holds the state that all roles share. A term has at most one leader, and membership
+/// changes by one node at a time. A replica that has lost durable state neither votes nor counts
+/// toward a majority until it has recovered ([Recovery]).
+///
+/// See `docs/internals/protocols/raft.md`.
+public final class Raft {
+  private final RaftState state;
+  private final CommittedEntries applier;
+  private final RoleTransitions roles;
+  private final Candidate candidate;
+  private final Voter voter;
+  private final Follower follower;
+  private final ContradictedTail tail;
+  private final SnapshotSender snapshotSender;
+  private final SnapshotReceiver snapshotReceiver;
+  private final Leader leading;
+  private final Recovery recovery;
+
+  public Raft(InitialState start, Now now, List<RaftEffect> effects) {
+    this(start, now, effects, () -> ClusterVersion.LATEST);
+  }
+
+  /// @param version returns the current cluster version, which selects the format of new entries
+  public Raft(
+      InitialState start, Now now, List<RaftEffect> effects, Supplier<ClusterVersion> version) {
+    state = new RaftState(start, now);
+    state.clusterVersion = version;
+    state.effects = effects;
+    applier = new CommittedEntries(state, start.appliedIndex());
+    LogRetention retention = new LogRetention(state);
+    snapshotSender = new SnapshotSender(state, applier, retention);
+    leading = new Leader(state, applier, snapshotSender, retention);
+    roles = new RoleTransitions(state, leading);
+    candidate = new Candidate(state, roles);
+    voter = new Voter(state, roles);
+    tail = new ContradictedTail(state);
+    follower = new Follower(state, applier, tail);
+    snapshotReceiver = new SnapshotReceiver(state, applier, tail);
+    recovery = new Recovery(state, roles, leading);
+    if (state.quorum.isSelfEnough()) {
+      state.electionIn(0, 0);
+    } else {
+      state.electionAfterTimeout();
+    }
+    applier.run();
+    if (state.behind) {
+      recovery.proceed();
+    }
+  }
+
+  /// Sets the round trip to the most distant member, which extends the timeouts that wait for a
+  /// response. Otherwise a candidate would start another term before its votes arrive.
+  public void setRoundTrip(long nanos) {
+    state.roundTripNanos = nanos;
+  }
+
+  /// Takes one event and appends what is to be done about it.
+  public void step(RaftEvent event, Now now, List<RaftEffect> effects) {
+    state.now = now;
+    state.effects = effects;
+    handle(event);
+    if (isLeader()) {
+      leading.followMembers();
+    }
+    if (state.behind) {
+      recovery.proceed();
+    }
+    state.persistIfDirty();
+    state.trim(isLeader() ? leading.settled() : applier.given());
+  }
+
+  private void handle(RaftEvent event) {
+    switch (event) {
+      case Propose(var proposals) -> propose(proposals);
+      case Received(var from, var message) -> receive(from, message);
+      case Persisted(var sequence) -> persisted(sequence);
+      case TimerFired(var timer) -> timerFired(timer);
+      case ReadRequested(var id, var isUrgent) -> readRequested(id, isUrgent);
+      case RaftEvent.ApplyGathered() -> applier.run();
+      case Applied(var index) -> applier.applied(index);
+      case Compact(var index) -> compact(index);
+      case EntriesLoaded(var from, var entries) -> loaded(from, entries);
+      case SnapshotChunkRead read -> snapshotSender.chunkRead(read);
+      case SnapshotFailed(var to, var id) -> snapshotSender.failed(to, id);
+      case ChunkInstalled(var id, var chunk) -> snapshotReceiver.installed(id, chunk);
+      case TransferLeadership(var to) when isLeader() -> leading.transfer(to);
+      case TransferLeadership _ -> {}
+      case ChangeMember change -> changeMember(change);
+      case Campaign() -> candidate.preCampaign();
+      case PeerEnded(var peer) -> {
+        candidate.peerEnded(peer);
+        roles.peerEnded(peer);
+        snapshotSender.peerEnded(peer);
+        snapshotReceiver.peerEnded(peer);
+      }
+      case PeerSilent(var peer) -> roles.leaderMissing(peer);
+    }
+  }
+
+  private void propose(List<Proposal> proposals) {
+    if (isLeader()) {
+      leading.propose(proposals);
+      return;
+    }
+    for (Proposal proposal : proposals) {
+      state.effects.add(
+          new RaftEffect.ProposalRefused(proposal.id(), ProposalRefusal.NOT_LEADER, state.leader));
+    }
+  }
+
+  private void changeMember(ChangeMember change) {
+    if (isLeader()) {
+      leading.changeMember(change.node(), change.role(), change.replaced());
+    } else {
+      state.effects.add(
+          new RaftEffect.ChangeRefused(change.node(), change.role(), ChangeRefusal.NOT_LEADER));
+    }
+  }
+
+  private void readRequested(long id, boolean isUrgent) {
+    if (isLeader()) {
+      leading.readRequested(id, isUrgent);
+    } else {
+      state.effects.add(new RaftEffect.ReadRefused(id, state.leader));
+    }
+  }
+
+  private void persisted(long sequence) {
+    state.durability.persisted(sequence);
+    state.durableCommit.persisted(sequence);
+    candidate.persisted();
+    recovery.persisted();
+    if (isLeader()) {
+      leading.persisted();
+    } else {
+      applier.runOnceMuch();
+    }
+  }
+
+  private void timerFired(RaftTimer timer) {
+    if (!state.fired(timer)) {
+      return;
+    }
+    switch (timer) {
+      case ELECTION -> {
+        if (state.behind) {
+          recovery.timerFired();
+        } else if (!isLeader()) {
+          candidate.timerFired();
+        } else if (leading.hasLostQuorum()) {
+          roles.stepDown();
+        }
+      }
+      case HEARTBEAT -> {
+        if (isLeader()) {
+          leading.heartbeatTimerFired();
+        }
+        snapshotSender.timerFired();
+      }
+    }
+  }
+
+  private void loaded(long from, List<Entry> entries) {
+    applier.loaded(from, entries);
+    tail.loaded(from, entries);
+    if (isLeader()) {
+      leading.loaded(from, entries);
+    }
+  }
+
+  private void compact(long index) {
+    if (index > state.log.baseIndex() && index <= applier.applied() && !state.installing) {
+      state.log.compact(index);
+    }
+  }
+
+  private void receive(NodeId from, RaftMessage message) {
+    switch (message) {
+      case PreVote request -> voter.preVote(from, request);
+      case PreVoteResponse response -> candidate.preVoteAnswered(from, response);
+      case RequestVote request -> voter.vote(from, request);
+      case RaftMessage.Recovery question -> recovery.asked(from, question);
+      case RecoveryResponse response -> recovery.answered(from, response);
+      case InstallSnapshot chunk -> receiveChunk(from, chunk);
+      case RaftMessage.CommitResponse response -> receiveCommitted(response);
+      case RaftMessage.CommitRequest _ -> snapshotSender.relay(from);
+      case RaftMessage.RelayedSnapshot(var chunk) -> receiveRelayed(from, chunk);
+      case RequestVoteResponse _,
+          AppendEntries _,
+          Heartbeat _,
+          SnapshotDeferred _,
+          TimeoutNow _,
+          LostTailTaken _,
+          FollowerResponse _ -> {
+        if (!snapshotSender.answeredDetached(from, message)
+            && roles.isOfPresentTerm(from, message)) {
+          receivePresent(from, message);
+        }
+      }
+    }
+  }
+
+  private void receiveCommitted(RaftMessage.CommitResponse response) {
+    if (isLeader() || isRecovering() || response.entries().getFirst().index() != state.commit + 1) {
+      return;
+    }
+    followRelay(response.term());
+    follower.appendCommitted(response.entries());
+  }
+
+  private void receiveRelayed(NodeId from, InstallSnapshot chunk) {
+    if (snapshotReceiver.isRunning(from, chunk)) {
+      snapshotReceiver.chunk(from, chunk);
+    } else if (responsiveLeader(state.nowNanos()) == null && snapshotReceiver.wants(chunk)) {
+      followRelay(chunk.term());
+      snapshotReceiver.chunk(from, chunk);
+    } else {
+      snapshotReceiver.reject(from, chunk);
+    }
+  }
+
+  /// Adopts a relay's term, because the leader of an earlier one may lack what it has committed.
+  private void followRelay(long term) {
+    if (term > state.term || state.role != Role.FOLLOWER) {
+      roles.follow(term, null);
+    }
+  }
+
+  /// A running transfer continues in any term. Its chunks do not show that the sender still leads.
+  private void receiveChunk(NodeId from, InstallSnapshot chunk) {
+    if (snapshotReceiver.isRunning(from, chunk)) {
+      snapshotReceiver.chunk(from, chunk);
+    } else if (roles.isOfPresentTerm(from, chunk)) {
+      receivePresent(from, chunk);
+    } else {
+      snapshotReceiver.reject(from, chunk);
+    }
+  }
+
+  private void receivePresent(NodeId from, RaftMessage message) {
+    if (message.isFromLeader()) {
+      roles.hearLeader(from);
+    }
+    switch (message) {
+      case AppendEntries append -> {
+        // A rejection would make the leader replace the running snapshot with its own.
+        if (!snapshotReceiver.awaitsFormerLeader()) {
+          follower.append(from, append);
+        }
+      }
+      case Heartbeat heartbeat -> follower.heartbeat(from, heartbeat);
+      case InstallSnapshot chunk -> snapshotReceiver.chunk(from, chunk);
+      case TimeoutNow _ -> candidate.timeoutNow();
+      case LostTailTaken taken -> tail.taken(taken);
+      case RequestVoteResponse response -> candidate.voteAnswered(from, response);
+      case FollowerResponse answer when isLeader() -> leading.take(from, answer);
+      case SnapshotDeferred deferred when isLeader() -> leading.snapshotDeferred(from, deferred);
+      case SnapshotDeferred _,
+          PreVote _,
+          PreVoteResponse _,
+          RequestVote _,
+          RaftMessage.Recovery _,
+          RaftMessage.CommitRequest _,
+          RaftMessage.CommitResponse _,
+          RaftMessage.RelayedSnapshot _,
+          RecoveryResponse _,
+          FollowerResponse _ -> {}
+    }
+  }
+
+  private boolean isLeader() {
+    return state.role == Role.LEADER;
+  }
+
+  public Role role() {
+    return state.role;
+  }
+
+  public long term() {
+    return state.term;
+  }
+
+  /// The leader of this term, as far as this replica knows.
+  public @Nullable NodeId leader() {
+    return state.leader;
+  }
+
+  /// The leader for whoever looks for it; null as well once it has missed two heartbeats, since
+  /// what is sent to it then may wait in vain.
+  public @Nullable NodeId responsiveLeader(long nowNanos) {
+    return state.hasMissedHeartbeats(nowNanos) ? null : state.leader;
+  }
+
+  public long commitIndex() {
+    return state.commit;
+  }
+
+  public long lastIndex() {
+    return state.log.lastIndex();
+  }
+
+  /// Up to where the log is durable in this node's journal.
+  public long durableIndex() {
+    return state.durability.durableIndex();
+  }
+
+  /// The first index of the log that this replica still sees.
+  public long firstIndex() {
+    return state.log.baseIndex() + 1;
+  }
+
+  /// Returns the first entry that a replica needs after its snapshot, and that the node should
+  /// therefore not compact; 0 if there is none, or if this replica no longer has it.
+  public long firstRetainedIndex() {
+    boolean hasIt = state.firstRetained > state.log.baseIndex() && !state.installing;
+    return hasIt ? state.firstRetained : LogRetention.NONE;
+  }
+
+  /// The index up to which the node said it has applied.
+  public long appliedIndex() {
+    return applier.applied();
+  }
+
+  /// Whether there is something for [RaftEvent.ApplyGathered] to hand over.
+  public boolean isGathering() {
+    return applier.isGathering();
+  }
+
+  public boolean isNewGroup() {
+    return recovery.isNewGroup();
+  }
+
+  /// Whether this replica waits for a whole snapshot and counts nowhere until it has one.
+  public boolean isInstalling() {
+    return state.installing;
+  }
+
+  /// Whether this replica lacks something that it had, and does not vote or count until it has it
+  /// again; or waits for a whole snapshot.
+  public boolean isRecovering() {
+    return state.behind || state.installing;
+  }
+
+  /// The members by the log here. The latest list is in force; it is committed for certain once
+  /// none is pending. A replica that was removed mostly finds itself missing there, but nobody
+  /// makes sure that it hears of it.
+  public MemberLists members() {
+    return state.members;
+  }
+
+  /// Whether this replica leads, and another one has the log of this term and has told what it had
+  /// beyond that.
+  public boolean hasJoined(NodeId node) {
+    return isLeader() && leading.hasJoined(node);
+  }
+
+  /// Of a leader: how far every other member is, in the order of the membership. Of another role:
+  /// empty.
+  public List<FollowerStatus> followers() {
+    return isLeader() ? leading.statuses() : List.of();
+  }
+}

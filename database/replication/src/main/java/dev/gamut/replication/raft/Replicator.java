@@ -1,0 +1,185 @@
+package dev.gamut.replication.raft;
+
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.Invariant;
+import dev.gamut.replication.raft.FollowerStatus.Stage;
+import dev.gamut.replication.raft.log.Entries;
+import dev.gamut.replication.raft.log.Entry;
+import dev.gamut.replication.raft.message.MemberLists;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
+import java.util.List;
+
+/// Feeds followers with the leader's log, from memory, from the journal, or with a snapshot.
+final class Replicator {
+  private final RaftState state;
+  private final CommittedEntries applier;
+  private final SnapshotSender snapshots;
+  private final ReadIndex readIndex;
+
+  Replicator(
+      RaftState state, CommittedEntries applier, SnapshotSender snapshots, ReadIndex readIndex) {
+    this.state = state;
+    this.applier = applier;
+    this.snapshots = snapshots;
+    this.readIndex = readIndex;
+  }
+
+  /// Sends what may be sent now.
+  void feed(Progress follower) {
+    switch (follower.stage) {
+      case PROBE -> probe(follower);
+      case REPLICATE -> stream(follower);
+      case SNAPSHOT -> {}
+    }
+  }
+
+  /// A follower in `PROBE` says itself up to where the logs agree, unless it has yet to find out.
+  void heard(Progress follower, long receivedIndex, boolean lost) {
+    if (receivedIndex == 0 && state.nowNanos() < follower.snapshotRetryNanos) {
+      // It waits for a snapshot and would reject any entries.
+      return;
+    }
+    if (receivedIndex >= follower.nextIndex - 1) {
+      follower.replicateFrom(receivedIndex + 1);
+    } else if (lost) {
+      follower.probing = false;
+    }
+    feed(follower);
+  }
+
+  /// Nothing that was sent lately counts as sent.
+  void startOver(Progress follower) {
+    follower.probeFrom(follower.matchIndex + 1);
+    feed(follower);
+  }
+
+  void loaded(Progress follower, long from, List<Entry> entries) {
+    if (follower.loadingFrom != from) {
+      return;
+    }
+    follower.loadingFrom = 0;
+    if (follower.stage == Stage.SNAPSHOT) {
+      return;
+    }
+    if (entries.isEmpty()) {
+      snapshots.begin(follower);
+      return;
+    }
+    if (follower.nextIndex == from && isOurs(from, entries)) {
+      int count = (int) Math.min(entries.size(), lastSendable(follower) + 1 - from);
+      List<Entry> sendable = entries.subList(0, count);
+      send(follower, sendable, bytesOf(sendable));
+    }
+    feed(follower);
+  }
+
+  /// Returns the last index that may be sent to a follower.
+  ///
+  /// A departing voter receives its removal only after all earlier entries are committed. It cannot
+  /// campaign once it has the removal, so an earlier entry that only it had would make it reject
+  /// every candidate that needs its vote. A group of two is exempt: it commits nothing without that
+  /// voter, and [Voter] handles the case.
+  private long lastSendable(Progress follower) {
+    MemberLists.Listed pending = state.members.pending();
+    if (pending == null) {
+      return state.log.lastIndex();
+    }
+    boolean withholdsRemoval =
+        state.commit < pending.index() - 1
+            && state.members.committed().members().isVoter(follower.node)
+            && !pending.members().isVoter(follower.node)
+            && !state.quorum.replacesAll();
+    return withholdsRemoval ? pending.index() - 1 : state.log.lastIndex();
+  }
+
+  private void probe(Progress follower) {
+    if (follower.probing || follower.loadingFrom != 0) {
+      return;
+    }
+    if (follower.nextIndex > lastSendable(follower)) {
+      send(follower, Entries.NONE, 0);
+    } else {
+      sendNext(follower);
+    }
+  }
+
+  private void stream(Progress follower) {
+    while (follower.stage == Stage.REPLICATE
+        && follower.loadingFrom == 0
+        && follower.nextIndex <= lastSendable(follower)
+        && !follower.isFull(state.config)) {
+      sendNext(follower);
+    }
+  }
+
+  private void sendNext(Progress follower) {
+    long next = follower.nextIndex;
+    if (next == 1 && mustWait(follower)) {
+      follower.probeWhenHeard();
+    } else if (next <= state.log.baseIndex() || beginsBySnapshot(next)) {
+      snapshots.begin(follower);
+    } else if (next < state.log.cachedFrom()) {
+      follower.loadingFrom = next;
+      long to = state.log.cachedFrom();
+      state.effects.add(new RaftEffect.LoadEntries(next, to, state.config.appendBytesMax()));
+    } else {
+      long end = lastSendable(follower) + 1;
+      Entries entries = state.log.slice(next, end, state.config.appendBytesMax());
+      send(follower, entries, entries.bytes());
+    }
+  }
+
+  /// Once members have changed, whoever holds nothing gets a snapshot, and no log from its first
+  /// entry on: what a state machine begins with may depend on the members that it knows. A leader
+  /// that has applied nothing may need that follower before it can.
+  private boolean beginsBySnapshot(long next) {
+    return next == 1 && state.members.haveChanged() && applier.applied() > 0;
+  }
+
+  /// Nothing hangs on a learner, so it waits until there is a snapshot.
+  private boolean mustWait(Progress follower) {
+    return !follower.voter && state.members.haveChanged() && applier.applied() == 0;
+  }
+
+  private void send(Progress follower, List<Entry> entries, long bytes) {
+    long prev = follower.nextIndex - 1;
+    if (prev < state.log.baseIndex()) {
+      snapshots.begin(follower);
+      return;
+    }
+    long round = readIndex.latest();
+    HybridTime closed = readIndex.closedTime();
+    long prevTerm = state.log.termAt(prev);
+    state.send(
+        follower.node,
+        new AppendEntries(state.term, prev, prevTerm, state.commit, round, closed, entries));
+    follower.sent(prev + entries.size(), state.nowNanos());
+    if (follower.stage == Stage.PROBE) {
+      follower.probing = true;
+    } else if (!entries.isEmpty()) {
+      follower.nextIndex = prev + entries.size() + 1;
+      follower.inflight.add(follower.nextIndex - 1, bytes);
+    }
+  }
+
+  /// Whether the journal's answer is of this log: it may have been asked of an earlier one.
+  private boolean isOurs(long from, List<Entry> entries) {
+    for (int i = 0; i < entries.size(); i++) {
+      Entry entry = entries.get(i);
+      Invariant.check(entry.index() == from + i, "the journal has a gap at %d", from + i);
+      if (!state.log.has(entry.index(), entry.term())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static long bytesOf(List<Entry> entries) {
+    long bytes = 0;
+    for (int i = 0; i < entries.size(); i++) {
+      bytes += entries.get(i).sizeBytes();
+    }
+    return bytes;
+  }
+}

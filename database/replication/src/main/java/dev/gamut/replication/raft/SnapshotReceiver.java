@@ -1,0 +1,241 @@
+package dev.gamut.replication.raft;
+
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.base.NodeId;
+import dev.gamut.replication.raft.log.SnapshotPoint;
+import dev.gamut.replication.raft.message.RaftEffect;
+import dev.gamut.replication.raft.message.RaftMessage.AppendEntriesAccepted;
+import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshot;
+import dev.gamut.replication.raft.message.RaftMessage.InstallSnapshotResponse;
+import org.jspecify.annotations.Nullable;
+
+/// The receiving side of a snapshot. From the first chunk on the state here is neither the old nor
+/// the new one, and the log is gone: this replica refuses entries, and leads nobody, until the
+/// whole snapshot is durably installed, across restarts too; it votes by the end of the log that it
+/// gave up. Chunks are taken in order; one that comes too early is answered with the one that is
+/// wanted.
+///
+/// The current leader starts a transfer, or a relay if there is none. Its sender can complete it in
+/// a later term.
+final class SnapshotReceiver {
+  private static final long NEVER = Long.MAX_VALUE;
+  private static final RarePath REJECTED = new RarePath("raft.snapshot-rejected");
+
+  private final RaftState state;
+  private final CommittedEntries applier;
+  private final ContradictedTail tail;
+
+  /// Names this replica's installations to its node; never reused until it restarts.
+  private long lastId;
+
+  private boolean underWay;
+  private @Nullable NodeId sender;
+  private long senderTerm;
+  private long senderSnapshotId;
+  private SnapshotPoint point = SnapshotPoint.ZERO;
+  private long received;
+  private long installed;
+  private boolean wholeReceived;
+  private boolean hasSenderExited;
+
+  /// False for a sender before release 0.5.0, which abandons its transfer when it steps down.
+  private boolean canSenderDetach;
+
+  private long startNanos;
+  private long progressNanos;
+
+  /// When a later leader first sent entries since the last progress. The wait for the sender is
+  /// measured from then, so that a pause of this node does not count.
+  private long waitingSinceNanos = NEVER;
+
+  SnapshotReceiver(RaftState state, CommittedEntries applier, ContradictedTail tail) {
+    this.state = state;
+    this.applier = applier;
+    this.tail = tail;
+  }
+
+  void chunk(NodeId from, InstallSnapshot chunk) {
+    boolean takesAny = Defect.TAKE_OLDER_SNAPSHOT.isPlanted();
+    if (!state.installing && !takesAny && isKnown(chunk.point())) {
+      DefensiveBranch.OBSOLETE_SNAPSHOT_IGNORED.taken();
+      acknowledge(from);
+    } else if (isRunning(from, chunk)) {
+      if (chunk.chunk() == received && !wholeReceived) {
+        take(chunk);
+      } else if (chunk.chunk() > received || chunk.chunk() < installed) {
+        answer(from);
+      }
+    } else if (chunk.chunk() == 0 && !isSuperseded(from, chunk) && !REJECTED.isTaken()) {
+      // What is committed of the rest is not known; the leader's state machine is.
+      if (state.installing || tail.mayGo(state.commit + 1)) {
+        begin(from, chunk);
+        take(chunk);
+      }
+    } else {
+      DefensiveBranch.SNAPSHOT_CHUNK_OF_OTHER_TRANSFER.taken();
+      reject(from, chunk);
+    }
+  }
+
+  /// Returns whether a relay's snapshot may start. It must neither interrupt a transfer that makes
+  /// progress, nor leave this replica with less than it had.
+  boolean wants(InstallSnapshot chunk) {
+    if (state.behind || chunk.chunk() != 0) {
+      return false;
+    }
+    SnapshotPoint offered = chunk.point();
+    if (!state.installing) {
+      return offered.index() > state.commit
+          && (state.log.has(offered.index(), offered.term())
+              || !offered.leavesBehind(state.log.end()));
+    }
+    boolean isStalled =
+        installed == received
+            && state.nowNanos() - progressNanos
+                > state.config.electionTimeoutMaxNanos() + 2 * state.roundTripNanos;
+    return (!underWay || isStalled)
+        && state.givenUp != null
+        && !offered.leavesBehind(state.givenUp);
+  }
+
+  /// Notifies the sender that its transfer is unknown here.
+  void reject(NodeId from, InstallSnapshot chunk) {
+    state.send(from, new InstallSnapshotResponse(chunk.term(), chunk.snapshotId(), 0));
+  }
+
+  void peerEnded(NodeId peer) {
+    hasSenderExited |= peer.equals(sender);
+  }
+
+  /// Returns whether the running transfer is from an earlier term and still worth waiting for. The
+  /// wait for a silent sender is limited to the time that a new transfer would take to get as far.
+  boolean awaitsFormerLeader() {
+    if (!underWay || senderTerm == state.term) {
+      return false;
+    }
+    if (installed < received && wholeReceived) {
+      return true;
+    }
+    if (hasSenderExited || !canSenderDetach) {
+      return false;
+    }
+    waitingSinceNanos = Math.min(waitingSinceNanos, state.nowNanos());
+    return state.nowNanos() - waitingSinceNanos < patienceNanos();
+  }
+
+  private long patienceNanos() {
+    long investedNanos = Math.min(progressNanos - startNanos, state.config.snapshotTimeoutNanos());
+    return Math.max(investedNanos, state.config.electionTimeoutMaxNanos());
+  }
+
+  void installed(long id, long chunk) {
+    if (!underWay || id != lastId) {
+      return;
+    }
+    installed = chunk + 1;
+    progressNanos = state.nowNanos();
+    waitingSinceNanos = NEVER;
+    if (wholeReceived && installed == received) {
+      finish();
+    } else if (sender != null) {
+      answer(sender);
+    }
+  }
+
+  /// Whether the log here already has the point (then it is committed, too).
+  private boolean isKnown(SnapshotPoint known) {
+    if (known.index() > state.commit) {
+      if (!state.log.has(known.index(), known.term())
+          && !(known.index() <= state.log.lastIndex() && Defect.IGNORE_SNAPSHOT_TERM.isPlanted())) {
+        return false;
+      }
+      state.verified = Math.max(state.verified, known.index());
+      state.advanceCommit(known.index());
+      applier.run();
+    }
+    return true;
+  }
+
+  /// Returns whether a chunk belongs to the running transfer.
+  boolean isRunning(NodeId from, InstallSnapshot chunk) {
+    // A relay that restarts reuses its term and its IDs.
+    boolean isSame =
+        from.equals(sender) && chunk.term() == senderTerm && chunk.point().equals(point);
+    return underWay && isSame && chunk.snapshotId() == senderSnapshotId;
+  }
+
+  /// Returns whether a chunk is a late one of an earlier transfer from the same leader.
+  private boolean isSuperseded(NodeId from, InstallSnapshot chunk) {
+    return underWay
+        && from.equals(sender)
+        && chunk.term() == senderTerm
+        && chunk.snapshotId() < senderSnapshotId;
+  }
+
+  private void begin(NodeId from, InstallSnapshot chunk) {
+    if (!state.installing && !state.behind) {
+      state.givenUp = state.log.end();
+    }
+    state.installing = true;
+    // Before the old log, whose last list may yet be in force after a crash, is wiped.
+    state.follow(state.members.learn(chunk.members()));
+    state.persistIfDirty();
+    // The old log is gone with the old state: nothing of it may be acknowledged any more.
+    state.verified = 0;
+    DefensiveBranch.SNAPSHOT_SUPERSEDED.takenIf(underWay);
+    underWay = true;
+    lastId++;
+    sender = from;
+    senderTerm = chunk.term();
+    senderSnapshotId = chunk.snapshotId();
+    canSenderDetach = chunk.estimatedBytes() > 0;
+    point = chunk.point();
+    received = 0;
+    installed = 0;
+    wholeReceived = false;
+    startNanos = state.nowNanos();
+    progressNanos = startNanos;
+  }
+
+  private void take(InstallSnapshot chunk) {
+    received++;
+    hasSenderExited = false;
+    waitingSinceNanos = NEVER;
+    wholeReceived = chunk.last();
+    state.effects.add(
+        new RaftEffect.InstallChunk(
+            lastId, point, chunk.chunk(), chunk.data(), chunk.last(), state.givenUp));
+  }
+
+  private void finish() {
+    underWay = false;
+    state.installing = false;
+    state.behind |= point.leavesBehind(state.givenUp);
+    state.givenUp = null;
+    state.log.reset(point);
+    state.follow(state.members.truncateFrom(0));
+    state.durability.reset(point.index());
+    state.restartCommitAt(point.index());
+    applier.reset(point.index());
+    state.verified = point.index();
+    state.electionAfterTimeout();
+    if (state.leader != null) {
+      acknowledge(state.leader);
+    }
+    if (sender != null && senderTerm < state.term) {
+      answer(sender);
+    }
+  }
+
+  /// What is committed here is in the log of every later leader, too.
+  private void acknowledge(NodeId leader) {
+    AppendEntriesAccepted response = new AppendEntriesAccepted(state.term, state.commit, 0);
+    state.sendOncePersisted(leader, response, Defect.ACK_BEFORE_PERSIST);
+  }
+
+  private void answer(NodeId to) {
+    state.send(to, new InstallSnapshotResponse(senderTerm, senderSnapshotId, installed));
+  }
+}

@@ -1,0 +1,76 @@
+package dev.gamut.replication.raft.log;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+
+/// An entry of the log. Two entries with the same index and term are the same entry (Raft §3.5).
+///
+/// Format 1:
+///
+///     index    varint
+///     term     varint
+///     time     i64
+///     kind     u8      0 no operation, 1 command, 2 an entry that another leader's log had,
+///                      3 a node has joined the term, 4 the group's members from now on
+///     payload  bytes
+///
+/// @param index from 1
+/// @param time rises strictly with the index, stamped by the leader that proposed the entry
+public record Entry(long index, long term, HybridTime time, Kind kind, Bytes payload) {
+  /// What an entry costs beside its payload, in memory and on the way, roughly.
+  public static final int OVERHEAD = 48;
+
+  /// The codes are part of the format.
+  public enum Kind {
+    /// Appended by a new leader so that it can commit in its own term; has no payload.
+    NOOP,
+    COMMAND,
+    /// What a replica had beyond the log of this leader; the payload is that entry.
+    LOST,
+    /// A node has this log and holds nothing beyond it; the payload is a [Joined].
+    JOINED,
+    /// Who belongs to the group from this entry on; the payload is a list of members.
+    MEMBERS;
+
+    static Kind of(int code) throws MalformedException {
+      return switch (code) {
+        case 0 -> NOOP;
+        case 1 -> COMMAND;
+        case 2 -> LOST;
+        case 3 -> JOINED;
+        case 4 -> MEMBERS;
+        default -> throw new MalformedException("unknown kind of entry " + code);
+      };
+    }
+  }
+
+  public long sizeBytes() {
+    return OVERHEAD + (long) payload.length();
+  }
+
+  public void write(ByteWriter out) {
+    writeBody(out.varint(index));
+  }
+
+  public static Entry read(ByteReader in) throws MalformedException {
+    return readBody(in.varint(), in);
+  }
+
+  /// All but the index, which a message with consecutive entries says once.
+  public void writeBody(ByteWriter out) {
+    out.varint(term).i64(time.value()).u8(kind.ordinal()).bytes(payload);
+  }
+
+  public static Entry readBody(long index, ByteReader in) throws MalformedException {
+    long term = in.varint();
+    HybridTime time = new HybridTime(in.i64());
+    Kind kind = Kind.of(in.u8());
+    if (index <= 0 || term <= 0) {
+      throw new MalformedException("an entry at index " + index + " of term " + term);
+    }
+    return new Entry(index, term, time, kind, in.bytes());
+  }
+}

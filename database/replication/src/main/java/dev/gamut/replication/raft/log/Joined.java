@@ -1,0 +1,62 @@
+package dev.gamut.replication.raft.log;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import java.util.List;
+
+/// In a group whose leaders may acknowledge writes before they are committed: a node has the log of
+/// this term's leader, and has given up whatever it held beyond that. The leader itself says so
+/// first, with the first entry of its term, and then each follower once it is seen to.
+///
+/// `node varint · 1 if it has lost its own log u8 · time i64`, and of a new leader behind that the
+/// voters, a count (varint) and so many nodes (varint). Earlier releases do not write them, and
+/// skip them. A final byte 1 means `isUpgraded`.
+///
+/// @param hasLostLog it cannot say any more what it held
+/// @param known of a new leader: everything that was acknowledged before is in its log, by the
+///   clock of the leader before it; else [HybridTime#ZERO]
+/// @param voters of a new leader: who of the group may have led before; empty in entries of earlier
+///   releases, whose groups kept the members that they began with
+/// @param isUpgraded of a new leader: whether the cluster version is at least 0.6.0
+public record Joined(
+    NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters, boolean isUpgraded) {
+  public Joined(NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters) {
+    this(node, hasLostLog, known, voters, false);
+  }
+
+  public Joined {
+    voters = List.copyOf(voters);
+  }
+
+  /// Of a follower.
+  public static Joined of(NodeId follower, boolean hasLostLog) {
+    return new Joined(follower, hasLostLog, HybridTime.ZERO, List.of());
+  }
+
+  public Bytes encode() {
+    ByteWriter out = new ByteWriter(20).varint(node.value()).u8(hasLostLog ? 1 : 0);
+    out.i64(known.value());
+    if (isUpgraded || !voters.isEmpty()) {
+      out.list(voters, voter -> out.varint(voter.value()));
+    }
+    return (isUpgraded ? out.bool(true) : out).take();
+  }
+
+  public static Joined decode(Bytes payload) throws MalformedException {
+    ByteReader in = new ByteReader(payload);
+    int node = in.natural();
+    if (node == 0) {
+      throw new MalformedException("node 0 joined");
+    }
+    return new Joined(
+        new NodeId(node),
+        in.u8() == 1,
+        new HybridTime(in.i64()),
+        in.remaining() == 0 ? List.of() : in.list(1, each -> new NodeId(each.natural())),
+        in.remaining() > 0 && in.bool());
+  }
+}

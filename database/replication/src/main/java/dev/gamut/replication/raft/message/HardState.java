@@ -1,0 +1,53 @@
+package dev.gamut.replication.raft.message;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/// The durable state of a replica (Raft figure 3.1), and the commit index, which it may lose: a
+/// restarted replica starts with an older one and learns the newer.
+///
+/// Format 1: `term varint · vote varint (0 for none) · commit varint`. Where members have changed,
+/// whoever stores it writes the lists beside it: nobody else's state has more bytes for that.
+///
+/// @param members null while the group has those that it began with
+public record HardState(
+    long term, @Nullable NodeId vote, long commit, @Nullable MemberLists members) {
+  public static final HardState INITIAL = new HardState(0, null, 0);
+
+  /// Of a group whose members never changed.
+  public HardState(long term, @Nullable NodeId vote, long commit) {
+    this(term, vote, commit, null);
+  }
+
+  public HardState {
+    Invariant.require(term >= 0 && commit >= 0, "term %d, commit %d", term, commit);
+  }
+
+  /// Whether it names a list of members whose entry is not known to be committed.
+  public boolean hasPendingMembers() {
+    return members != null && members.pending() != null;
+  }
+
+  public HardState withMembers(@Nullable MemberLists lists) {
+    return new HardState(term, vote, commit, lists);
+  }
+
+  /// All but the members.
+  public void write(ByteWriter out) {
+    out.varint(term).varint(vote == null ? 0 : vote.value()).varint(commit);
+  }
+
+  public static HardState read(ByteReader in) throws MalformedException {
+    long term = in.varint();
+    long vote = in.varint();
+    long commit = in.varint();
+    if (term < 0 || vote < 0 || vote > Integer.MAX_VALUE || commit < 0) {
+      throw new MalformedException("term " + term + ", vote " + vote + ", commit " + commit);
+    }
+    return new HardState(term, vote == 0 ? null : new NodeId((int) vote), commit);
+  }
+}

@@ -1,0 +1,220 @@
+package dev.gamut.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.client.core.Reply;
+import dev.gamut.model.BackupSchedule;
+import dev.gamut.model.BackupState;
+import dev.gamut.model.BackupStatus;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableSpec;
+import dev.gamut.admin.ObservedCluster.NodeReach;
+import dev.gamut.wire.LongLock;
+import dev.gamut.wire.NodeStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+final class ClusterHealthTest {
+  private static final Instant NOW = Instant.parse("2027-01-01T12:00:00Z");
+
+  private static NodeReach node(int id, NodeReach.State state, long silentSeconds) {
+    Instant since = silentSeconds < 0 ? null : NOW.minusSeconds(silentSeconds);
+    return new NodeReach(new NodeId(id), "host" + id + ":7400", state, since);
+  }
+
+  private static NodeReach up(int id) {
+    return node(id, NodeReach.State.ANSWERS, -1);
+  }
+
+  private static String health(String mode, NodeReach... nodes) {
+    return health(mode, Map.of(), nodes);
+  }
+
+  private static String health(String mode, Map<String, Long> figures, NodeReach... nodes) {
+    List<Member> members = new ArrayList<>();
+    List<Reply.MemberStatus> told = new ArrayList<>();
+    for (NodeReach node : nodes) {
+      Member member = new Member(node.id(), node.address(), "");
+      members.add(member);
+      NodeStatus status =
+          node.answers() ? new NodeStatus(node.id(), mode, 1, 1, List.of(), figures) : null;
+      told.add(new Reply.MemberStatus(member, status, ""));
+    }
+    Catalog catalog = Catalog.first(new UUID(1, 1), members);
+    ClusterHealth health = ClusterHealth.of(new ObservedCluster(catalog, List.of(nodes), told), "");
+    return (health.toText(NOW) + "\n" + Remedy.toText(health.remedies())).strip();
+  }
+
+  private static String health(Catalog catalog, NodeReach... nodes) {
+    ObservedCluster facts = new ObservedCluster(catalog, List.of(nodes), List.of());
+    return ClusterHealth.of(facts, "").toText(NOW);
+  }
+
+  @Test
+  void aClusterWhoseNodesAllServeIsHealthy() {
+    assertEquals("healthy: 3 nodes are serving", health("serving", up(1), up(2), up(3)));
+  }
+
+  @Test
+  void aClusterIsNotHealthyWhileNobodyKnowsItsTables() {
+    ObservedCluster facts = new ObservedCluster(null, List.of(up(1), up(2), up(3)), List.of());
+    String health = ClusterHealth.of(facts, "").toText(NOW);
+    assertTrue(health.startsWith("degraded: no node has returned the list of tables"), health);
+  }
+
+  @Test
+  void aRejectedReleaseIsReportedWithItsRemedy() {
+    String figure = ClusterVersion.V0_5.rejectionFigure(new NodeId(2));
+    assertEquals(
+        "degraded: n2 runs a release before 0.5.0 and is rejected: install 0.5.0 on every node"
+            + " first, or stop all nodes and upgrade them together",
+        health("serving", Map.of(figure, 1L), up(1), up(2)));
+  }
+
+  @Test
+  void oneMissingNodeOfThreeDegradesIt() {
+    assertEquals(
+        "degraded for 1m5s: n2 is stopped\nStart it: gamut start n2",
+        health("serving", up(1), node(2, NodeReach.State.STOPPED, 65), up(3)));
+  }
+
+  @Test
+  void aNodeThatStartsIsWaitedFor() {
+    assertEquals(
+        "degraded: n2 is starting\nWait for n2",
+        health("serving", up(1), node(2, NodeReach.State.STARTING, -1), up(3)));
+  }
+
+  @Test
+  void itIsUnavailableWhenTheSecondNodeIsMissing() {
+    assertEquals(
+        "unavailable: 1 of 3 nodes responds, and the catalog needs 2\n"
+            + "n3 is paused: gamut resume n3",
+        health(
+            "serving",
+            up(1),
+            node(2, NodeReach.State.STOPPED, 65),
+            node(3, NodeReach.State.PAUSED, 5)));
+  }
+
+  @Test
+  void nodesOfOtherFoldersAreStartedThere() {
+    assertEquals(
+        """
+        degraded for 5s: n3 is stopped, n5 does not respond
+        Start it: gamut start n3
+        Start it: n5 at host5:7400\
+        """,
+        health(
+            "serving",
+            up(1),
+            up(2),
+            node(3, NodeReach.State.STOPPED, 5),
+            up(4),
+            node(5, NodeReach.State.UNREACHED, -1)));
+  }
+
+  @Test
+  void whatNodesSayOfThemselvesDegradesItToo() {
+    assertEquals("degraded: n1 is read-only, disk full", health("read-only, disk full", up(1)));
+  }
+
+  @Test
+  void aNodeWhoseReplicasTrailTheirLeadersDegradesIt() {
+    assertEquals(
+        "degraded: n1 is behind on 2 replicas",
+        health("serving", Map.of(NodeStatus.REPLICAS_BEHIND, 2L), up(1)));
+  }
+
+  @Test
+  void keysThatStayLockedAreNamedWithWhoeverDecides() {
+    Map<String, Long> figures = new TreeMap<>();
+    new LongLock(new PartitionId(4), new PartitionId(7), 999).putInto(figures);
+    assertEquals("healthy: 1 node is serving", health("serving", figures, up(1)));
+    new LongLock(new PartitionId(4), new PartitionId(7), 65_000).putInto(figures);
+    String locks = "transactions coordinated by p7 hold locks on keys of p4, for 1m5s";
+    assertEquals("degraded: " + locks, health("serving", figures, up(1)));
+    assertEquals(
+        "degraded for 5s: n2 is stopped; " + locks + "\nStart it: gamut start n2",
+        health("serving", figures, up(1), node(2, NodeReach.State.STOPPED, 5), up(3)));
+  }
+
+  @Test
+  void aLostNodeIsNotToBeStartedAndMattersUntilOthersHaveItsReplicas() {
+    List<Member> members = new ArrayList<>();
+    for (int id = 1; id <= 3; id++) {
+      members.add(new Member(new NodeId(id), "host" + id + ":7400", ""));
+    }
+    members.set(2, members.get(2).with(Member.State.LOST));
+    Catalog without = Catalog.first(new UUID(1, 1), members);
+    assertEquals("healthy: 2 nodes are serving", health(without, up(1), up(2)));
+    PartitionDescriptor partition =
+        new PartitionDescriptor(
+            new PartitionId(1),
+            new TableId(1),
+            1,
+            1,
+            Bytes.EMPTY,
+            null,
+            List.of(new NodeId(1), new NodeId(2), new NodeId(3)),
+            new PartitionDescriptor.Peers(List.of(), List.of(1L, 2L, 3L)));
+    Table table =
+        new Table(
+            new TableId(1),
+            TableSpec.leaderless("t").withPartitions(1).withReplicas(3),
+            List.of(partition));
+    assertEquals(
+        "degraded: n3 is lost, and other nodes have yet to rebuild 1 replica",
+        health(without.with(1, table, without.counters()), up(1), up(2)));
+  }
+
+  @Test
+  void timesAreShort() {
+    assertEquals("59s", ClusterHealth.length(Duration.ofSeconds(59)));
+    assertEquals("2h1m", ClusterHealth.length(Duration.ofSeconds(7_265)));
+    assertEquals("3d2h", ClusterHealth.length(Duration.ofHours(74)));
+  }
+
+  private static String backupHealth(long backupAgeMillis, long pointAgeMillis, String error) {
+    long now = NOW.toEpochMilli();
+    var status =
+        new BackupStatus("n1", true, now - backupAgeMillis, now - pointAgeMillis, 0, 0, error);
+    var state = new BackupState(new BackupSchedule(1, "/b", 60_000, 0, true, ""), 1, status, false);
+    return health("serving", BackupHealth.figures(state, null, NOW), up(1));
+  }
+
+  @Test
+  void aFailingOrLaggingBackupScheduleDegradesTheCluster() {
+    assertEquals("healthy: 1 node is serving", backupHealth(60_000, 10_000, ""));
+    assertEquals(
+        "degraded: the backup schedule is failing\nShow the error: gamut backup schedule show",
+        backupHealth(0, 0, "/b is full"));
+    assertTrue(
+        backupHealth(0, 31_000, "").startsWith("degraded: the backup schedule has no recent"));
+    assertTrue(backupHealth(200_000, 0, "").startsWith("degraded: a scheduled backup is overdue"));
+  }
+
+  @Test
+  void onlyALocalClusterGetsTheCommandsOfALocalCluster() {
+    List<NodeReach> down =
+        List.of(node(2, NodeReach.State.STOPPED, 1), node(3, NodeReach.State.SILENT, 1));
+    assertEquals(
+        "Start it: n2 at host2:7400\nn3 is running but does not respond; check its log",
+        Remedy.toText(Remedy.of(down, 2, ClusterOption.ofServers("host1:7400"))));
+  }
+}

@@ -1,0 +1,305 @@
+package dev.gamut.commands.bench;
+
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Text;
+import dev.gamut.bench.ClosedLoop.LoadPlan;
+import dev.gamut.bench.OperationType;
+import dev.gamut.bench.comparison.ClientSystem;
+import dev.gamut.bench.comparison.SystemUnderTest.LockService;
+import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.local.LocalNode;
+import dev.gamut.cli.local.ScratchCluster;
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.LockCall;
+import dev.gamut.client.core.ReadTerms;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.WriteTerms;
+import dev.gamut.model.Change;
+import dev.gamut.model.Condition;
+import dev.gamut.model.DocumentChange;
+import dev.gamut.model.Item;
+import dev.gamut.model.Key;
+import dev.gamut.model.Level;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.Quorums;
+import dev.gamut.model.StrategyKind;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.Value;
+import dev.gamut.model.lock.Claim;
+import dev.gamut.model.lock.ClaimId;
+import dev.gamut.model.lock.LockAnswer;
+import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.iosystem.program.Programs.NodeProcesses;
+import dev.gamut.server.config.MemberAddress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Three Gamut nodes with their defaults, and one client on one loop. All works are on one table,
+/// but for transactions across partitions, which write to three.
+final class GamutSystem extends ClientSystem {
+  static final String TABLE = "bench";
+  private static final List<String> TABLES = List.of(TABLE, "bench2", "bench3");
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final int BASELINE_KEYS_MAX = 10_000;
+
+  private final Path folder;
+  private final Function<String, TableSpec> tables;
+  private final List<OperationType> works;
+  private final int memoryMebibytes;
+  private boolean isBaseline;
+  private @Nullable ScratchCluster cluster;
+  private @Nullable TcpClient client;
+  private @Nullable LockService locks;
+
+  /// @param tables one of a given name
+  /// @param works what it will be asked
+  /// @param memoryMebibytes of each node; 0 for the default
+  GamutSystem(
+      Path folder,
+      Function<String, TableSpec> tables,
+      List<OperationType> works,
+      int memoryMebibytes) {
+    this.folder = folder;
+    this.tables = tables;
+    this.works = works;
+    this.memoryMebibytes = memoryMebibytes;
+  }
+
+  /// Makes this the system that another Gamut cluster is compared with. Call before [#start()].
+  GamutSystem asBaseline() {
+    isBaseline = true;
+    return this;
+  }
+
+  @Override
+  protected int keys(LoadPlan load) {
+    return isBaseline ? Math.min(load.keys(), BASELINE_KEYS_MAX) : load.keys();
+  }
+
+  @Override
+  public String name() {
+    return isBaseline ? "baseline" : "gamut";
+  }
+
+  @Override
+  public String version() {
+    String version = GamutSystem.class.getPackage().getImplementationVersion();
+    return version == null ? "from sources" : version;
+  }
+
+  @Override
+  public String setting() {
+    TableSpec table = tables.apply(TABLE);
+    int partitions = table.partitionCount();
+    Quorums quorums = table.quorums();
+    return Text.format(
+        "three nodes%s, every write synced, defaults; a %s table of %d %s%s%s%s",
+        memoryMebibytes == 0 ? "" : " of " + memoryMebibytes + " MiB",
+        table.strategy().label(),
+        partitions,
+        partitions == 1 ? "partition" : "partitions",
+        table.strategy().hasQuorums()
+            ? Text.format(
+                ", N=%d R=%d W=%d, %s",
+                table.replicaCount(), quorums.read(), quorums.write(), quorums.conflict().label())
+            : table.strategy() == StrategyKind.SINGLE_LEADER
+                ? ", acknowledged " + table.acknowledgement().mode().label()
+                : "",
+        table.changesMillis() > 0 ? ", with a change feed" : "",
+        isBaseline ? ", at most " + BASELINE_KEYS_MAX + " keys" : "");
+  }
+
+  @Override
+  public void start() throws IOException, InterruptedException {
+    cluster =
+        memoryMebibytes == 0
+            ? ScratchCluster.start(folder)
+            : ScratchCluster.start(folder, 3, memoryMebibytes);
+    client = cluster.connect();
+    locks = new GamutLocks(client);
+    // Other works are not to pay for tables that they do not use.
+    boolean isAcross = works.contains(OperationType.TRANSACTION_ACROSS);
+    for (String name : isAcross ? TABLES : List.of(TABLE)) {
+      Reply reply = client.ask(new Call.CreateTable(tables.apply(name), TIMEOUT_NANOS));
+      if (!(reply instanceof Reply.Changed)) {
+        throw new IOException("cannot create the benchmark table: " + reply);
+      }
+    }
+  }
+
+  /// Returns the addresses of the running nodes.
+  List<MemberAddress> members() {
+    return Objects.requireNonNull(cluster, "not started").cluster().nodes().stream()
+        .map(LocalNode::member)
+        .toList();
+  }
+
+  private TcpClient client() {
+    return Objects.requireNonNull(client, "not started");
+  }
+
+  @Override
+  protected CompletableFuture<@Nullable Void> put(int number, byte[] key, byte[] value) {
+    return write(put(TABLE, Key.of(Bytes.wrap(key)), value));
+  }
+
+  @Override
+  protected CompletableFuture<@Nullable Void> putAll(int number, List<KeyValue> items) {
+    List<Call.Entry> entries = new ArrayList<>();
+    for (KeyValue item : items) {
+      Value value = Value.bytes(Bytes.wrap(item.value()));
+      entries.add(new Call.Entry(Key.of(Bytes.wrap(item.key())), value, new Condition.Always()));
+    }
+    return write(new Call.PutMany(TABLE, entries, WriteTerms.within(TIMEOUT_NANOS)));
+  }
+
+  private static Call.Put put(String table, Key key, byte[] value) {
+    Value bytes = Value.bytes(Bytes.wrap(value));
+    return new Call.Put(table, key, bytes, new Condition.Always(), TIMEOUT_NANOS);
+  }
+
+  @Override
+  protected CompletableFuture<@Nullable Void> transact(
+      OperationType work, int number, byte[] key, byte[] value) {
+    WriteTerms terms = WriteTerms.within(TIMEOUT_NANOS);
+    if (work == OperationType.CHANGE) {
+      DocumentChange change = Change.add("count", 1).orCreate("{}");
+      return write(
+          new Call.Update(TABLE, Key.of("counter"), change, new Condition.Always(), terms));
+    }
+    boolean isAcross = work == OperationType.TRANSACTION_ACROSS;
+    List<Call.Part> parts = new ArrayList<>();
+    for (String table : TABLES) {
+      Key own = new Key(Bytes.wrap(key), Bytes.utf8(table));
+      parts.add(Call.Part.of(put(isAcross ? table : TABLE, own, value)));
+    }
+    return write(new Call.Transact(parts, terms));
+  }
+
+  private CompletableFuture<@Nullable Void> write(Call write) {
+    return client().submit(write).thenApply(GamutSystem::requireApplied);
+  }
+
+  private static @Nullable Void requireApplied(Reply reply) {
+    if (reply instanceof Reply.Many(List<Reply> replies)) {
+      replies.forEach(GamutSystem::requireApplied);
+      return null;
+    }
+    if (reply instanceof Reply.Written(Outcome.Applied _, _)
+        || reply instanceof Reply.Written(Outcome.Changed _, _)) {
+      return null;
+    }
+    throw new IllegalStateException("not applied: " + reply);
+  }
+
+  @Override
+  protected CompletableFuture<byte @Nullable []> get(int number, byte[] key) {
+    return get(key, ReadTerms.within(TIMEOUT_NANOS));
+  }
+
+  @Override
+  protected CompletableFuture<byte @Nullable []> getOne(int number, byte[] key) {
+    return get(key, new ReadTerms(Level.OF_TABLE, false, 1, TIMEOUT_NANOS));
+  }
+
+  private CompletableFuture<byte @Nullable []> get(byte[] key, ReadTerms terms) {
+    Call.Get get = new Call.Get(TABLE, Key.of(Bytes.wrap(key)), terms);
+    return client().submit(get).thenApply(GamutSystem::value);
+  }
+
+  private static byte @Nullable [] value(Reply reply) {
+    if (reply instanceof Reply.Read(Item item, _)) {
+      return item == null ? null : item.single().value().bytes().toByteArray();
+    }
+    throw new IllegalStateException("not read: " + reply);
+  }
+
+  @Override
+  public LockService locks() {
+    return Objects.requireNonNull(locks, "not started");
+  }
+
+  @Override
+  public void requireRunning() throws IOException {
+    if (processes().size() < members().size()) {
+      throw new SystemUnavailableException("a node of " + name() + " exited during the benchmark");
+    }
+  }
+
+  @Override
+  public double cpuSeconds() {
+    return NodeProcesses.cpuSeconds(processes());
+  }
+
+  @Override
+  public List<Long> processes() {
+    ScratchCluster running = cluster;
+    return running == null ? List.of() : running.processes();
+  }
+
+  @Override
+  public void close() {
+    if (client != null) {
+      client.close();
+    }
+    if (cluster != null) {
+      cluster.close();
+    }
+    Folders.delete(folder);
+  }
+
+  /// Gamut's locks: a call for each acquire and release.
+  static final class GamutLocks implements LockService {
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(60);
+
+    private final TcpClient client;
+    private final AtomicLong claims = new AtomicLong();
+    private final Map<Integer, ClaimId> held = new ConcurrentHashMap<>();
+
+    GamutLocks(TcpClient client) {
+      this.client = client;
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> acquire(int number, String lock, Duration lease) {
+      ClaimId id = new ClaimId(ProcessHandle.current().pid(), claims.incrementAndGet());
+      Claim claim = new Claim(id, lock, "bench", 1, lease.toMillis());
+      return client
+          .submit(new LockCall.Acquire(claim, TIMEOUT_NANOS, TIMEOUT_NANOS))
+          .thenApply(
+              reply -> {
+                held.put(number, id);
+                return require(reply, LockAnswer.State.HELD);
+              });
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Void> release(int number, String lock) {
+      ClaimId id = held.remove(number);
+      if (id == null) {
+        throw new IllegalStateException("client " + number + " does not hold " + lock);
+      }
+      return client
+          .submit(new LockCall.Release(id, TIMEOUT_NANOS))
+          .thenApply(reply -> require(reply, LockAnswer.State.RELEASED));
+    }
+
+    private static @Nullable Void require(Reply reply, LockAnswer.State state) {
+      if (reply instanceof Reply.LockIs(LockAnswer answer, _) && answer.state() == state) {
+        return null;
+      }
+      throw new IllegalStateException("not " + state + ": " + reply);
+    }
+  }
+}

@@ -1,0 +1,354 @@
+package dev.gamut.commands.bench;
+
+import static dev.gamut.cli.CommandException.requireKnown;
+
+import dev.gamut.base.Invariant;
+import dev.gamut.base.Text;
+import dev.gamut.bench.ClosedLoop.LoadPlan;
+import dev.gamut.bench.OperationType;
+import dev.gamut.bench.comparison.Comparison;
+import dev.gamut.bench.comparison.Comparison.ComparisonPlan;
+import dev.gamut.bench.comparison.ComparisonReport;
+import dev.gamut.bench.comparison.SystemUnderTest;
+import dev.gamut.bench.comparison.SystemUnderTest.PeerSettings;
+import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
+import dev.gamut.bench.comparison.WarmUp;
+import dev.gamut.bench.host.PageCacheEviction;
+import dev.gamut.cli.CommandException;
+import dev.gamut.cli.DataOptions;
+import dev.gamut.cli.ExitCode;
+import dev.gamut.cli.OutputOptions;
+import dev.gamut.commands.bench.TableTarget.ItemOptions;
+import dev.gamut.model.Acknowledgement;
+import dev.gamut.model.TableSpec;
+import dev.gamut.iosystem.program.Programs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "peers",
+    description = {
+      "Compare Gamut's performance with another system on this machine.",
+      "",
+      "Starts three new nodes of each system on the disk of --data, with every acknowledged"
+          + " write synced. Runs the same workload against the systems in alternating"
+          + " rounds, and reports the medians. Nothing is installed system-wide.",
+      "",
+      "etcd is compared with a consensus table, using linearizable gets. The latest"
+          + " available version is used: built with Go and cached, found on PATH, or extracted"
+          + " from the Debian package.",
+      "",
+      "cassandra is compared with a last-writer-wins leaderless table (N=3, R=2, W=2),"
+          + " using quorum and single-replica gets. It is downloaded with Maven and cached,"
+          + " requires an installed Java 17, and runs on 127.0.0.1, .2 and .3.",
+      "",
+      "postgres (a primary and a synchronous standby) is compared with a semi-sync"
+          + " single-leader table with three replicas, using single-row upserts and gets from the"
+          + " leader. redis (a master and a replica that sync every second) is compared with an"
+          + " async table. They are measured with pgbench and redis-benchmark, and taken from"
+          + " this machine or from Debian packages.",
+      "",
+      "baseline is a second Gamut cluster with a consensus table of at most 10,000 keys and"
+          + " the Java client. It shows the cost of --table, --api and a larger --keys.",
+      "",
+      "Reports throughput, p50, p99 and p99.9 latency, and CPU time per operation. Failed"
+          + " operations and incorrect responses are reported, and do not count as operations."
+    },
+    footer = {
+      "",
+      "Examples:",
+      "  gamut bench peers  # 64 clients: puts, linearizable gets, locks",
+      "  gamut bench peers --against etcd --clients 64 --seconds 15",
+      "  gamut bench peers --against cassandra --work put,get,get-one",
+      "  gamut bench peers --against postgres --work put",
+      "  gamut bench peers --work lock  # locks with leases, against etcd's lock service",
+      "  gamut bench peers --against postgres --work put,change,transaction,transaction-across",
+      "  gamut bench peers --api java,grpc,http",
+      "  gamut bench peers --work put,get --rate 2000  # latency at a fixed rate",
+      "  gamut bench peers --against baseline --work put --table change-feed",
+      "  gamut bench peers --against baseline --work get --keys 10000000 --memory 768",
+      "  gamut bench peers --clients 1 --work put --output json > peers.json",
+      "",
+      "Exit codes: 0 success; 1 some responses were incorrect; 2 an option is out of range;"
+          + " 4 the other system is not available on this machine."
+    })
+final class PeersCommand implements Callable<Integer> {
+  private static final Duration REST = Duration.ofSeconds(1);
+  private static final List<OperationType> DEFAULT_WORKS =
+      List.of(OperationType.PUT, OperationType.GET, OperationType.GET_ONE, OperationType.LOCK);
+
+  @Mixin private OutputOptions output = new OutputOptions();
+  @Mixin private DataOptions data = new DataOptions();
+
+  @Option(
+      names = "--against",
+      paramLabel = "etcd|cassandra|postgres|redis|baseline",
+      description = "The system to compare with. Default: etcd.")
+  private String against = "etcd";
+
+  @Option(
+      names = "--seconds",
+      paramLabel = "S",
+      description = "Measured seconds per system and workload, divided into --rounds. Default: 25.")
+  private double seconds = 25;
+
+  @Option(
+      names = "--clients",
+      paramLabel = "N",
+      description = "Number of logical clients, each with one operation in flight. Default: 64.")
+  private int clients = 64;
+
+  @Mixin private ItemOptions sizes = new ItemOptions();
+
+  @Option(
+      names = "--rounds",
+      paramLabel = "N",
+      description = "Measured rounds per system and workload. Default: 5.")
+  private int rounds = 5;
+
+  @Option(
+      names = "--round-seconds",
+      paramLabel = "S",
+      description = "Length of a round, instead of --seconds.")
+  private @Nullable Double roundSeconds;
+
+  @Option(
+      names = "--warm-up-seconds",
+      paramLabel = "S",
+      description = {
+        "Warm-up of each system before the first round of each workload.",
+        "Default: until the JIT compilers of its nodes use less than 3 percent of their CPU"
+            + " time, from 20 to 240 seconds; 60 on systems other than Linux."
+      })
+  private @Nullable Integer warmUpSeconds;
+
+  @Option(
+      names = "--work",
+      paramLabel = "put|get|get-one|lock|change|transaction|transaction-across",
+      split = ",",
+      description = {
+        "The workloads to measure. get-one reads from one replica (Cassandra only). lock"
+            + " acquires and releases an uncontended lock, and then measures how long the locks"
+            + " of failed holders take to be reassigned (etcd only). For etcd and PostgreSQL:"
+            + " change increments a number that all clients share, transaction writes three items"
+            + " atomically in one Gamut partition, and transaction-across writes them in three"
+            + " partitions.",
+        "Default: those of put, get, get-one and lock that the other system supports."
+      })
+  private List<String> works = List.of();
+
+  @Option(
+      names = "--only",
+      paramLabel = "gamut|PEER",
+      description = "Measure only this system. Default: both, in alternating rounds.")
+  private String only = "both";
+
+  @Option(
+      names = "--partitions",
+      paramLabel = "N",
+      description = "Partitions of Gamut's table. Default: 4.")
+  private int partitions = 4;
+
+  @Option(
+      names = "--channels",
+      paramLabel = "N",
+      description = {
+        "Connections to each node of the other system that receives requests. Default: the"
+            + " most efficient number, which is 2 for etcd's leader and 1 for each Cassandra"
+            + " node.",
+        "The PostgreSQL and Redis load generators have one operation in flight per"
+            + " connection, so their default is one per client. Gamut's gRPC and HTTP clients open"
+            + " as many connections to as many nodes as the other system's client."
+      })
+  private @Nullable Integer channels;
+
+  @Option(
+      names = "--spread",
+      arity = "1",
+      paramLabel = "true|false",
+      description = {
+        "Whether etcd or Cassandra clients send requests to all nodes instead of one (for"
+            + " etcd, the leader).",
+        "Default: false for etcd, true for Cassandra."
+      })
+  private @Nullable Boolean spread;
+
+  @Option(
+      names = "--api",
+      paramLabel = "java|grpc|http",
+      split = ",",
+      description =
+          "The Gamut APIs to measure, in alternating rounds on one cluster. grpc and http"
+              + " (HTTP/2) support only put and get. Default: java.")
+  private List<String> apis = List.of("java");
+
+  @Option(
+      names = "--table",
+      paramLabel = "plain|change-feed|async",
+      description =
+          "Gamut's table: the one that matches the other system, the same with a change feed, or"
+              + " an async single-leader table. Default: plain.")
+  private String table = "plain";
+
+  @Option(
+      names = "--rate",
+      paramLabel = "N",
+      description =
+          "Run an open loop: send N operations per second at random times, and measure latency"
+              + " from when each was due. Default: a closed loop of --clients.")
+  private int rate;
+
+  @Mixin private MemoryOption memory = new MemoryOption();
+
+  @Override
+  public Integer call() throws IOException, InterruptedException {
+    requireKnown("--against", against, ComparedSystem.labels());
+    requireKnown("--only", only, List.of("both", "gamut", against));
+    ComparedSystem rival = ComparedSystem.valueOf(against.toUpperCase(Locale.ROOT));
+    apis.forEach(api -> requireKnown("--api", api, List.of("java", "grpc", "http")));
+    requireKnown("--table", table, List.of("plain", "change-feed", "async"));
+    if (!rival.supportsRateAndMemory() && (rate != 0 || memory.mebibytes() != 0)) {
+      throw CommandException.usage(
+          "--rate and --memory are not supported with " + against, "Omit them.");
+    }
+    List<SystemUnderTest> peers = new ArrayList<>();
+    try (PageCacheEviction eviction = memory.evict(List.of(folder("gamut"), folder(against)))) {
+      ComparisonPlan plan = plan(rival, eviction.description());
+      peers.addAll(systems(rival, plan));
+      for (SystemUnderTest system : withClusters(peers)) {
+        output.progress("starting " + system.name());
+        system.start();
+      }
+      ComparisonReport report = new Comparison(plan, peers, output::progress).run();
+      output.say(report.toText(), report.toMap());
+      return (report.isRight() ? ExitCode.DONE : ExitCode.REFUSED).code();
+    } catch (SystemUnavailableException missing) {
+      throw CommandException.unavailable(
+          "skipped: " + missing.getMessage(), "Nothing was measured.");
+    } finally {
+      withClusters(peers).reversed().forEach(SystemUnderTest::close);
+    }
+  }
+
+  /// Returns the systems in start order: each after the one that owns its nodes.
+  private static List<SystemUnderTest> withClusters(List<SystemUnderTest> peers) {
+    return peers.stream().flatMap(peer -> Stream.of(peer.cluster(), peer)).distinct().toList();
+  }
+
+  private List<SystemUnderTest> systems(ComparedSystem rival, ComparisonPlan plan) {
+    ComparedSystem.Reach reach = reach(rival);
+    int mebibytes = memory.mebibytes();
+    List<SystemUnderTest> peers = new ArrayList<>();
+    if (!only.equals(against)) {
+      GamutSystem gamut =
+          new GamutSystem(folder("gamut"), name -> table(rival, name), plan.works(), mebibytes);
+      for (String api : apis.stream().distinct().toList()) {
+        peers.add(api.equals("java") ? gamut : new GatewaySystem(gamut, api.equals("grpc"), reach));
+      }
+    }
+    if (only.equals("gamut")) {
+      return peers;
+    }
+    Path folder = folder(against);
+    peers.add(
+        rival == ComparedSystem.BASELINE
+            ? new GamutSystem(
+                    folder, name -> rival.table(name, partitions), plan.works(), mebibytes)
+                .asBaseline()
+            : rival.peer(
+                new PeerSettings(
+                    Programs.cache(),
+                    folder,
+                    reach.channels(),
+                    reach.spread(),
+                    mebibytes,
+                    output::progress)));
+    return peers;
+  }
+
+  private TableSpec table(ComparedSystem rival, String name) {
+    return switch (table) {
+      case "change-feed" -> rival.table(name, partitions).withChanges(Duration.ofDays(1));
+      case "async" -> ComparedSystem.singleLeader(name, partitions, Acknowledgement.ASYNC);
+      default -> rival.table(name, partitions);
+    };
+  }
+
+  private ComparisonPlan plan(ComparedSystem rival, String pageCache) {
+    try {
+      Invariant.require(rounds > 0, "--rounds is %d, but must be at least 1", rounds);
+      double each = roundSeconds != null ? roundSeconds : seconds / rounds;
+      Invariant.require(
+          each > 0 && each <= 3600,
+          "a round lasts %s s, but must be longer than 0 and at most an hour",
+          each);
+      Duration round = Duration.ofNanos((long) (each * 1e9));
+      LoadPlan load = new LoadPlan(clients, sizes.keys, sizes.valueSize, round, 1, rate);
+      return new ComparisonPlan(load, warmUp(), rounds, REST, works(rival), pageCache);
+    } catch (IllegalArgumentException wrong) {
+      throw CommandException.usage(
+          String.valueOf(wrong.getMessage()), "See `gamut bench peers --help`.");
+    }
+  }
+
+  private WarmUp warmUp() {
+    if (warmUpSeconds == null) {
+      return WarmUp.UNTIL_COMPILED;
+    }
+    Invariant.require(
+        warmUpSeconds > 0 && warmUpSeconds <= 3600,
+        "the warm-up lasts %d s, but must be from 1 to 3600",
+        warmUpSeconds);
+    return WarmUp.fixed(Duration.ofSeconds(warmUpSeconds));
+  }
+
+  private List<OperationType> works(ComparedSystem rival) {
+    List<OperationType> supported = new ArrayList<>(rival.works());
+    if (!apis.stream().allMatch("java"::equals)) {
+      supported.retainAll(List.of(OperationType.PUT, OperationType.GET));
+    }
+    if (rate > 0) {
+      // Each lock belongs to a client, and an open loop has none.
+      supported.remove(OperationType.LOCK);
+    }
+    List<String> known = supported.stream().map(OperationType::label).toList();
+    works.forEach(label -> requireKnown("--work", label, known));
+    return supported.stream()
+        .filter(
+            work -> works.isEmpty() ? DEFAULT_WORKS.contains(work) : works.contains(work.label()))
+        .toList();
+  }
+
+  private ComparedSystem.Reach reach(ComparedSystem rival) {
+    if (channels != null && channels < 1) {
+      throw CommandException.usage(
+          Text.format("--channels is %d, but must be at least 1", channels),
+          "See `gamut bench peers --help`.");
+    }
+    int own = rival.reach().channels() > 0 ? rival.reach().channels() : clients;
+    int connections = channels != null ? channels : own;
+    if (spread != null && !List.of("etcd", "cassandra").contains(rival.label())) {
+      throw CommandException.usage(
+          "--spread applies only to etcd and cassandra: only one "
+              + rival.label()
+              + " server accepts writes",
+          "Omit it.");
+    }
+    return new ComparedSystem.Reach(connections, spread != null ? spread : rival.reach().spread());
+  }
+
+  private Path folder(String name) {
+    String own = name + "-" + ProcessHandle.current().pid();
+    return data.directory().resolve("bench").resolve(own);
+  }
+}

@@ -1,0 +1,175 @@
+package dev.gamut.commands.faults;
+
+import dev.gamut.cli.TcpClient;
+import dev.gamut.cli.local.LocalNode;
+import dev.gamut.contract.Plan;
+import dev.gamut.contract.check.ContractChecker;
+import dev.gamut.contract.check.Report;
+import dev.gamut.contract.driver.Driver;
+import dev.gamut.contract.driver.Fault;
+import dev.gamut.contract.driver.Request;
+import dev.gamut.contract.generator.Generator;
+import dev.gamut.contract.history.Exchange;
+import dev.gamut.contract.history.HistoryText;
+import dev.gamut.contract.history.TableHistory;
+import dev.gamut.commands.faults.client.Endpoint;
+import dev.gamut.commands.faults.client.Login;
+import dev.gamut.commands.faults.client.RedisDriver;
+import dev.gamut.commands.verify.ClusterTarget;
+import dev.gamut.commands.verify.ScratchTables;
+import dev.gamut.commands.verify.driver.Drivers;
+import dev.gamut.model.Member;
+import dev.gamut.io.Credentials;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Phaser;
+import java.util.function.Consumer;
+
+/// One contract test through all interfaces, between distant sites and under [ContractFaults]. The
+/// table of the [RedisDriver] has a generator of its own, which runs during the same faults.
+final class ContractRound {
+  private static final Duration LOAD = Duration.ofMinutes(2);
+  private static final int RATE = 30;
+  private static final long REDIS_PAUSE_NANOS = 1_000_000_000L;
+
+  private final TestCluster cluster;
+  private final ContractFaults faults;
+  private final Path directory;
+  private final Consumer<String> progress;
+  private final List<Report> reports = new CopyOnWriteArrayList<>();
+
+  /// The faults start when both generators have created their tables.
+  private final Phaser created = new Phaser(2);
+
+  /// @param directory receives the histories and backups
+  ContractRound(
+      TestCluster cluster, ContractFaults faults, Path directory, Consumer<String> progress) {
+    this.cluster = cluster;
+    this.faults = faults;
+    this.directory = directory;
+    this.progress = progress;
+  }
+
+  Report run(SplittableRandom random) throws IOException, InterruptedException {
+    Duration deadline = faults.deadline();
+    Credentials credentials = cluster.local().credentials();
+    try (TcpClient client = cluster.local().connect();
+        Drivers drivers = new Drivers(credentials, deadline, directory.resolve("backups"))) {
+      if (!new ScratchTables(client, "", deadline.toNanos()).dropAll()) {
+        throw new IOException("cannot drop the tables of the previous round");
+      }
+      List<Member> members = client.catalog(deadline.toNanos()).members();
+      Clients all =
+          new Clients(
+              members,
+              drivers.open(members, Drivers.INTERFACES),
+              credentials == null
+                  ? List.of()
+                  : drivers.openAsUser(members, directory.resolve(Request.USER)),
+              progress);
+      Clients redis = new Clients(members, redisDrivers(drivers, members), List.of(), _ -> {});
+      Plan plan =
+          all.plan(
+              random.nextLong(),
+              directory.getFileName() + "-",
+              LOAD,
+              EnumSet.allOf(Request.Verb.class));
+      Plan redisPlan =
+          new Plan(
+              random.nextLong(),
+              RedisDriver.PREFIX,
+              1,
+              2,
+              LOAD.toNanos(),
+              REDIS_PAUSE_NANOS,
+              Map.of("strategy", "consensus", "partitions", "" + random.nextInt(1, 3)),
+              Set.of(Request.Verb.MIGRATE));
+      all.warmUp();
+      all.runAll(List.of(() -> test(plan, all), () -> test(redisPlan, redis)));
+    }
+    return Report.sum(reports);
+  }
+
+  private List<Driver> redisDrivers(Drivers drivers, List<Member> members) throws IOException {
+    Login login =
+        cluster.local().credentials() == null
+            ? null
+            : Login.of(
+                drivers.createUser(
+                    members.getFirst(),
+                    "redis",
+                    directory.resolve("redis"),
+                    "--write=" + RedisDriver.TABLE));
+    List<Driver> all = new ArrayList<>();
+    for (Driver java : drivers.open(members, List.of("java"))) {
+      LocalNode node = cluster.local().node(java.node());
+      Endpoint endpoint =
+          new Endpoint(node.member().host(), node.member().httpPort(), node.redisPort());
+      all.add(new RedisDriver(java, endpoint, login, faults.deadline()));
+    }
+    return all;
+  }
+
+  private void test(Plan plan, Clients clients) {
+    try {
+      Instant origin = Instant.now();
+      Generator.Recording recording = new Generator(plan, clients).run();
+      for (TableHistory table : recording.tables()) {
+        save(table, origin);
+        reports.add(ContractChecker.check(table, recording.environment()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } finally {
+      created.forceTermination();
+    }
+  }
+
+  private void save(TableHistory table, Instant origin) throws IOException {
+    List<String> lines = new ArrayList<>(List.of("Times are seconds since " + origin));
+    for (Exchange call : table.calls()) {
+      if (call.keys().isEmpty()) {
+        lines.add(HistoryText.of(call, ""));
+      }
+      call.keys().forEach(key -> lines.add(HistoryText.of(call, key) + " (key " + key + ")"));
+    }
+    Files.write(directory.resolve(table.name() + ".history"), lines);
+  }
+
+  private final class Clients extends ClusterTarget {
+    private final List<Driver> users;
+
+    Clients(
+        List<Member> members, List<Driver> drivers, List<Driver> users, Consumer<String> progress) {
+      super(members, drivers, RATE, progress);
+      this.users = users;
+    }
+
+    @Override
+    public List<Driver> userDrivers() {
+      return users;
+    }
+
+    @Override
+    public void startFaults() {
+      created.arriveAndAwaitAdvance();
+      faults.start();
+    }
+
+    @Override
+    public List<Fault> endFaults() {
+      return faults.end();
+    }
+  }
+}
