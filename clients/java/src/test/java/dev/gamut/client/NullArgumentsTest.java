@@ -43,7 +43,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.resilience.RetryBudget;
 import dev.gamut.wire.ClientApi;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Intent;
 import dev.gamut.io.BatonSteps;
 import dev.gamut.world.ClientWorld;
@@ -200,8 +200,8 @@ final class NullArgumentsTest {
         new Call.Transact(List.of(part), WriteTerms.within(1)),
         Outcome.Aborted.class,
         Outcome.Aborted.COLLISION,
-        CopyRequest.class,
-        new CopyRequest.DropItems());
+        MigrationRequest.class,
+        new MigrationRequest.DropItems());
   }
 
   private Map<Class<?>, Object> samplesOfTheClient(Key key, Value value) {

@@ -1,4 +1,4 @@
-package dev.gamut.io;
+package dev.gamut.world;
 
 import dev.gamut.io.Clock;
 import dev.gamut.io.Connection;

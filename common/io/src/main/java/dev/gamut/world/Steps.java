@@ -1,4 +1,4 @@
-package dev.gamut.io;
+package dev.gamut.world;
 
 import java.util.List;
 import java.util.TreeMap;

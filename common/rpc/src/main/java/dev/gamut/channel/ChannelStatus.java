@@ -1,4 +1,4 @@
-package dev.gamut.rpc;
+package dev.gamut.channel;
 
 import dev.gamut.resilience.CircuitBreaker;
 

@@ -25,7 +25,7 @@ public final class LongTtls {
       case Operation.OfTransaction(TransactionRequest.Submitted transaction) ->
           transaction.steps().stream()
               .anyMatch(step -> step.write() instanceof Operation.Put put && areWrittenBy(put));
-      case Operation.OfCopy(CopyRequest.Adopt adopt) ->
+      case Operation.OfCopy(MigrationRequest.Adopt adopt) ->
           adopt.items().stream().anyMatch(each -> areIn(each.item()));
       default -> false;
     };

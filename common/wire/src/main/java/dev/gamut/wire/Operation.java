@@ -50,7 +50,7 @@ public sealed interface Operation
       case CloseView unused -> OperationKind.CUT;
       case ReadView unused -> OperationKind.READ_VIEW;
       case ReadViewChanges unused -> OperationKind.READ_VIEW;
-      case OfCopy(CopyRequest.Adopt unused) -> OperationKind.ADOPT;
+      case OfCopy(MigrationRequest.Adopt unused) -> OperationKind.ADOPT;
       case OfCopy unused -> OperationKind.SWITCH_TABLE;
       case GetCatalog unused -> OperationKind.GET_CATALOG;
       case NewestCatalog unused -> OperationKind.GET_CATALOG;
@@ -347,7 +347,7 @@ public sealed interface Operation
   /// @param scope the viewed partitions: only transactions that involve one of them are held back,
   ///   and the caller needs the right to read only them. Empty in the form that release 0.4.0
   ///   knows, which holds back all transactions
-  record OfCut(long cut, CutStep step, List<PartitionId> scope) implements Read {
+  record OfCut(long cut, SnapshotStep step, List<PartitionId> scope) implements Read {
     /// The number of the form with a scope.
     public static final int SCOPED_NUMBER = 54;
 
@@ -423,7 +423,7 @@ public sealed interface Operation
   }
 
   /// Replaces a table by a copy of itself, or is a step towards that.
-  record OfCopy(CopyRequest request) implements Operation {
+  record OfCopy(MigrationRequest request) implements Operation {
     @Override
     public int size() {
       return request.size();
@@ -432,7 +432,7 @@ public sealed interface Operation
     /// Callers wait for the end of it.
     @Override
     public boolean isUrgent() {
-      return !(request instanceof CopyRequest.Adopt);
+      return !(request instanceof MigrationRequest.Adopt);
     }
   }
 

@@ -67,7 +67,7 @@ final class OperationCodec {
       case CatalogChange.AlterTable alter -> writeAlteration(alter, out);
       case CatalogChange.CopyTable(TableSpec wanted) -> wanted.writeWithSettings(out.u8(50));
       case CatalogChange.ProceedCopy step -> writeStep(step, out.u8(51));
-      case Operation.OfCopy(CopyRequest request) -> request.write(out.u8(52));
+      case Operation.OfCopy(MigrationRequest request) -> request.write(out.u8(52));
       case Operation.ScanStored scan -> writeStored(scan, out.u8(53));
       case CatalogChange.RenameTable(String from, String to) -> out.u8(56).text(from).text(to);
       case CatalogChange.PrepareNameChange of -> of.writeTo(out);
@@ -361,7 +361,7 @@ final class OperationCodec {
               new TableId(in.natural()),
               in.constant("step of a copy", CatalogChange.CopyStep.values()),
               in.varint());
-      case 52 -> new Operation.OfCopy(CopyRequest.read(in));
+      case 52 -> new Operation.OfCopy(MigrationRequest.read(in));
       case 53 -> readStored(in);
       case Operation.Put.EXPIRING_NUMBER -> readExpiringPut(in);
       case CatalogChange.PrepareNameChange.NUMBER -> CatalogChange.PrepareNameChange.readFields(in);

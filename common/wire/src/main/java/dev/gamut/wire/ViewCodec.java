@@ -48,7 +48,7 @@ final class ViewCodec {
   private static Operation.OfCut readCut(ByteReader in, boolean isScoped)
       throws MalformedException {
     long cut = in.i64();
-    CutStep step = in.constant("step of a cut", CutStep.values());
+    SnapshotStep step = in.constant("step of a cut", SnapshotStep.values());
     List<PartitionId> scope = isScoped ? in.list(1, OperationCodec::readPartition) : List.of();
     if (isScoped && scope.isEmpty()) {
       throw new MalformedException("a cut with an empty scope");

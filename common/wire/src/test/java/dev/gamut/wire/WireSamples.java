@@ -188,44 +188,44 @@ final class WireSamples {
         write);
   }
 
-  private static CopyRequest copyRequest(RandomSource entropy) {
-    CopyRequest.Copier copier =
-        new CopyRequest.Copier(natural(entropy), natural(entropy), natural(entropy));
+  private static MigrationRequest copyRequest(RandomSource entropy) {
+    MigrationRequest.Copier copier =
+        new MigrationRequest.Copier(natural(entropy), natural(entropy), natural(entropy));
     return switch (entropy.below(15)) {
       case 14 ->
-          new CopyRequest.ReadFences(
+          new MigrationRequest.ReadFences(
               new FencePage.Position(natural(entropy), natural(entropy)),
               positive(entropy),
               bytes(entropy, 20));
-      case 13 -> new CopyRequest.Backfill(List.of(bytes(entropy, 20)), Frontier.EMPTY);
-      case 12 -> new CopyRequest.MergeFences(FencingTokens.NONE);
-      case 11 -> new CopyRequest.Announce(copier, list(entropy.below(3), () -> bytes(entropy, 20)));
+      case 13 -> new MigrationRequest.Backfill(List.of(bytes(entropy, 20)), Frontier.EMPTY);
+      case 12 -> new MigrationRequest.MergeFences(FencingTokens.NONE);
+      case 11 -> new MigrationRequest.Announce(copier, list(entropy.below(3), () -> bytes(entropy, 20)));
       case 8 ->
-          new CopyRequest.MergeOutcomes(copier, list(entropy.below(3), () -> bytes(entropy, 20)));
-      case 9 -> new CopyRequest.ReadOutcomes(natural(entropy), positive(entropy), WriteName.NONE);
-      case 10 -> new CopyRequest.ReadLosses();
+          new MigrationRequest.MergeOutcomes(copier, list(entropy.below(3), () -> bytes(entropy, 20)));
+      case 9 -> new MigrationRequest.ReadOutcomes(natural(entropy), positive(entropy), WriteName.NONE);
+      case 10 -> new MigrationRequest.ReadLosses();
       case 0 ->
-          new CopyRequest.LockAll(
+          new MigrationRequest.LockAll(
               natural(entropy),
               positive(entropy),
               new WriteName(positive(entropy), natural(entropy)));
-      case 1 -> new CopyRequest.UnlockAll(natural(entropy));
-      case 2 -> new CopyRequest.DropItems();
-      case 3 -> new CopyRequest.AdoptState(copier, entropy.chance(0.5), bytes(entropy, 20));
+      case 1 -> new MigrationRequest.UnlockAll(natural(entropy));
+      case 2 -> new MigrationRequest.DropItems();
+      case 3 -> new MigrationRequest.AdoptState(copier, entropy.chance(0.5), bytes(entropy, 20));
       case 4 ->
-          new CopyRequest.NoteProgress(
+          new MigrationRequest.NoteProgress(
               copier,
-              new CopyRequest.Figures(
+              new MigrationRequest.Figures(
                   natural(entropy), positive(entropy), natural(entropy), natural(entropy)),
               bytes(entropy, 20));
-      case 5 -> new CopyRequest.Open(copier, natural(entropy));
-      case 6 -> new CopyRequest.Converge(natural(entropy));
+      case 5 -> new MigrationRequest.Open(copier, natural(entropy));
+      case 6 -> new MigrationRequest.Converge(natural(entropy));
       default ->
-          new CopyRequest.Adopt(
+          new MigrationRequest.Adopt(
               copier,
               List.of(
-                  new CopyRequest.Adopted(bytes(entropy, 9), null),
-                  new CopyRequest.Adopted(bytes(entropy, 9), ModelSamples.item(entropy))));
+                  new MigrationRequest.Adopted(bytes(entropy, 9), null),
+                  new MigrationRequest.Adopted(bytes(entropy, 9), ModelSamples.item(entropy))));
     };
   }
 
@@ -285,7 +285,7 @@ final class WireSamples {
       case 7 ->
           new Operation.OfCut(
               number(entropy),
-              CutStep.values()[entropy.below(CutStep.values().length)],
+              SnapshotStep.values()[entropy.below(SnapshotStep.values().length)],
               list(entropy.below(3), () -> new PartitionId(positive(entropy))));
       case 8 ->
           new Operation.ReadView(

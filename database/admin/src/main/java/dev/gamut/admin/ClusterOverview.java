@@ -52,7 +52,7 @@ public record ClusterOverview(
       if (catalog.isInPlace(table)) {
         boolean isAsked = listed.equals(ALL) || listed.equals(table.name());
         Map<String, Object> one = toMap(table, isAsked || (listed.isEmpty() && isSmall));
-        CopyView copying = CopyView.of(catalog, table, facts.members());
+        MigrationView copying = MigrationView.of(catalog, table, facts.members());
         if (copying != null) {
           one.put("becomes", copying.toMap());
         }

@@ -3,9 +3,9 @@ package dev.gamut.jobs;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.jobs.migration.CopyWorker;
+import dev.gamut.jobs.migration.MigrationWorker;
 import dev.gamut.jobs.index.IndexWorker;
-import dev.gamut.jobs.lease.Surroundings;
+import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Table;
@@ -26,7 +26,7 @@ public final class TableWorkers {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long INTERVAL_NANOS = 2_000_000_000L;
 
-  private final Surroundings surroundings;
+  private final JobContext surroundings;
   private final Map<Job, Worker> workers = new HashMap<>();
   private boolean isClosed;
 
@@ -42,7 +42,7 @@ public final class TableWorkers {
   /// @param close hears that others can go on
   private record Worker(Runnable start, Consumer<Runnable> close) {}
 
-  public TableWorkers(Surroundings surroundings) {
+  public TableWorkers(JobContext surroundings) {
     this.surroundings = surroundings;
   }
 
@@ -74,7 +74,7 @@ public final class TableWorkers {
       }
       Table copy = catalog.copyOf(table);
       if (copy != null) {
-        keep(copy, gone, () -> worker(new CopyWorker(surroundings, catalog, table, copy)));
+        keep(copy, gone, () -> worker(new MigrationWorker(surroundings, catalog, table, copy)));
       }
     }
     for (Job job : gone) {
@@ -96,7 +96,7 @@ public final class TableWorkers {
     return new Worker(worker::start, worker::close);
   }
 
-  private static Worker worker(CopyWorker worker) {
+  private static Worker worker(MigrationWorker worker) {
     return new Worker(worker::start, worker::close);
   }
 

@@ -6,7 +6,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
-import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.wire.Result;
@@ -29,7 +29,7 @@ final class ReceivedSequences {
   /// Writes that are no longer recent, but may yet be applied.
   private final LinkedHashSet<Writes> inDoubt = new LinkedHashSet<>();
 
-  /// The IDs that did not fit into [#inDoubt]. See [EarlierWrites#EVICTED_IDS].
+  /// The IDs that did not fit into [#inDoubt]. See [InheritedWrites#EVICTED_IDS].
   private final Map<TableId, SequenceWindow> evicted = new HashMap<>();
 
   private record Writer(long client, long expiresMillis, TableId table) {}
@@ -107,7 +107,7 @@ final class ReceivedSequences {
         .filter(writes -> writes.writer.table().equals(table))
         .forEach(writes -> each.accept(writes.writer.client(), writes.used));
     if (evicted.containsKey(table)) {
-      each.accept(EarlierWrites.EVICTED_IDS, evicted.get(table));
+      each.accept(InheritedWrites.EVICTED_IDS, evicted.get(table));
     }
   }
 }

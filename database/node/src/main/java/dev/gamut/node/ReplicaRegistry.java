@@ -85,7 +85,7 @@ final class ReplicaRegistry {
   private final MemberLiveness liveness;
   private final RecentDecisions decisions = new RecentDecisions();
   private final DroppedTables dropped;
-  private final TableSwitches switches;
+  private final CutoverSupervisor switches;
   final SequenceReports sequences;
   private final Runnable whenServing;
   private Loop.@Nullable Timer following;
@@ -118,7 +118,7 @@ final class ReplicaRegistry {
     this.liveness = liveness;
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);
     this.dropped = new DroppedTables(shards.first(), proposals, liveness);
-    this.switches = new TableSwitches(shards.first(), proposals, node.catalog().get());
+    this.switches = new CutoverSupervisor(shards.first(), proposals, node.catalog().get());
     this.sequences = new SequenceReports(node, proposals, liveness, tenants.values());
     this.acceptance = new ReplicaAcceptance(self, node.catalog(), proposals, shards.first());
     this.memberCheck =
@@ -456,7 +456,7 @@ final class ReplicaRegistry {
     return decisions;
   }
 
-  TableSwitches switches() {
+  CutoverSupervisor switches() {
     return switches;
   }
 

@@ -15,7 +15,7 @@ import dev.gamut.node.catalog.FormerWrites;
 import dev.gamut.node.catalog.NameDeparture;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.CatalogChange.ReportSequences;
@@ -211,7 +211,7 @@ final class SequenceReports {
     BiConsumer<Long, SequenceWindow> add = addingTo(part.clients);
     received
         .get(shard.index())
-        .list(table, (client, used) -> add.accept(EarlierWrites.ATTEMPTED + client, used));
+        .list(table, (client, used) -> add.accept(InheritedWrites.ATTEMPTED + client, used));
     ofLoop.forEach(
         (partition, registered) -> {
           registered.machine.listSequences(add);

@@ -13,7 +13,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.Priority;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
-import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.wire.Envelope;
@@ -40,7 +40,7 @@ final class ReceivedSequencesTest {
     }
     assertTrue(usedBy(1).contains(1));
     assertTrue(usedBy(2).contains(1));
-    assertFalse(usedBy(EarlierWrites.EVICTED_IDS).contains(EXPIRES.millis()));
+    assertFalse(usedBy(InheritedWrites.EVICTED_IDS).contains(EXPIRES.millis()));
 
     inFlight.answer(APPLIED, null);
     assertFalse(usedBy(1).contains(1));
@@ -52,7 +52,7 @@ final class ReceivedSequencesTest {
       write(client);
     }
     assertFalse(usedBy(1).contains(1));
-    assertTrue(usedBy(EarlierWrites.EVICTED_IDS).contains(EXPIRES.millis()));
+    assertTrue(usedBy(InheritedWrites.EVICTED_IDS).contains(EXPIRES.millis()));
   }
 
   private NodeCall write(long client) {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
 import dev.gamut.backup.repository.ManifestTarget;
-import dev.gamut.backup.repository.PiecesTarget;
+import dev.gamut.backup.repository.ChunksTarget;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.cli.records.CsvImportTarget;
@@ -41,7 +41,7 @@ final class FuzzTargets {
               Map.entry("json-import", JsonImportTarget::new),
               Map.entry("csv-import", CsvImportTarget::new),
               Map.entry("backup-manifest", ManifestTarget::new),
-              Map.entry("backup-pieces", PiecesTarget::new)));
+              Map.entry("backup-pieces", ChunksTarget::new)));
 
   private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 

@@ -32,7 +32,7 @@ public sealed interface Call
   }
 
   /// Is asked only by nodes.
-  sealed interface OfNodes extends OfTable permits CopyCall, ConfinedCall {}
+  sealed interface OfNodes extends OfTable permits MigrationCall, ConfinedCall {}
 
   /// Reads or writes items of a table.
   sealed interface OfItems extends OfTable {}

@@ -3,7 +3,7 @@ package dev.gamut.backup.archive;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.repository.Backups;
-import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.PruneRun;
 import dev.gamut.backup.repository.Retention;
 import dev.gamut.backup.storage.BackupStorage;
@@ -78,7 +78,7 @@ final class BackupWorker implements AutoCloseable {
     if (running == null && backups.mayStart()) {
       var options =
           new BackupJob.Options(
-              List.of(), false, false, verifiesAll ? PieceWriter.Verify.checksum : null);
+              List.of(), false, false, verifiesAll ? ChunkWriter.Verify.checksum : null);
       running = thread.submit(() -> runBackup(owner, options));
     }
   }

@@ -9,7 +9,7 @@ import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.Lease;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
-import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.base.Json;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -39,7 +39,7 @@ public final class BackupJob {
       List<String> tables,
       boolean isNewLineageAllowed,
       boolean isFull,
-      PieceWriter.@Nullable Verify verify) {
+      ChunkWriter.@Nullable Verify verify) {
     public static final Options DEFAULT = new Options(List.of(), false, false, null);
   }
 
@@ -97,15 +97,15 @@ public final class BackupJob {
   public Done run(Owner owner) throws IOException, InterruptedException {
     Catalog catalog = client.catalog();
     List<Manifest> history = history(catalog);
-    PieceWriter.Verify verify = options.verify();
+    ChunkWriter.Verify verify = options.verify();
     try (BackupWriter writer =
         BackupWriter.open(
             backups.storage(),
             history,
-            requireNonNullElse(verify, PieceWriter.Verify.checksum),
+            requireNonNullElse(verify, ChunkWriter.Verify.checksum),
             client.platform())) {
       identify(catalog);
-      PieceWriter pieces = writer.pieces();
+      ChunkWriter pieces = writer.pieces();
       pieces.beforeEachNewPiece(owner::requireMemory);
       if (options.isFull()) {
         pieces.partitions().clear();
@@ -114,7 +114,7 @@ public final class BackupJob {
           new IncrementalReads(
               pieces,
               options.isFull() ? List.of() : history,
-              requireNonNullElse(verify, PieceWriter.Verify.size));
+              requireNonNullElse(verify, ChunkWriter.Verify.size));
       BackupRun running = new BackupRun(client, pieces, incremental, owner::millis);
       run = running;
       String follows = owner.lastPoint();

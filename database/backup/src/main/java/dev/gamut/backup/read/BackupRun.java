@@ -12,7 +12,7 @@ import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedPartition;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Manifest.Validity;
-import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.RegionCutter;
 import dev.gamut.backup.repository.Tracking;
 import dev.gamut.base.Buggify.Limit;
@@ -73,7 +73,7 @@ public final class BackupRun {
   private static final RarePath UNKNOWN_PARTITION = new RarePath("backup.unknown-partition");
 
   private final ClusterClient client;
-  private final PieceWriter pieces;
+  private final ChunkWriter pieces;
   private final AtomicLong items = new AtomicLong();
   private final IncrementalReads incremental;
   private final LongSupplier clock;
@@ -109,7 +109,7 @@ public final class BackupRun {
 
   /// @param clock for [#readUntil]
   public BackupRun(
-      ClusterClient client, PieceWriter pieces, IncrementalReads incremental, LongSupplier clock) {
+      ClusterClient client, ChunkWriter pieces, IncrementalReads incremental, LongSupplier clock) {
     this.incremental = incremental;
     this.clock = clock;
     this.client = client;

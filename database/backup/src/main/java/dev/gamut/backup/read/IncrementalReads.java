@@ -6,7 +6,7 @@ import dev.gamut.backup.repository.ChangeWriter;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.Tracking;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
@@ -35,9 +35,9 @@ public final class IncrementalReads {
   private static final Limit FULL_READ_MILLIS =
       new Limit("backup.full-read-millis", 7 * 86_400_000L, 10_000, 60_000);
 
-  private final PieceWriter pieces;
+  private final ChunkWriter pieces;
   private final List<Manifest> earlier;
-  private final PieceWriter.Verify verify;
+  private final ChunkWriter.Verify verify;
 
   /// @param base the table on which the changes build; null if it has to be read completely
   record Outcome(@Nullable TableBackup base, Tracking tracking) {}
@@ -48,7 +48,7 @@ public final class IncrementalReads {
 
   /// @param earlier the backups to build on, the newest first; empty to read everything
   /// @param verify how their chunks are verified
-  public IncrementalReads(PieceWriter pieces, List<Manifest> earlier, PieceWriter.Verify verify) {
+  public IncrementalReads(ChunkWriter pieces, List<Manifest> earlier, ChunkWriter.Verify verify) {
     this.pieces = pieces;
     this.earlier = earlier;
     this.verify = verify;

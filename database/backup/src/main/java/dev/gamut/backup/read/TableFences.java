@@ -8,7 +8,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Catalog;
@@ -17,8 +17,8 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSwap;
-import dev.gamut.wire.CopyRequest;
-import dev.gamut.wire.CopyRequest.ReadFences;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.MigrationRequest.ReadFences;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -38,10 +38,10 @@ public final class TableFences {
 
   /// @param replica null for the leader, or for any replica of a convergent partition
   private record Part(Table table, PartitionDescriptor partition, @Nullable NodeId replica) {
-    Call call(CopyRequest request, Calls calls) {
+    Call call(MigrationRequest request, Calls calls) {
       return new TableBoundCall(
           table.id(),
-          new CopyCall.AskOfCopy(
+          new MigrationCall.AskOfCopy(
               table.name(), partition.id(), replica, request, calls.timeoutNanos()));
     }
   }
@@ -151,7 +151,7 @@ public final class TableFences {
     }
     List<Part> parts = liveParts(calls, table);
     return tokens.split(MERGE_COUNT.getInt()).stream()
-        .map(CopyRequest.MergeFences::new)
+        .map(MigrationRequest.MergeFences::new)
         .map(merge -> parts.stream().map(part -> part.call(merge, calls)).toList())
         .toList();
   }

@@ -50,7 +50,7 @@ public final class ArchiveCheck {
       if (Layout.millis(point.previous()) > fromMillis && !existing.contains(point.previous())) {
         faults.add(Layout.point(archive.name(), point.previous()) + " is missing");
       }
-      Pieces pieces = new Pieces(archive.backups().storage());
+      Chunks pieces = new Chunks(archive.backups().storage());
       for (Manifest.Piece piece : point.manifest().pieces()) {
         if (!pieces.isIntact(piece)) {
           faults.add(piece.file() + " is missing or damaged");

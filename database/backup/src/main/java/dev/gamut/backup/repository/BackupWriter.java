@@ -26,12 +26,12 @@ public final class BackupWriter implements AutoCloseable {
 
   private final BackupStorage storage;
   private final Lease lease;
-  private final PieceWriter pieces;
+  private final ChunkWriter pieces;
 
   /// The latest time in the ids of the backups that existed when this one started.
   private final long latestMillis;
 
-  private BackupWriter(BackupStorage storage, Lease lease, PieceWriter pieces, long latestMillis) {
+  private BackupWriter(BackupStorage storage, Lease lease, ChunkWriter pieces, long latestMillis) {
     this.latestMillis = latestMillis;
     this.storage = storage;
     this.lease = lease;
@@ -40,7 +40,7 @@ public final class BackupWriter implements AutoCloseable {
 
   /// @param earlier the result of [#history]
   public static BackupWriter open(
-      BackupStorage storage, List<Manifest> earlier, PieceWriter.Verify verify, InstantSource clock)
+      BackupStorage storage, List<Manifest> earlier, ChunkWriter.Verify verify, InstantSource clock)
       throws IOException {
     long latestMillis =
         new Backups(storage).ids().stream().mapToLong(Layout::millis).max().orElse(0);
@@ -49,7 +49,7 @@ public final class BackupWriter implements AutoCloseable {
       return new BackupWriter(
           storage,
           lease,
-          new PieceWriter(storage, verify, lease.condemnedByOthers(), earlier),
+          new ChunkWriter(storage, verify, lease.condemnedByOthers(), earlier),
           latestMillis);
     } catch (IOException | RuntimeException e) {
       lease.close();
@@ -131,7 +131,7 @@ public final class BackupWriter implements AutoCloseable {
             location));
   }
 
-  public PieceWriter pieces() {
+  public ChunkWriter pieces() {
     return pieces;
   }
 

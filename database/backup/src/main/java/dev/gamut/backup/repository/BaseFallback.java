@@ -56,7 +56,7 @@ public final class BaseFallback {
     for (Selection selection = first; ; ) {
       TableBackup table = requireNonNull(selection.manifest().table(name), name);
       Bytes read = last == null ? null : last.key().place(table.spec().partitionBy());
-      try (SavedItems items = SavedItems.open(new Pieces(backups.storage()), table, _ -> {})) {
+      try (SavedItems items = SavedItems.open(new Chunks(backups.storage()), table, _ -> {})) {
         for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
           for (int i = 0; i < batch.items().size(); i++) {
             ExportedItem item = batch.items().get(i);

@@ -116,7 +116,7 @@ public final class PruneRun {
       archiveEnds.put(archive.name(), Layout.millis(archive.end()));
     }
     Retention.Decision decision =
-        new Retention(new Pieces(storage), sizes, archiveEnds, policy)
+        new Retention(new Chunks(storage), sizes, archiveEnds, policy)
             .decide(inventory.readable(), committed);
 
     Set<String> needed = new HashSet<>();

@@ -23,7 +23,7 @@ public final class RegionCutter {
   /// [#BYTES_MAX]. A boundary at that limit moves whenever an item before it changes its size.
   private static final int LATE_FACTOR = 8;
 
-  private final PieceWriter pieces;
+  private final ChunkWriter pieces;
   private final Map<String, Region> before;
   private final List<Region> regions = new ArrayList<>();
   private List<String> lines = new ArrayList<>();
@@ -32,7 +32,7 @@ public final class RegionCutter {
   /// Of the first key.
   private long first;
 
-  public RegionCutter(PieceWriter pieces, String table) {
+  public RegionCutter(ChunkWriter pieces, String table) {
     this.pieces = pieces;
     this.before = pieces.earlierRegions(table);
   }
@@ -45,7 +45,7 @@ public final class RegionCutter {
     }
     first = lines.isEmpty() ? hash : first;
     lines.add(line);
-    bytes += Pieces.utf8Length(line);
+    bytes += Chunks.utf8Length(line);
   }
 
   /// The probability grows with the item's size, which is rounded so that most edits keep it.

@@ -122,7 +122,7 @@ public record RestorePoint(
       throw Backups.damaged(file, "SHA-256 checksum mismatch");
     }
     try {
-      JsonNode root = JsonMapper.shared().readTree(Pieces.decompress(file, encoded));
+      JsonNode root = JsonMapper.shared().readTree(Chunks.decompress(file, encoded));
       if (root.path("format").asInt() != FORMAT) {
         throw BackupException.refused(
             file + " has a format that this release cannot read", "Use the release that wrote it.");

@@ -31,7 +31,7 @@ public final class Retention {
   /// An archive with a restore point this long before a backup may still be in use.
   private static final long ARCHIVE_IDLE_MILLIS = 3_600_000;
 
-  private final Pieces pieces;
+  private final Chunks pieces;
   private final Map<String, Long> sizes;
   private final Policy policy;
   private final Map<String, Long> archiveEnds;
@@ -70,7 +70,7 @@ public final class Retention {
 
   /// @param sizes of the pieces that exist, by file name
   /// @param archiveEnds the time of the last restore point, by archive
-  Retention(Pieces pieces, Map<String, Long> sizes, Map<String, Long> archiveEnds, Policy policy) {
+  Retention(Chunks pieces, Map<String, Long> sizes, Map<String, Long> archiveEnds, Policy policy) {
     this.archiveEnds = archiveEnds;
     this.pieces = pieces;
     this.sizes = sizes;
@@ -233,7 +233,7 @@ public final class Retention {
     return false;
   }
 
-  /// Pieces that the older backup shares are not read: damage to them affects both backups, so
+  /// Chunks that the older backup shares are not read: damage to them affects both backups, so
   /// keeping the older one would save nothing.
   private boolean isRestorable(Manifest manifest, Set<String> shared, Set<String> damaged)
       throws IOException {

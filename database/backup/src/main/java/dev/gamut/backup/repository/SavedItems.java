@@ -24,7 +24,7 @@ public final class SavedItems implements AutoCloseable {
       new Limit("restore.read-ahead-bytes", 8 << 20, 1, 2_000);
   private static final Limit READ_AHEAD_CHUNKS = new Limit("restore.read-ahead-chunks", 256, 1, 4);
 
-  private final Pieces pieces;
+  private final Chunks pieces;
   private final TableBackup table;
   private final SortedChanges sorted;
   private final ArrayDeque<Line> lines = new ArrayDeque<>();
@@ -43,7 +43,7 @@ public final class SavedItems implements AutoCloseable {
 
   private record Line(ExportedItem item, Bytes key, Bytes text) {}
 
-  private SavedItems(Pieces pieces, TableBackup table, long memoryBytes) {
+  private SavedItems(Chunks pieces, TableBackup table, long memoryBytes) {
     this.pieces = pieces;
     this.table = table;
     this.sorted = new SortedChanges(memoryBytes);
@@ -52,12 +52,12 @@ public final class SavedItems implements AutoCloseable {
   /// Reads and sorts the changes of a table.
   ///
   /// @param progress receives the number of changes that have been read
-  public static SavedItems open(Pieces pieces, TableBackup table, LongConsumer progress)
+  public static SavedItems open(Chunks pieces, TableBackup table, LongConsumer progress)
       throws IOException {
     return open(pieces, table, SORT_MEMORY_BYTES.get(), progress);
   }
 
-  static SavedItems open(Pieces pieces, TableBackup table, long memoryBytes, LongConsumer progress)
+  static SavedItems open(Chunks pieces, TableBackup table, long memoryBytes, LongConsumer progress)
       throws IOException {
     SavedItems items = new SavedItems(pieces, table, memoryBytes);
     try {

@@ -6,7 +6,7 @@ import dev.gamut.backup.read.TableFences;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.SavedIndex;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.MalformedException;
@@ -58,7 +58,7 @@ public final class RestoreRun {
   private static final long INDEX_STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final RestoreCalls calls;
-  private final Pieces pieces;
+  private final Chunks pieces;
   private final String backup;
   private final Map<String, TableBackup> targets;
   private final ProgressListener output;
@@ -70,7 +70,7 @@ public final class RestoreRun {
   /// @param targets what to restore, by the name that it will have
   public RestoreRun(
       RestoreCalls calls,
-      Pieces pieces,
+      Chunks pieces,
       String backup,
       Map<String, TableBackup> targets,
       ProgressListener output) {

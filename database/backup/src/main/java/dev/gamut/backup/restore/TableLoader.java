@@ -5,7 +5,7 @@ import dev.gamut.backup.ProgressListener;
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ByteReader;
@@ -43,7 +43,7 @@ final class TableLoader {
   private static final long SHOWN_NANOS = 500_000_000L;
 
   private final RestoreCalls calls;
-  private final Pieces pieces;
+  private final Chunks pieces;
   private final TableBackup saved;
   private final StagedTable staged;
   private final ProgressListener output;
@@ -74,7 +74,7 @@ final class TableLoader {
 
   TableLoader(
       RestoreCalls calls,
-      Pieces pieces,
+      Chunks pieces,
       TableBackup saved,
       StagedTable staged,
       ProgressListener output) {

@@ -454,9 +454,9 @@ final class ArchiveTest {
 
     // The base is divided into two regions, of which the second is damaged.
     Manifest.TableBackup table = point.manifest().tables().getFirst();
-    List<String> lines = new Pieces(archive.backups.storage()).lines(table.regions().getFirst());
-    PieceWriter writer =
-        new PieceWriter(archive.backups.storage(), PieceWriter.Verify.size, Set.of(), List.of());
+    List<String> lines = new Chunks(archive.backups.storage()).lines(table.regions().getFirst());
+    ChunkWriter writer =
+        new ChunkWriter(archive.backups.storage(), ChunkWriter.Verify.size, Set.of(), List.of());
     List<Manifest.Region> regions =
         List.of(writer.store("0", lines.subList(0, 10), Map.of()), table.regions().getFirst());
     archive.repository.flipBit(base.pieces().iterator().next().file());

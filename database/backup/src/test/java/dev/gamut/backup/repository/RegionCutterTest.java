@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class RegionCutterTest {
   private static final int ITEMS = 2_000;
 
-  private static PieceWriter writer() throws IOException {
-    return new PieceWriter(
-        new TestRepository().backups.storage(), PieceWriter.Verify.size, Set.of(), List.of());
+  private static ChunkWriter writer() throws IOException {
+    return new ChunkWriter(
+        new TestRepository().backups.storage(), ChunkWriter.Verify.size, Set.of(), List.of());
   }
 
   private static List<Region> cut(IntFunction<String> value) throws IOException {
@@ -51,7 +51,7 @@ final class RegionCutterTest {
 
   @Test
   void aMuchLargerRegionOfAnEarlierReleaseIsNotExtended() throws IOException {
-    PieceWriter writer = writer();
+    ChunkWriter writer = writer();
     String first = "a".repeat(1_000);
     Region large = writer.store("0", List.of(first, "b".repeat(3 << 20)), Map.of());
     assertEquals(1, writer.store("0", List.of(first), Map.of("0", large)).pieces().size());

@@ -121,8 +121,8 @@ public final class TestArchive {
   public String base(int seconds, String... dropped) throws IOException {
     try (BackupWriter writer =
         BackupWriter.open(
-            backups.storage(), List.of(), PieceWriter.Verify.checksum, repository.clock)) {
-      PieceWriter pieces = writer.pieces();
+            backups.storage(), List.of(), ChunkWriter.Verify.checksum, repository.clock)) {
+      ChunkWriter pieces = writer.pieces();
       Region region = pieces.store("0", List.copyOf(items.values()), pieces.earlierRegions("t"));
       Manifest manifest = manifest(seconds, List.of(region), List.of(), List.of());
       List<TableBackup> tables = new ArrayList<>(manifest.tables());
@@ -181,7 +181,7 @@ public final class TestArchive {
             .manifest();
     Set<String> pairs = new TreeSet<>();
     try (SavedItems saved =
-        SavedItems.open(new Pieces(backups.storage()), manifest.tables().getFirst(), 1, _ -> {})) {
+        SavedItems.open(new Chunks(backups.storage()), manifest.tables().getFirst(), 1, _ -> {})) {
       for (SavedItems.Batch batch = saved.next(); batch != null; batch = saved.next()) {
         for (Bytes line : batch.lines()) {
           JsonNode item = JsonMapper.shared().readTree(line.toUtf8());

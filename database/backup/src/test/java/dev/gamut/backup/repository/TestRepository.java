@@ -63,7 +63,7 @@ public final class TestRepository {
     long cut = now.toEpochMilli();
     List<Manifest> history = BackupWriter.history(new Backups(storage), lineage, true);
     try (BackupWriter writer =
-        BackupWriter.open(storage, history, PieceWriter.Verify.checksum, clock)) {
+        BackupWriter.open(storage, history, ChunkWriter.Verify.checksum, clock)) {
       List<TableBackup> saved = new ArrayList<>();
       for (String table : tables) {
         saved.add(save(table, writer.pieces()));
@@ -75,7 +75,7 @@ public final class TestRepository {
     }
   }
 
-  private static TableBackup save(String table, PieceWriter pieces) throws IOException {
+  private static TableBackup save(String table, ChunkWriter pieces) throws IOException {
     String[] parts = table.split("[=~]", -1);
     List<Region> regions =
         parts[1].isEmpty()
@@ -108,7 +108,7 @@ public final class TestRepository {
     List<String> lines = new ArrayList<>();
     for (TableBackup table : backups.read(id).tables()) {
       for (Region region : table.regions()) {
-        lines.addAll(new Pieces(backups.storage()).lines(region));
+        lines.addAll(new Chunks(backups.storage()).lines(region));
       }
     }
     return lines;

@@ -15,7 +15,7 @@ import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.lease.Backfill;
 import dev.gamut.jobs.lease.BuildProgress;
 import dev.gamut.jobs.lease.TablePages;
-import dev.gamut.jobs.lease.Turn;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.IndexOverflow;
 import dev.gamut.model.PartitionBy;
@@ -38,7 +38,7 @@ final class IndexBuild implements Backfill.Target {
   private static final Limit FIRST_CLEARED_ROWS =
       new Limit("jobs.index-cleared-rows", PAGE_COUNT, 1, 3);
 
-  private final IndexTurn turn;
+  private final IndexJob turn;
   private final Backfill backfill;
   private final Backfill.Pages pages;
 
@@ -50,7 +50,7 @@ final class IndexBuild implements Backfill.Target {
   /// The end of the change feed after the last page was read, once it is known.
   private ChangePosition end = ChangePosition.NOW;
 
-  IndexBuild(IndexTurn turn) {
+  IndexBuild(IndexJob turn) {
     this.turn = turn;
     this.pages = TablePages.sequential(turn.reader, PAGE_COUNT, PAGE_SIZE);
     this.backfill = new Backfill(turn.turn, turn.reader, this::readPage, this);
@@ -66,7 +66,7 @@ final class IndexBuild implements Backfill.Target {
     }
     turn.askRows(
         new Call.Get(
-            turn.worker.rows.name(), IndexRows.PROGRESS, ReadTerms.within(Turn.TIMEOUT_NANOS)),
+            turn.worker.rows.name(), IndexRows.PROGRESS, ReadTerms.within(JobLease.TIMEOUT_NANOS)),
         reply -> {
           try {
             BuildProgress progress =
@@ -93,7 +93,7 @@ final class IndexBuild implements Backfill.Target {
     end = ChangePosition.NOW;
     long build = turn.surroundings().entropy().nextLong() & Long.MAX_VALUE;
     List<Call> unseal = IndexRows.seals(turn.worker.rows).stream().map(turn::delete).toList();
-    Runnable done = IndexTurn.afterBoth(() -> clear(null));
+    Runnable done = IndexJob.afterBoth(() -> clear(null));
     turn.note(IndexState.building(build), done);
     turn.write(unseal, done);
     backfill.begin(build);
@@ -125,7 +125,7 @@ final class IndexBuild implements Backfill.Target {
             new ScanRange.All(),
             new PageRequest(
                 resume == null ? FIRST_CLEARED_ROWS.getInt() : PAGE_COUNT, PAGE_SIZE, resume),
-            ReadTerms.within(Turn.TIMEOUT_NANOS));
+            ReadTerms.within(JobLease.TIMEOUT_NANOS));
     turn.askRows(
         scan,
         turn.turn.inPage(
@@ -160,7 +160,7 @@ final class IndexBuild implements Backfill.Target {
       }
     }
     if (isLastPage) {
-      Runnable done = IndexTurn.afterBoth(then);
+      Runnable done = IndexJob.afterBoth(then);
       turn.write(puts, done);
       findEnd(done);
     } else {

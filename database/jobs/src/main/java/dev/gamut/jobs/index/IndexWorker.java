@@ -3,8 +3,8 @@ package dev.gamut.jobs.index;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
-import dev.gamut.jobs.lease.Surroundings;
-import dev.gamut.jobs.lease.Work;
+import dev.gamut.jobs.lease.JobContext;
+import dev.gamut.jobs.lease.LeasedJob;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.Table;
@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Maintains a global secondary index asynchronously. The index entries are the items of a separate
-/// table. Every node runs a worker, but only the holder of the index's lock writes ([IndexTurn]).
+/// table. Every node runs a worker, but only the holder of the index's lock writes ([IndexJob]).
 ///
 ///     acquire      wait for the lock, and read the position that was last saved in the index table
 ///     build        if there is none, index all existing documents ([IndexBuild])
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 ///
 /// See `docs/internals/decisions/0047-global-indexes.md`.
 public final class IndexWorker {
-  final Surroundings surroundings;
+  final JobContext surroundings;
 
   /// What is indexed.
   final Table table;
@@ -34,18 +34,18 @@ public final class IndexWorker {
   final Table rows;
 
   final IndexSpec index;
-  private final Work work;
+  private final LeasedJob work;
 
-  public IndexWorker(Surroundings surroundings, Table table, Table rows, IndexSpec index) {
+  public IndexWorker(JobContext surroundings, Table table, Table rows, IndexSpec index) {
     this.surroundings = surroundings;
     this.table = table;
     this.rows = rows;
     this.index = index;
     this.work =
-        new Work(
+        new LeasedJob(
             surroundings,
             GlobalIndex.lockOf(rows.name()),
-            turn -> new IndexTurn(this, turn).begin());
+            turn -> new IndexJob(this, turn).begin());
   }
 
   /// Takes calls for the indexed table alone: once it is gone another may have its name.

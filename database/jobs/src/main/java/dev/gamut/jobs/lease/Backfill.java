@@ -20,7 +20,7 @@ public final class Backfill {
 
   private static final RarePath HANDOVER = new RarePath("jobs.backfill-handover");
 
-  private final Turn turn;
+  private final JobLease turn;
   private final TableReader reader;
   private final Pages pages;
   private final Target target;
@@ -51,7 +51,7 @@ public final class Backfill {
     void finished(BuildProgress progress);
   }
 
-  public Backfill(Turn turn, TableReader reader, Pages pages, Target target) {
+  public Backfill(JobLease turn, TableReader reader, Pages pages, Target target) {
     this.turn = turn;
     this.reader = reader;
     this.pages = pages;

@@ -5,7 +5,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -23,12 +23,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a table in a [Turn]: its items page by page, and its changes behind a position.
+/// Reads a table in a [JobLease]: its items page by page, and its changes behind a position.
 public final class TableReader {
   private static final Limit FIRST_PAGE_ROWS =
       new Limit("jobs.first-page-rows", Integer.MAX_VALUE, 1, 4);
 
-  private final Turn turn;
+  private final JobLease turn;
   private final BiConsumer<Call, Consumer<Reply>> client;
   private final Table table;
   private final Runnable whenGone;
@@ -41,7 +41,7 @@ public final class TableReader {
   /// @param whenGone called when changes are not kept any more that were asked for: only the items
   ///   themselves say what was missed
   public TableReader(
-      Turn turn, BiConsumer<Call, Consumer<Reply>> client, Table table, Runnable whenGone) {
+      JobLease turn, BiConsumer<Call, Consumer<Reply>> client, Table table, Runnable whenGone) {
     this.turn = turn;
     this.client = client;
     this.table = table;
@@ -51,7 +51,7 @@ public final class TableReader {
   }
 
   private ChangeReader changes(ChangePosition from) {
-    Surroundings of = turn.surroundings();
+    JobContext of = turn.surroundings();
     // A job follows the table under any name, so it misses nothing when a restore is undone.
     ChangePosition valid = UndoMark.marked(from, UndoMark.millis(table.spec()));
     ChangeReader reader = new ChangeReader(client, of.loop(), of.clock(), table.name(), valid, -1);
@@ -136,7 +136,7 @@ public final class TableReader {
             new ScanRange.All(),
             new PageRequest(
                 resume == null ? FIRST_PAGE_ROWS.cap(countMax) : countMax, sizeMax, resume),
-            new ReadTerms(Level.linearizable(), false, Turn.TIMEOUT_NANOS));
+            new ReadTerms(Level.linearizable(), false, JobLease.TIMEOUT_NANOS));
     turn.ask(client, scan, turn.inPage(done));
   }
 
@@ -148,8 +148,8 @@ public final class TableReader {
     PartitionDescriptor partition = table.locate(from);
     int count = from.equals(partition.from()) ? FIRST_PAGE_ROWS.cap(countMax) : countMax;
     Call scan =
-        new CopyCall.ScanStored(
-            table.name(), from, origin(partition), count, sizeMax, Turn.TIMEOUT_NANOS);
+        new MigrationCall.ScanStored(
+            table.name(), from, origin(partition), count, sizeMax, JobLease.TIMEOUT_NANOS);
     if (!partition.isLeaderless()) {
       turn.ask(client, scan, turn.inPage(done));
       return;

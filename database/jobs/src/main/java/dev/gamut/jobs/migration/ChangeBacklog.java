@@ -3,7 +3,7 @@ package dev.gamut.jobs.migration;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.client.core.Reply;
 import dev.gamut.jobs.lease.TableReader;
-import dev.gamut.jobs.lease.Turn;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Cutover;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +27,7 @@ final class ChangeBacklog {
   /// A round then starts again, because a replica that reported its end may have been lost.
   private static final long ROUND_NANOS_MAX = 30_000_000_000L;
 
-  private final Turn turn;
+  private final JobLease turn;
   private final TableReader reader;
 
   /// Null between rounds.
@@ -39,7 +39,7 @@ final class ChangeBacklog {
   /// How many rounds have not been shorter than the one before.
   private int stalls;
 
-  ChangeBacklog(Turn turn, TableReader reader) {
+  ChangeBacklog(JobLease turn, TableReader reader) {
     this.turn = turn;
     this.reader = reader;
   }

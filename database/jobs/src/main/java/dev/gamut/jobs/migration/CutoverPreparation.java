@@ -2,19 +2,19 @@ package dev.gamut.jobs.migration;
 
 import dev.gamut.base.PartitionId;
 import dev.gamut.jobs.migration.PartRequests.Answer;
-import dev.gamut.jobs.lease.Surroundings;
-import dev.gamut.jobs.lease.Turn;
+import dev.gamut.jobs.lease.JobContext;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange.CopyStep;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The work that precedes each [CopySwitch], while the table still serves requests:
+/// The work that precedes each [CutoverRun], while the table still serves requests:
 ///
 ///     probe      every partition or replica that the attempt needs responds, and no former leader
 ///                has writes to report; otherwise the table is not locked at all
@@ -25,8 +25,8 @@ final class CutoverPreparation {
   /// An attempt takes about eight round trips like the probe's.
   private static final int BUDGET_ROUND_TRIPS = 10;
 
-  private final CopyTurn copying;
-  private final Surroundings surroundings;
+  private final MigrationJob copying;
+  private final JobContext surroundings;
   private final Table original;
   private final Cutover cutover;
   private final PartRequests requests;
@@ -38,7 +38,7 @@ final class CutoverPreparation {
   /// @param done gets [#transferred] if an attempt may begin
   /// @param notReady runs otherwise
   CutoverPreparation(
-      CopyTurn copying,
+      MigrationJob copying,
       Table original,
       Cutover cutover,
       Consumer<Map<PartitionId, Long>> done,
@@ -48,16 +48,16 @@ final class CutoverPreparation {
     this.original = original;
     this.cutover = cutover;
     this.done = done;
-    this.requests = new PartRequests(copying.turn, () -> Turn.TIMEOUT_NANOS, notReady);
+    this.requests = new PartRequests(copying.turn, () -> JobLease.TIMEOUT_NANOS, notReady);
   }
 
   void begin() {
-    List<CopyPart> parts = new ArrayList<>(CopyPart.writing(original));
-    parts.addAll(CopyPart.of(copying.worker.copy));
+    List<MigrationPart> parts = new ArrayList<>(MigrationPart.writing(original));
+    parts.addAll(MigrationPart.of(copying.worker.copy));
     long beganNanos = surroundings.nowNanos();
     requests.ask(
         parts,
-        _ -> new CopyRequest.ReadLosses(),
+        _ -> new MigrationRequest.ReadLosses(),
         answers -> {
           long roundTripMillis = (surroundings.nowNanos() - beganNanos) / 1_000_000;
           copying.checkLosses(cutover, answers, () -> estimate(roundTripMillis), requests::abort);
@@ -85,8 +85,8 @@ final class CutoverPreparation {
     }
     OutcomeTransfer outcomes = new OutcomeTransfer(copying);
     requests.askPages(
-        CopyPart.writing(original),
-        (_, from) -> new CopyRequest.ReadOutcomes(0, surroundings.entryBytes(), from),
+        MigrationPart.writing(original),
+        (_, from) -> new MigrationRequest.ReadOutcomes(0, surroundings.entryBytes(), from),
         (answers, next) -> {
           for (Answer answer : answers) {
             transferred.putIfAbsent(answer.partition(), answer.state().at().dot().sequence());

@@ -7,7 +7,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Table;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.FencePage.Position;
 import java.util.HashMap;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Before cluster version 1 their number is limited, and the response to the lock contains them.
 final class FenceTransfer {
-  private final CopyTurn copying;
+  private final MigrationJob copying;
 
   /// The log entry of each source up to which the target has its tokens. Only looked up.
   private final Map<Source, Position> transferred = new HashMap<>();
@@ -30,7 +30,7 @@ final class FenceTransfer {
 
   private record Source(PartitionId partition, @Nullable NodeId replica) {}
 
-  FenceTransfer(CopyTurn copying) {
+  FenceTransfer(MigrationJob copying) {
     this.copying = copying;
   }
 
@@ -73,8 +73,8 @@ final class FenceTransfer {
     boolean mayHaveTokens =
         original.spec().strategy().ordersWrites()
             || FencingTokens.mayBeInheritedBy(original.spec());
-    List<CopyPart> parts =
-        CopyPart.of(original).stream()
+    List<MigrationPart> parts =
+        MigrationPart.of(original).stream()
             .filter(
                 part -> part.replica() == null || !part.partition().isRebuilding(part.replica()))
             .toList();
@@ -83,26 +83,26 @@ final class FenceTransfer {
       return;
     }
     Runnable finished = afterCalls(parts.size(), done);
-    for (CopyPart part : parts) {
+    for (MigrationPart part : parts) {
       new Pages(original, part, requests, finished).read(Bytes.EMPTY, null);
     }
   }
 
   /// Transfers the pages of one source.
   private final class Pages {
-    private final CopyPart part;
+    private final MigrationPart part;
     private final Source source;
-    private final List<CopyPart> targets;
+    private final List<MigrationPart> targets;
     private final PartRequests requests;
     private final Runnable done;
 
-    Pages(Table original, CopyPart part, PartRequests requests, Runnable done) {
+    Pages(Table original, MigrationPart part, PartRequests requests, Runnable done) {
       Table copy = copying.worker.copy;
       boolean isReordered = original.spec().partitionBy() != copy.spec().partitionBy();
       this.part = part;
       this.source = new Source(part.partition().id(), part.replica());
       this.targets =
-          CopyPart.of(copy).stream()
+          MigrationPart.of(copy).stream()
               .filter(
                   it -> isReordered || OutcomeTransfer.overlap(part.partition(), it.partition()))
               .toList();
@@ -116,14 +116,14 @@ final class FenceTransfer {
       int sizeMax = copying.turn.surroundings().entryBytes();
       requests.ask(
           List.of(part),
-          _ -> new CopyRequest.ReadFences(after, sizeMax, from),
+          _ -> new MigrationRequest.ReadFences(after, sizeMax, from),
           answers -> {
             FencePage page = decode(answers.getFirst().state().state());
             Runnable next = () -> proceed(page.next(), first == null ? page.at() : first);
             if (page.tokens().equals(FencingTokens.NONE)) {
               next.run();
             } else {
-              var merge = new CopyRequest.MergeFences(page.tokens());
+              var merge = new MigrationRequest.MergeFences(page.tokens());
               requests.ask(targets, _ -> merge, _ -> next.run());
             }
           });

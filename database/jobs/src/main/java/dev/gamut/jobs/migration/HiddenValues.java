@@ -6,7 +6,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.client.core.Reply;
 import dev.gamut.jobs.lease.TableReader;
-import dev.gamut.jobs.lease.Turn;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// the dots of the other values in its context, so they are read from the replica.
 ///
 /// If the replica does not have one of them, a later change of the key follows.
-record HiddenValues(Turn turn, TableReader reader, TableSpec table) {
+record HiddenValues(JobLease turn, TableReader reader, TableSpec table) {
   /// The number of concurrent reads.
   private static final int WIDTH = 64;
 

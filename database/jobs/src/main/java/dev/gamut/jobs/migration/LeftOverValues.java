@@ -4,14 +4,14 @@ import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Frontier;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.TableBoundCall;
-import dev.gamut.jobs.lease.Turn;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.Item;
 import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +23,8 @@ final class LeftOverValues {
   private static final Limit PAGE_COUNT = new Limit("jobs.left-over-rows", 1_000, 2, 8);
   private static final int PAGE_SIZE = 256 << 10;
 
-  private final Turn turn;
-  private final CopyWriter writer;
+  private final JobLease turn;
+  private final MigrationWriter writer;
 
   /// Null where none can be left over.
   private final @Nullable Table table;
@@ -32,7 +32,7 @@ final class LeftOverValues {
   /// How many values of each key that table may have.
   private final Map<Key, Integer> counts = new LinkedHashMap<>();
 
-  LeftOverValues(Turn turn, CopyWriter writer, @Nullable Table table) {
+  LeftOverValues(JobLease turn, MigrationWriter writer, @Nullable Table table) {
     this.turn = turn;
     this.writer = writer;
     this.table = table;
@@ -52,14 +52,14 @@ final class LeftOverValues {
       then.run();
     } else {
       writer.note(
-          table, CopyRequest.Figures.NONE, Bytes.EMPTY, _ -> load(table, Bytes.EMPTY, then));
+          table, MigrationRequest.Figures.NONE, Bytes.EMPTY, _ -> load(table, Bytes.EMPTY, then));
     }
   }
 
   private void load(Table of, Bytes from, Runnable then) {
     Call.OfTable scan =
-        new CopyCall.ScanStored(
-            of.name(), from, 0, PAGE_COUNT.getInt(), PAGE_SIZE, Turn.TIMEOUT_NANOS);
+        new MigrationCall.ScanStored(
+            of.name(), from, 0, PAGE_COUNT.getInt(), PAGE_SIZE, JobLease.TIMEOUT_NANOS);
     turn.ask(
         turn.surroundings().client(),
         new TableBoundCall(of.id(), scan),

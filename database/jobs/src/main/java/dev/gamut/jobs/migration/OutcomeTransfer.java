@@ -3,11 +3,11 @@ package dev.gamut.jobs.migration;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Call;
-import dev.gamut.jobs.lease.Turn;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableIdentity;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Collects pages of write outcomes and fencing tokens from the partitions of a table, and sends
 /// each partition of the copy the pages that may concern its keys.
 final class OutcomeTransfer {
-  private final CopyTurn copying;
+  private final MigrationJob copying;
   private final Table original;
   private final Table copy;
   private final boolean isReordered;
@@ -27,7 +27,7 @@ final class OutcomeTransfer {
   /// Replicas of a leaderless partition often return equal pages.
   private final Map<PartitionId, Set<Bytes>> pages = new TreeMap<>();
 
-  OutcomeTransfer(CopyTurn copying) {
+  OutcomeTransfer(MigrationJob copying) {
     this.copying = copying;
     this.original = copying.worker.original;
     this.copy = copying.worker.copy;
@@ -42,17 +42,17 @@ final class OutcomeTransfer {
   void send(Runnable then) {
     Runnable finished = FenceTransfer.afterCalls(2, then);
     sendPages(finished);
-    Turn turn = copying.turn;
-    copying.fences.finish(new PartRequests(turn, () -> Turn.TIMEOUT_NANOS, turn::end), finished);
+    JobLease turn = copying.turn;
+    copying.fences.finish(new PartRequests(turn, () -> JobLease.TIMEOUT_NANOS, turn::end), finished);
   }
 
   /// Sends the pages that were added since the last call.
   void sendPages(Runnable then) {
-    CopyRequest.Copier copier = copying.writer.nextStep();
+    MigrationRequest.Copier copier = copying.writer.nextStep();
     List<Call> calls = new ArrayList<>();
-    for (CopyPart part : CopyPart.of(copy)) {
-      for (CopyRequest request : requests(copier, pagesFor(part.partition()))) {
-        calls.add(part.ask(request, Turn.TIMEOUT_NANOS));
+    for (MigrationPart part : MigrationPart.of(copy)) {
+      for (MigrationRequest request : requests(copier, pagesFor(part.partition()))) {
+        calls.add(part.ask(request, JobLease.TIMEOUT_NANOS));
       }
     }
     pages.clear();
@@ -67,14 +67,14 @@ final class OutcomeTransfer {
   }
 
   /// Packs as many pages into a request as one log entry takes.
-  private List<CopyRequest> requests(CopyRequest.Copier copier, List<Bytes> all) {
+  private List<MigrationRequest> requests(MigrationRequest.Copier copier, List<Bytes> all) {
     if (TableIdentity.recorded(copy.spec()) == null) {
       return all.stream()
-          .<CopyRequest>map(page -> new CopyRequest.AdoptState(copier, isReordered, page))
+          .<MigrationRequest>map(page -> new MigrationRequest.AdoptState(copier, isReordered, page))
           .toList();
     }
     return copying.writer.entries(all, Bytes::length).stream()
-        .<CopyRequest>map(entry -> new CopyRequest.MergeOutcomes(copier, entry))
+        .<MigrationRequest>map(entry -> new MigrationRequest.MergeOutcomes(copier, entry))
         .toList();
   }
 

@@ -5,10 +5,10 @@ import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.client.core.Reply;
-import dev.gamut.jobs.lease.Turn;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.WriteName;
-import dev.gamut.wire.CopyRequest;
-import dev.gamut.wire.CopyRequest.LossSummary;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.MigrationRequest.LossSummary;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -20,21 +20,21 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// Sends a request to many [CopyPart]s concurrently. The first failure aborts the whole sequence of
+/// Sends a request to many [MigrationPart]s concurrently. The first failure aborts the whole sequence of
 /// requests: no further callback runs.
 final class PartRequests {
-  private final Turn turn;
+  private final JobLease turn;
   private final LongSupplier timeoutNanos;
   private final Runnable onAbort;
   private boolean isAborted;
 
   /// The response of one part.
-  record Answer(CopyPart part, Result.CopyState state) {
+  record Answer(MigrationPart part, Result.CopyState state) {
     PartitionId partition() {
       return part.partition().id();
     }
 
-    /// Decodes the response to [CopyRequest.Converge].
+    /// Decodes the response to [MigrationRequest.Converge].
     Frontier seen() {
       try {
         return Frontier.read(new ByteReader(state.state()));
@@ -43,7 +43,7 @@ final class PartRequests {
       }
     }
 
-    /// Decodes the response to [CopyRequest.ReadLosses].
+    /// Decodes the response to [MigrationRequest.ReadLosses].
     LossSummary losses() {
       try {
         return LossSummary.decode(state.state());
@@ -55,7 +55,7 @@ final class PartRequests {
 
   /// @param timeoutNanos of a request that is sent now
   /// @param onAbort runs once
-  PartRequests(Turn turn, LongSupplier timeoutNanos, Runnable onAbort) {
+  PartRequests(JobLease turn, LongSupplier timeoutNanos, Runnable onAbort) {
     this.turn = turn;
     this.timeoutNanos = timeoutNanos;
     this.onAbort = onAbort;
@@ -74,9 +74,9 @@ final class PartRequests {
 
   /// Calls `done` once all parts have responded.
   void ask(
-      List<CopyPart> parts, Function<CopyPart, CopyRequest> request, Consumer<List<Answer>> done) {
+      List<MigrationPart> parts, Function<MigrationPart, MigrationRequest> request, Consumer<List<Answer>> done) {
     List<Answer> answers = new ArrayList<>();
-    for (CopyPart part : parts) {
+    for (MigrationPart part : parts) {
       if (isOver()) {
         return;
       }
@@ -102,11 +102,11 @@ final class PartRequests {
   /// @param request makes the request for the page that begins at a position
   /// @param round takes the responses of a round, and runs its second argument to continue
   void askPages(
-      List<CopyPart> parts,
-      BiFunction<CopyPart, WriteName, CopyRequest> request,
+      List<MigrationPart> parts,
+      BiFunction<MigrationPart, WriteName, MigrationRequest> request,
       BiConsumer<List<Answer>, Runnable> round,
       Runnable done) {
-    IdentityHashMap<CopyPart, WriteName> next = new IdentityHashMap<>();
+    IdentityHashMap<MigrationPart, WriteName> next = new IdentityHashMap<>();
     ask(
         parts,
         part -> request.apply(part, WriteName.NONE),
@@ -114,13 +114,13 @@ final class PartRequests {
           @Override
           public void accept(List<Answer> answers) {
             answers.forEach(each -> next.put(each.part(), each.state().next()));
-            List<CopyPart> more = parts.stream().filter(part -> !from(part).isNone()).toList();
+            List<MigrationPart> more = parts.stream().filter(part -> !from(part).isNone()).toList();
             round.accept(
                 answers,
                 more.isEmpty() ? done : () -> ask(more, p -> request.apply(p, from(p)), this));
           }
 
-          private WriteName from(CopyPart part) {
+          private WriteName from(MigrationPart part) {
             return Objects.requireNonNull(next.get(part));
           }
         });

@@ -14,9 +14,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.Value;
-import dev.gamut.wire.CopyRequest;
-import dev.gamut.wire.CopyRequest.Adopted;
-import dev.gamut.wire.CopyRequest.Copier;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.MigrationRequest.Adopted;
+import dev.gamut.wire.MigrationRequest.Copier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +69,7 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
     byPartition.forEach(
         (index, all) -> {
           for (List<Adopted> entry : entries(all)) {
-            calls.addAll(ask(table.partitions().get(index), new CopyRequest.Adopt(LOADING, entry)));
+            calls.addAll(ask(table.partitions().get(index), new MigrationRequest.Adopt(LOADING, entry)));
           }
         });
     return calls;
@@ -91,21 +91,21 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
 
   /// Returns the calls that save how far the load is.
   public List<Call> saveProgress(long items, int permille, Bytes progress) {
-    var figures = new CopyRequest.Figures(items, permille, 0, 0);
+    var figures = new MigrationRequest.Figures(items, permille, 0, 0);
     return ask(
-        table.partitions().getFirst(), new CopyRequest.NoteProgress(LOADING, figures, progress));
+        table.partitions().getFirst(), new MigrationRequest.NoteProgress(LOADING, figures, progress));
   }
 
   /// Returns the call that answers with the saved progress; empty if there is none.
   public Call readProgress() {
-    return ask(table.partitions().getFirst(), CopyRequest.NoteProgress.ask(OPENED)).getFirst();
+    return ask(table.partitions().getFirst(), MigrationRequest.NoteProgress.ask(OPENED)).getFirst();
   }
 
   /// Returns calls without effect that only a partition that has been opened rejects.
   ///
   /// @param skipped nodes whose leaderless replicas are not asked
   public List<Call> probe(List<NodeId> skipped) {
-    CopyRequest probe = CopyRequest.NoteProgress.ask(LOADING);
+    MigrationRequest probe = MigrationRequest.NoteProgress.ask(LOADING);
     return table.partitions().stream()
         .flatMap(partition -> loaded(partition).stream())
         .filter(part -> part.replica() == null || !skipped.contains(part.replica()))
@@ -116,16 +116,16 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
   /// Returns the calls that end the load of a partition. The replicas of a leaderless one answer
   /// with a hash of their items.
   public List<Call> open(PartitionDescriptor partition) {
-    return ask(partition, new CopyRequest.Open(OPENED, TableRestore.LOADED));
+    return ask(partition, new MigrationRequest.Open(OPENED, TableRestore.LOADED));
   }
 
-  private List<Call> ask(PartitionDescriptor partition, CopyRequest request) {
+  private List<Call> ask(PartitionDescriptor partition, MigrationRequest request) {
     return loaded(partition).stream().map(part -> part.ask(request, timeoutNanos)).toList();
   }
 
   /// Leaves out the replicas that [dev.gamut.wire.RestoreStep.Exclude] has excluded.
-  private List<CopyPart> loaded(PartitionDescriptor partition) {
-    return CopyPart.of(table, partition).stream()
+  private List<MigrationPart> loaded(PartitionDescriptor partition) {
+    return MigrationPart.of(table, partition).stream()
         .filter(part -> part.replica() == null || !partition.isRebuilding(part.replica()))
         .toList();
   }
@@ -139,7 +139,7 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
       // The tokens of all partitions together can exceed the size of a request.
       tokens.forPartition().write(fences);
       Bytes state = new ByteWriter().bytes(fences.take()).varint(0).take();
-      CopyRequest adopt = new CopyRequest.AdoptState(OPENED, false, state);
+      MigrationRequest adopt = new MigrationRequest.AdoptState(OPENED, false, state);
       table.partitions().forEach(partition -> calls.addAll(ask(partition, adopt)));
     }
     return calls;

@@ -10,7 +10,7 @@ import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.index.IndexWorker;
 import dev.gamut.jobs.lease.TableReader;
-import dev.gamut.jobs.lease.Turn;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.PartitionPosition;
@@ -28,8 +28,8 @@ final class TargetIndexes {
   /// Below the 30 seconds after which every read must see a write (guarantee 10).
   private static final long LAG_NANOS_MAX = 20_000_000_000L;
 
-  private final CopyWorker worker;
-  private final Turn turn;
+  private final MigrationWorker worker;
+  private final JobLease turn;
   private final TableReader target;
 
   /// The log index that each partition of the target had reached at [#sampledNanos]. It is retained
@@ -39,7 +39,7 @@ final class TargetIndexes {
   private long sampledNanos;
   private boolean isStarted;
 
-  TargetIndexes(CopyWorker worker, Turn turn) {
+  TargetIndexes(MigrationWorker worker, JobLease turn) {
     this.worker = worker;
     this.turn = turn;
     this.target = new TableReader(turn, worker.only(worker.copy), worker.copy, turn::end);
@@ -94,7 +94,7 @@ final class TargetIndexes {
     Table rows = indexes.getFirst();
     turn.ask(
         worker.only(rows),
-        new Call.Get(rows.name(), IndexRows.STATE, ReadTerms.within(Turn.TIMEOUT_NANOS)),
+        new Call.Get(rows.name(), IndexRows.STATE, ReadTerms.within(JobLease.TIMEOUT_NANOS)),
         reply -> {
           try {
             IndexState state = IndexState.of(reply instanceof Reply.Read read ? read.item() : null);

@@ -4,7 +4,7 @@ import dev.gamut.client.Gamut;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.lease.Surroundings;
+import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.world.ClientWorld;
 import dev.gamut.io.Loop;
 import java.util.concurrent.CountDownLatch;
@@ -54,14 +54,14 @@ public final class JobRunner implements AutoCloseable {
         };
     TableWorkers workers =
         new TableWorkers(
-            new Surroundings(
+            new JobContext(
                 calls,
                 world.loop(),
                 world.clock(),
                 world.entropy(),
                 owner,
                 LEASE_MILLIS,
-                Surroundings.ENTRY_BYTES));
+                JobContext.ENTRY_BYTES));
     world.loop().post(workers::start);
     return new JobRunner(world.loop(), workers);
   }

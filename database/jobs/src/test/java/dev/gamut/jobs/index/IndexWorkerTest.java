@@ -11,7 +11,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.LockCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
-import dev.gamut.jobs.lease.Surroundings;
+import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.Condition;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.PartitionDescriptor;
@@ -55,8 +55,8 @@ final class IndexWorkerTest {
             default -> throw new AssertionError(call);
           }
         };
-    Surroundings surroundings =
-        new Surroundings(client, loop, loop, RandomSource.seeded(1), "test", 10_000, 1 << 10);
+    JobContext surroundings =
+        new JobContext(client, loop, loop, RandomSource.seeded(1), "test", 10_000, 1 << 10);
     new IndexWorker(
             surroundings, table(1, "t"), table(2, "rows"), new IndexSpec(1, "by", List.of("n")))
         .start();

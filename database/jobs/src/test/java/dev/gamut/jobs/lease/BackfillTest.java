@@ -111,12 +111,12 @@ final class BackfillTest {
   }
 
   private void begin() {
-    Surroundings surroundings =
-        new Surroundings(
+    JobContext surroundings =
+        new JobContext(
             this::respond, loop, loop, RandomSource.seeded(1), "test", 3_600_000, 1 << 10);
-    Turn turn =
-        new Turn(
-            new Work(surroundings, "lock", _ -> {}),
+    JobLease turn =
+        new JobLease(
+            new LeasedJob(surroundings, "lock", _ -> {}),
             surroundings,
             new ClaimId(1, 1),
             1,

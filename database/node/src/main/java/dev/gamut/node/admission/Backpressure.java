@@ -9,7 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.admission.LoadSampler.RefusalEpisode;
 import dev.gamut.node.admission.WritePacer.Traffic;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -190,7 +190,7 @@ public final class Backpressure {
 
   private static boolean writesItems(Operation operation) {
     return switch (operation) {
-      case Operation.Write _, Operation.OfCopy(CopyRequest.Adopt _) -> true;
+      case Operation.Write _, Operation.OfCopy(MigrationRequest.Adopt _) -> true;
       case Operation.OfTransaction(TransactionRequest.Submitted all) -> writesAny(all.steps());
       case Operation.OfTransaction(TransactionRequest.Prepare prepare) ->
           writesAny(prepare.steps());

@@ -73,7 +73,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
               table,
               found -> QuorumChanges.alter(catalog, version, found, altered));
       case CatalogChange.CopyTable(TableSpec wanted) -> copy(catalog, entry, wanted);
-      case CatalogChange.ProceedCopy step -> made(TableCopies.proceed(catalog, entry, step));
+      case CatalogChange.ProceedCopy step -> made(TableMigrations.proceed(catalog, entry, step));
       case CatalogChange.RenameTable(String from, String to) ->
           TableRenames.rename(catalog, entry, from, to);
       case CatalogChange.PrepareNameChange step -> TableHistories.prepare(catalog, entry, step);
@@ -126,7 +126,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     if (reassigned != null) {
       return made(reassigned);
     }
-    Catalog anew = TableCopies.withoutReplica(catalog, version, move.partition());
+    Catalog anew = TableMigrations.withoutReplica(catalog, version, move.partition());
     return anew != null
         ? made(anew)
         : unless(
@@ -135,7 +135,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
 
   private static Alteration rebuild(
       Catalog catalog, long version, CatalogChange.RebuildReplica lost) {
-    Catalog anew = TableCopies.withoutReplica(catalog, version, lost.partition());
+    Catalog anew = TableMigrations.withoutReplica(catalog, version, lost.partition());
     return anew != null
         ? made(anew)
         : unless(
@@ -235,7 +235,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     }
     try {
       Cutover cutover = Command.recordsIdentity(entry) ? Cutover.INITIAL : null;
-      return made(TableCopies.begin(catalog, entry.index(), table, wanted, cutover));
+      return made(TableMigrations.begin(catalog, entry.index(), table, wanted, cutover));
     } catch (IllegalArgumentException e) {
       return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }
@@ -258,7 +258,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         ? refused(
             Result.Reason.FORBIDDEN,
             "the lock table cannot be dropped, because fencing tokens must keep increasing")
-        : made(TableCopies.withoutRelated(catalog, version, table).without(version, name));
+        : made(TableMigrations.withoutRelated(catalog, version, table).without(version, name));
   }
 
   /// The first split of a table wins, so a retry does no harm.

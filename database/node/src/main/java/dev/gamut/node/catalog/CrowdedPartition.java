@@ -21,7 +21,7 @@ record CrowdedPartition(Table table, PartitionDescriptor partition, List<Member>
       int count = table.spec().replicaCount();
       if (table.spec().strategy().isOfSites()
           || !SiteTolerance.isAchievable(catalog, count)
-          || TableCopies.beginsAnew(table)) {
+          || TableMigrations.beginsAnew(table)) {
         continue;
       }
       for (PartitionDescriptor partition : table.partitions()) {

@@ -9,7 +9,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableId;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.InheritedWrites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,14 +38,14 @@ public record NameDeparture(
   /// Returns whether a write may have been reported, even as rejected.
   boolean mayHaveReceived(WriteName write) {
     return window(clients, write.client()).contains(write.sequence())
-        || window(clients, EarlierWrites.ATTEMPTED + write.client()).contains(write.sequence());
+        || window(clients, InheritedWrites.ATTEMPTED + write.client()).contains(write.sequence());
   }
 
   /// Returns the highest number that has been reported for a client.
   long highestOf(long client) {
     return Math.max(
         window(clients, client).highest(),
-        window(clients, EarlierWrites.ATTEMPTED + client).highest());
+        window(clients, InheritedWrites.ATTEMPTED + client).highest());
   }
 
   /// Returns whether a replica has reported a write as applied, or as a recent finished one.
@@ -72,7 +72,7 @@ public record NameDeparture(
   }
 
   private boolean isEvicted(OperationId id) {
-    return mayHaveReceived(EarlierWrites.evictionOf(id));
+    return mayHaveReceived(InheritedWrites.evictionOf(id));
   }
 
   private static SequenceWindow window(Map<Long, SequenceWindow> windows, long key) {
@@ -80,7 +80,7 @@ public record NameDeparture(
   }
 
   private static long clientOf(long key) {
-    return key % EarlierWrites.ATTEMPTED;
+    return key % InheritedWrites.ATTEMPTED;
   }
 
   /// Returns whether the numbers of a client ID may be incomplete.
@@ -98,7 +98,7 @@ public record NameDeparture(
     report.keySet().removeIf(key -> isDiscarded(key, firstClient));
     report.replaceAll((key, used) -> used.without(window(clients, key)));
     report
-        .tailMap(EarlierWrites.ATTEMPTED)
+        .tailMap(InheritedWrites.ATTEMPTED)
         .replaceAll(
             (key, used) ->
                 used.without(window(clients, clientOf(key)))
@@ -107,7 +107,7 @@ public record NameDeparture(
   }
 
   private static boolean isDiscarded(long key, long firstClient) {
-    return key >= EarlierWrites.ATTEMPTED && clientOf(key) < firstClient;
+    return key >= InheritedWrites.ATTEMPTED && clientOf(key) < firstClient;
   }
 
   /// Summarizes the largest windows, except for their recent numbers, to free the given space.

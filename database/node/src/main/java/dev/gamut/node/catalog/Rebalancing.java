@@ -449,7 +449,7 @@ public final class Rebalancing {
           boolean fits =
               partition.replicas().contains(from.id())
                   && mayTake(table, partition, from, to)
-                  && !TableCopies.beginsAnew(table)
+                  && !TableMigrations.beginsAnew(table)
                   && crowding(partition, from, to) <= crowding(partition, from, from);
           boolean isBusy = moving.contains(partition.id()) || isReceiving(to.id(), partition);
           mustWait |= fits && isBusy;

@@ -87,7 +87,7 @@ final class TableRestores {
         catalog.withCounters(last.withTable(last.table() + 1).withOrigin(last.origin() + 1));
     var assigned =
         new TableRestore.Assigned(
-            TableCopies.name("restore_", next, new TableId(next.counters().table())),
+            TableMigrations.name("restore_", next, new TableId(next.counters().table())),
             new TableId(last.table()),
             last.origin(),
             entry.time().millis());

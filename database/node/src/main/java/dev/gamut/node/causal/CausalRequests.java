@@ -25,7 +25,7 @@ import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.StoredDots;
 import dev.gamut.node.strategy.replica.DelegatingCall;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -121,7 +121,7 @@ public final class CausalRequests {
         first.run(() -> prepare(call));
       } else if (isPrepare(request)) {
         router.accept(new Tracked(call, withReceipt(request), CausalPast.EMPTY), from);
-      } else if (request.operation() instanceof Operation.OfCopy(CopyRequest.LockAll _)) {
+      } else if (request.operation() instanceof Operation.OfCopy(MigrationRequest.LockAll _)) {
         router.accept(new Locking(call), from);
       } else {
         router.accept(call, from);

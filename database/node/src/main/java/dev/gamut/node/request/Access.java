@@ -22,8 +22,8 @@ import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
-import dev.gamut.wire.CutStep;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindLatestWrite;
@@ -241,7 +241,7 @@ public final class Access {
             || request.operation() instanceof Operation.GetCatalog
             || request.operation() instanceof Operation.NewestCatalog
             || (request.operation() instanceof Operation.OfCut of
-                && of.step() == CutStep.OPEN_FOR_BACKUP);
+                && of.step() == SnapshotStep.OPEN_FOR_BACKUP);
     return dependsOnUser && caller instanceof Caller.User(Bytes digest)
         ? new Request(request.envelope().inNameOf(nameOf(digest)), request.operation())
         : request;
@@ -272,7 +272,7 @@ public final class Access {
       case FindLatestWrite of -> of(user, Right.READ, of.partition());
       case ReadViewChanges of -> of(user, Right.READ, of.partition());
       case Operation.CloseView of -> of(user, Right.READ, of.partition());
-      case Operation.OfCopy(CopyRequest step) -> ofLoad(user, partition, step);
+      case Operation.OfCopy(MigrationRequest step) -> ofLoad(user, partition, step);
       case Operation.Write write -> of(user, RedisItems.rightFor(write), partition);
       case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
@@ -401,7 +401,7 @@ public final class Access {
   }
 
   /// Users may load restored tables, which [RestoreCheck] limits to those that are still staged.
-  private Result.@Nullable Refused ofLoad(User user, PartitionId partition, CopyRequest step) {
+  private Result.@Nullable Refused ofLoad(User user, PartitionId partition, MigrationRequest step) {
     TableId table = tableOf(partition);
     Right needed = RestoreCheck.rightFor(step, table == null || restored.contains(table));
     return needed == null ? NODES_ONLY : of(user, needed, partition);

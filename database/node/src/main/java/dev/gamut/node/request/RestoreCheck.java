@@ -18,7 +18,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -45,7 +45,7 @@ public final class RestoreCheck {
       PartitionDescriptor partition,
       Function<TableId, @Nullable TableSpec> tables) {
     TableSpec table = tables.apply(partition.table());
-    if (request.operation() instanceof Operation.OfCopy(CopyRequest load)
+    if (request.operation() instanceof Operation.OfCopy(MigrationRequest load)
         && table != null
         && TableRestore.restoredMillis(table) != 0) {
       String fault = fault(load, partition, table);
@@ -55,12 +55,12 @@ public final class RestoreCheck {
   }
 
   /// Rejects a client's request that replicas of release 0.5.0 could not read from the log.
-  public static Result.@Nullable Refused checkVersion(CopyRequest request, ClusterVersion version) {
+  public static Result.@Nullable Refused checkVersion(MigrationRequest request, ClusterVersion version) {
     boolean needsUpgrade =
-        request instanceof CopyRequest.MergeFences
-            || request instanceof CopyRequest.ReadFences
-            || (request instanceof CopyRequest.Adopt(_, List<CopyRequest.Adopted> items)
-                && items.stream().anyMatch(CopyRequest.Adopted::isAddition));
+        request instanceof MigrationRequest.MergeFences
+            || request instanceof MigrationRequest.ReadFences
+            || (request instanceof MigrationRequest.Adopt(_, List<MigrationRequest.Adopted> items)
+                && items.stream().anyMatch(MigrationRequest.Adopted::isAddition));
     return needsUpgrade && !version.isAtLeast(ClusterVersion.V0_6)
         ? Result.Refused.forNow(Result.Reason.RECOVERING, "the upgrade has not finished")
         : null;
@@ -104,21 +104,21 @@ public final class RestoreCheck {
 
   /// Returns whether a request is one that a restore sends to a staged table. It comes from a user,
   /// unlike the same request in a conversion, so replicas must not receive it unchecked.
-  static boolean isLoad(CopyRequest request) {
-    return request instanceof CopyRequest.OfCopy && !(request instanceof CopyRequest.Announce);
+  static boolean isLoad(MigrationRequest request) {
+    return request instanceof MigrationRequest.OfCopy && !(request instanceof MigrationRequest.Announce);
   }
 
   /// Returns the privilege with which a user may send a request, or null if only nodes may.
-  static @Nullable Right rightFor(CopyRequest request, boolean mayBeRestored) {
+  static @Nullable Right rightFor(MigrationRequest request, boolean mayBeRestored) {
     return switch (request) {
-      case CopyRequest.ReadFences _ -> Right.READ;
-      case CopyRequest.MergeFences _ -> Right.ADMINISTER;
+      case MigrationRequest.ReadFences _ -> Right.READ;
+      case MigrationRequest.MergeFences _ -> Right.ADMINISTER;
       default -> isLoad(request) && mayBeRestored ? Right.ADMINISTER : null;
     };
   }
 
   private static @Nullable String fault(
-      CopyRequest request, PartitionDescriptor partition, TableSpec table) {
+      MigrationRequest request, PartitionDescriptor partition, TableSpec table) {
     if (!isLoad(request)) {
       return null;
     }
@@ -127,12 +127,12 @@ public final class RestoreCheck {
     }
     try {
       switch (request) {
-        case CopyRequest.Adopt(_, List<CopyRequest.Adopted> items) -> {
-          for (CopyRequest.Adopted each : items) {
+        case MigrationRequest.Adopt(_, List<MigrationRequest.Adopted> items) -> {
+          for (MigrationRequest.Adopted each : items) {
             checkItem(each, partition, table);
           }
         }
-        case CopyRequest.AdoptState(_, _, Bytes state) -> checkFences(state);
+        case MigrationRequest.AdoptState(_, _, Bytes state) -> checkFences(state);
         default -> {}
       }
       return null;
@@ -143,7 +143,7 @@ public final class RestoreCheck {
 
   /// Applies only the limits of the storage formats, not those for new writes.
   private static void checkItem(
-      CopyRequest.Adopted adopted, PartitionDescriptor partition, TableSpec table)
+      MigrationRequest.Adopted adopted, PartitionDescriptor partition, TableSpec table)
       throws MalformedException {
     Key key = Key.atPlace(table.partitionBy(), adopted.encodedKey());
     Item item = adopted.item();

@@ -31,7 +31,7 @@ import dev.gamut.wire.TransactionRequest;
 /// | 11 | the point at which every replica opens a view for a snapshot |
 ///
 /// In format 6 a repeated change is known whatever its table has become since, and a transaction is
-/// judged by the log and the items alone. [EarlierTransactions] judges those in format 1. A dropped
+/// judged by the log and the items alone. [Format1Transactions] judges those in format 1. A dropped
 /// table is forgotten only when its transactions are finished, and not at once.
 ///
 /// All may hold a fence, which release 0.1.0 cannot read.

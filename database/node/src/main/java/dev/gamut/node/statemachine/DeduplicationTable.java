@@ -322,7 +322,7 @@ public final class DeduplicationTable {
   /// Several partitions may know more of a client than one has room for. Then the oldest are
   /// forgotten, and half of the room is left: to repeat such a write ends as unknown, and new ones
   /// go on.
-  void adopt(ByteReader in, EarlierWrites.Rule rule) throws MalformedException {
+  void adopt(ByteReader in, InheritedWrites.Rule rule) throws MalformedException {
     for (long id = in.varint(); id != 0; id = in.varint()) {
       HybridTime expires = new HybridTime(in.i64());
       long lowest = in.varint();

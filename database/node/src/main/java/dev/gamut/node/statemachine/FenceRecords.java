@@ -8,7 +8,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest.ReadFences;
+import dev.gamut.wire.MigrationRequest.ReadFences;
 import dev.gamut.wire.FencePage.Position;
 import java.util.SortedMap;
 import java.util.TreeMap;

@@ -12,7 +12,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.FenceRecords.Header;
 import dev.gamut.storage.ReadAhead;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.Operation;
@@ -85,10 +85,10 @@ public final class Fences {
           write.condition() instanceof Condition.Fenced fenced ? List.of(fenced.lock()) : List.of();
       case Operation.OfTransaction(TransactionRequest.Prepare it) -> locksOf(it.steps());
       case Operation.OfTransaction(TransactionRequest.Decide it) -> locksOf(it.steps());
-      case Operation.OfCopy(CopyRequest.MergeFences it) ->
+      case Operation.OfCopy(MigrationRequest.MergeFences it) ->
           List.copyOf(it.tokens().tokens().keySet());
-      case Operation.OfCopy(CopyRequest.AdoptState it) -> locksOfPages(List.of(it.state()));
-      case Operation.OfCopy(CopyRequest.MergeOutcomes it) -> locksOfPages(it.pages());
+      case Operation.OfCopy(MigrationRequest.AdoptState it) -> locksOfPages(List.of(it.state()));
+      case Operation.OfCopy(MigrationRequest.MergeOutcomes it) -> locksOfPages(it.pages());
       default -> List.of();
     };
   }
@@ -106,7 +106,7 @@ public final class Fences {
 
   private static List<String> locksOfPages(List<Bytes> pages) {
     return pages.stream()
-        .flatMap(page -> decode(EarlierWrites.fencesOf(page)).tokens().keySet().stream())
+        .flatMap(page -> decode(InheritedWrites.fencesOf(page)).tokens().keySet().stream())
         .toList();
   }
 
@@ -150,7 +150,7 @@ public final class Fences {
   void fetch(Command command, LogEntry entry, Store.Batch batch, Runnable done) {
     // After a read, every change must have a position.
     if (command.retainsFences()
-        || command.operation() instanceof Operation.OfCopy(CopyRequest.ReadFences _)) {
+        || command.operation() instanceof Operation.OfCopy(MigrationRequest.ReadFences _)) {
       retainAll(batch);
     }
     fetch(locksOf(command.operation()), new Position(entry.term(), entry.index()), done);
@@ -252,7 +252,7 @@ public final class Fences {
   /// Reads a page of tokens, including those that are not in the store yet.
   ///
   /// @param at the last applied entry
-  public void read(CopyRequest.ReadFences request, Position at, Consumer<FencePage> done) {
+  public void read(MigrationRequest.ReadFences request, Position at, Consumer<FencePage> done) {
     long floor = header.floor();
     SortedMap<String, Long> changes = cachedChanges(request);
     if (changes != null) {
@@ -267,7 +267,7 @@ public final class Fences {
 
   /// Returns all requested changes if the cache has them and they fit a page. A cutover then does
   /// not scan the tokens while the table is locked.
-  private @Nullable SortedMap<String, Long> cachedChanges(CopyRequest.ReadFences request) {
+  private @Nullable SortedMap<String, Long> cachedChanges(MigrationRequest.ReadFences request) {
     if (!header.retainsAll() || cachedAfter == null || cachedAfter.isAfter(request.after())) {
       return null;
     }
@@ -279,7 +279,7 @@ public final class Fences {
         bytes += records.key(each.lock()).length() + Long.BYTES;
       }
     }
-    return bytes <= Math.min(request.sizeMax(), CopyRequest.ReadFences.SIZE_MAX) ? changes : null;
+    return bytes <= Math.min(request.sizeMax(), MigrationRequest.ReadFences.SIZE_MAX) ? changes : null;
   }
 
   private String fault(String lock, long token, @Nullable Seen seen) {

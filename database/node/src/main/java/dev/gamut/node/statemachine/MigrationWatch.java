@@ -33,7 +33,7 @@ public final class MigrationWatch {
     this.store = store;
     this.table = descriptor.table();
     this.recent = new RecentRemovals(descriptor.origin());
-    // Snapshots contain these records as part of CopyMarks.range().
+    // Snapshots contain these records as part of MigrationMarks.range().
     this.untilKey = StoreKeys.state(descriptor, "copy/until");
     this.writes = new RemovedWrites(store, StoreKeys.state(descriptor, "copy/removed/"));
   }

@@ -51,7 +51,7 @@ public final class RequestFingerprints {
   /// @param steps all of them, as [Step#translate] returns them
   /// @param tables the identities of their tables
   public static List<Integer> ofTransaction(List<Step> steps, Collection<TableIdentity> tables) {
-    return EarlierTtls.forms(steps, tables).stream()
+    return InheritedTtls.forms(steps, tables).stream()
         .flatMap(form -> ofTransaction(form).stream())
         .distinct()
         .toList();

@@ -93,7 +93,7 @@ public final class RetryMatcher {
   private List<Operation> forms(Operation operation) {
     return identity == null
         ? List.of(operation)
-        : EarlierTtls.forms(operation, descriptor.table(), identity.ttls());
+        : InheritedTtls.forms(operation, descriptor.table(), identity.ttls());
   }
 
   /// Whether a transaction was committed before a conversion by release 0.4.0. Its fingerprint

@@ -21,7 +21,7 @@ import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest.LossSummary;
+import dev.gamut.wire.MigrationRequest.LossSummary;
 import dev.gamut.wire.LossRange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -366,7 +366,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
   }
 
   @Override
-  public CopySteps copying() {
+  public MigrationSteps copying() {
     return table.copying();
   }
 

@@ -57,7 +57,7 @@ public interface StateMachine {
   }
 
   /// Lists the numbers of the writes that were applied under ids of applications, by client id. See
-  /// also [EarlierWrites#ATTEMPTED].
+  /// also [InheritedWrites#ATTEMPTED].
   default void listSequences(BiConsumer<Long, SequenceWindow> each) {}
 
   /// What is derived from the items; null where there are none.
@@ -71,7 +71,7 @@ public interface StateMachine {
   }
 
   /// What its log says of a copy of the table; null where there can be none.
-  default @Nullable CopySteps copying() {
+  default @Nullable MigrationSteps copying() {
     return null;
   }
 

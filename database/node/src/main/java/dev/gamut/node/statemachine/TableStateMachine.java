@@ -17,7 +17,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.apply.JudgedWrite;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Result;
@@ -46,7 +46,7 @@ public final class TableStateMachine implements StateMachine {
   private final ItemWriter writer;
   private final AppliedItems items;
   private final Transactions transactions;
-  private final CopySteps copying;
+  private final MigrationSteps copying;
   private final RedisLocks redisLocks;
 
   public TableStateMachine(Store store, PartitionDescriptor descriptor, LocalIndexes indexes) {
@@ -67,7 +67,7 @@ public final class TableStateMachine implements StateMachine {
     this.fences = new Fences(store, descriptor, limits.fencedLocks());
     this.transactions = new Transactions(descriptor, items, writer, outcomes, fences, limits);
     this.retries = transactions.retries();
-    this.copying = new CopySteps(descriptor, items, writer, outcomes, fences, transactions);
+    this.copying = new MigrationSteps(descriptor, items, writer, outcomes, fences, transactions);
     this.redisLocks = new RedisLocks(descriptor, items, fences);
     changes.beginBehind(copying.marks()::openedAt);
   }
@@ -110,7 +110,7 @@ public final class TableStateMachine implements StateMachine {
       transactions.apply(command, entry, batch, done);
       return;
     }
-    if (command.operation() instanceof Operation.OfCopy(CopyRequest request)) {
+    if (command.operation() instanceof Operation.OfCopy(MigrationRequest request)) {
       copying.apply(request, entry, batch, done);
       return;
     }
@@ -247,7 +247,7 @@ public final class TableStateMachine implements StateMachine {
               case Operation.Write write when readsItem(write) -> List.of(write.encodedKey());
               case Operation.OfTransaction(var request) ->
                   transactions.itemsToRead(request, command);
-              case Operation.OfCopy(CopyRequest.Adopt adopt) -> copying.itemsToRead(adopt.items());
+              case Operation.OfCopy(MigrationRequest.Adopt adopt) -> copying.itemsToRead(adopt.items());
               default -> List.of();
             });
     List<Bytes> tokens = fences.keysToRead(Fences.locksOf(command.operation()));
@@ -277,15 +277,15 @@ public final class TableStateMachine implements StateMachine {
   public void listSequences(BiConsumer<Long, SequenceWindow> each) {
     for (ClientOutcomes caller : outcomes.callers()) {
       each.accept(caller.id, caller.appliedWindow());
-      each.accept(EarlierWrites.ATTEMPTED + caller.id, caller.window());
+      each.accept(InheritedWrites.ATTEMPTED + caller.id, caller.window());
     }
     if (outcomes.grantedMillis() > 0) {
-      each.accept(EarlierWrites.EVICTED_IDS, SequenceWindow.below(outcomes.grantedMillis() + 1));
+      each.accept(InheritedWrites.EVICTED_IDS, SequenceWindow.below(outcomes.grantedMillis() + 1));
     }
   }
 
   @Override
-  public CopySteps copying() {
+  public MigrationSteps copying() {
     return copying;
   }
 

@@ -27,11 +27,11 @@ final class TransactionSteps {
   private final AppliedItems items;
   private final ItemWriter writer;
   private final ReplicaLimits limits;
-  private final EarlierTransactions earlier;
+  private final Format1Transactions earlier;
   private final String tooMuchReplaced;
 
   TransactionSteps(
-      AppliedItems items, ItemWriter writer, ReplicaLimits limits, EarlierTransactions earlier) {
+      AppliedItems items, ItemWriter writer, ReplicaLimits limits, Format1Transactions earlier) {
     this.items = items;
     this.writer = writer;
     this.limits = limits;
@@ -52,7 +52,7 @@ final class TransactionSteps {
       Store.Batch batch,
       Consumer<TransactionJudgement> then) {
     if (!command.isJudgedAlike()) {
-      TransactionJudgement judgement = EarlierTransactions.judgement(steps, version);
+      TransactionJudgement judgement = Format1Transactions.judgement(steps, version);
       visit(steps, earlier::reads, judgement, batch, () -> then.accept(judgement));
       return;
     }

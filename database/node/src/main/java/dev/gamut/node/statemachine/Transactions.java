@@ -52,7 +52,7 @@ public final class Transactions {
   private final Fences fences;
   private final ReplicaLimits limits;
   private final RecentRemovals removals;
-  private final EarlierTransactions earlier;
+  private final Format1Transactions earlier;
   private final TransactionLocks locks = new TransactionLocks();
   private final TreeMap<TransactionId, Prepared> prepared = new TreeMap<>();
   private final TreeMap<TransactionId, CommitRecord> decided = new TreeMap<>();
@@ -73,7 +73,7 @@ public final class Transactions {
     this.fences = fences;
     this.limits = limits;
     this.removals = writer.watch().recent;
-    this.earlier = new EarlierTransactions(writer);
+    this.earlier = new Format1Transactions(writer);
     this.steps = new TransactionSteps(items, writer, limits, earlier);
   }
 
@@ -274,7 +274,7 @@ public final class Transactions {
     add(
         command.isJudgedAlike()
             ? next
-            : EarlierTransactions.locking(command.id(), entry.time(), request));
+            : Format1Transactions.locking(command.id(), entry.time(), request));
   }
 
   private void add(Prepared next) {
@@ -461,7 +461,7 @@ public final class Transactions {
       int format = in.u8();
       add(
           switch (format) {
-            case EarlierTransactions.FORMAT -> earlier.load(in);
+            case Format1Transactions.FORMAT -> earlier.load(in);
             case Prepared.FORMAT, Prepared.FORMAT_RELEASABLE -> Prepared.read(format, in);
             default -> throw unknown(format);
           });

@@ -39,7 +39,7 @@ import dev.gamut.node.peer.PeerReleases;
 import dev.gamut.node.request.RestoreCheck;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -238,7 +238,7 @@ final class TableRestoresTest {
     assertNull(check(catalog, id, load(origin, Value.document("{}"))));
     assertEquals(Reason.BAD_REQUEST, check(catalog, id, load(origin + 1, Value.text("v"))));
     assertEquals(Reason.BAD_REQUEST, check(catalog, id, load(origin, Value.document("{"))));
-    var fences = new CopyRequest.AdoptState(new CopyRequest.Copier(0, 0, 0), false, KEY);
+    var fences = new MigrationRequest.AdoptState(new MigrationRequest.Copier(0, 0, 0), false, KEY);
     assertEquals(Reason.BAD_REQUEST, check(catalog, id, new Operation.OfCopy(fences)));
 
     apply(new RestoreStep.Publish(List.of(id), false));
@@ -249,8 +249,8 @@ final class TableRestoresTest {
   private static Operation load(long origin, Value value) {
     Item item = Item.of(new Version(HybridTime.ofMillis(1_000), new Dot(origin, 1)), value);
     return new Operation.OfCopy(
-        new CopyRequest.Adopt(
-            new CopyRequest.Copier(0, 0, 0), List.of(new CopyRequest.Adopted(KEY, item))));
+        new MigrationRequest.Adopt(
+            new MigrationRequest.Copier(0, 0, 0), List.of(new MigrationRequest.Adopted(KEY, item))));
   }
 
   @Test

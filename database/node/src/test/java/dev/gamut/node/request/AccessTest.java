@@ -37,7 +37,7 @@ import dev.gamut.node.Requests;
 import dev.gamut.node.request.AccessSamples.Need;
 import dev.gamut.node.request.AccessSamples.Sample;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CutStep;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.KeyLoad;
 import dev.gamut.wire.NodeStatus;
@@ -204,14 +204,14 @@ final class AccessTest {
   void aReaderMayHoldAnyCoordinatorButOnlyForItsOwnTables() {
     Caller reader = new Caller.User(User.digest("reader"));
     List<PartitionId> own = List.of(PARTITION);
-    Operation hold = new Operation.OfCut(1, CutStep.HOLD, own);
+    Operation hold = new Operation.OfCut(1, SnapshotStep.HOLD, own);
     assertNull(access(false).check(reader, request(hold, "", UNKNOWN_PARTITION)));
     for (Operation other :
         List.of(
-            new Operation.OfCut(1, CutStep.OPEN, own),
-            new Operation.OfCut(1, CutStep.OPEN_FOR_BACKUP, own),
-            new Operation.OfCut(1, CutStep.HOLD, List.of()),
-            new Operation.OfCut(1, CutStep.HOLD, List.of(PARTITION, UNKNOWN_PARTITION)))) {
+            new Operation.OfCut(1, SnapshotStep.OPEN, own),
+            new Operation.OfCut(1, SnapshotStep.OPEN_FOR_BACKUP, own),
+            new Operation.OfCut(1, SnapshotStep.HOLD, List.of()),
+            new Operation.OfCut(1, SnapshotStep.HOLD, List.of(PARTITION, UNKNOWN_PARTITION)))) {
       assertNotNull(access(false).check(reader, request(other, "", UNKNOWN_PARTITION)));
     }
   }

@@ -13,8 +13,8 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Value;
-import dev.gamut.wire.CopyRequest;
-import dev.gamut.wire.CopyRequest.Adopted;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.MigrationRequest.Adopted;
 import dev.gamut.wire.Result;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -33,15 +33,15 @@ final class AddedSiblingsTest {
     return new Adopted(KEY, new Item(all, Frontier.EMPTY));
   }
 
-  private static CopyRequest request(Adopted... items) {
-    return new CopyRequest.Adopt(new CopyRequest.Copier(1, 1, 1), List.of(items));
+  private static MigrationRequest request(Adopted... items) {
+    return new MigrationRequest.Adopt(new MigrationRequest.Copier(1, 1, 1), List.of(items));
   }
 
   @Test
   void anAdditionWaitsForTheUpgrade() {
     List<Adopted> parts = adopted(5).split();
     assertTrue(parts.size() > 1 && parts.stream().allMatch(Adopted::isAddition));
-    CopyRequest request = request(adopted(1), parts.getLast());
+    MigrationRequest request = request(adopted(1), parts.getLast());
 
     Result.Refused rejection =
         requireNonNull(RestoreCheck.checkVersion(request, ClusterVersion.V0_5));
@@ -51,7 +51,7 @@ final class AddedSiblingsTest {
 
   @Test
   void anItemThatFitsIntoOneRequestIsAdoptedDuringTheUpgrade() {
-    CopyRequest request = request(adopted(3).split().getFirst(), new Adopted(KEY, null));
+    MigrationRequest request = request(adopted(3).split().getFirst(), new Adopted(KEY, null));
     assertNull(RestoreCheck.checkVersion(request, ClusterVersion.V0_5));
   }
 }

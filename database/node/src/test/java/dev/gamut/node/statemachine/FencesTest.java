@@ -24,7 +24,7 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.SnapshotInstaller;
 import dev.gamut.storage.SnapshotReader;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.Operation;
@@ -80,7 +80,7 @@ final class FencesTest {
     }
 
     FencePage read(Position after, int sizeMax, Bytes from) throws MalformedException {
-      var request = new Operation.OfCopy(new CopyRequest.ReadFences(after, sizeMax, from));
+      var request = new Operation.OfCopy(new MigrationRequest.ReadFences(after, sizeMax, from));
       return FencePage.decode(((Result.CopyState) apply(index + 1, request)).state());
     }
 

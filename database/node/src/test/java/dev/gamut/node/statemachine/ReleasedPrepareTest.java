@@ -18,7 +18,7 @@ import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
@@ -97,12 +97,12 @@ final class ReleasedPrepareTest {
     return (Result.CopyState)
         apply(
             OperationId.NONE,
-            new Operation.OfCopy(new CopyRequest.ReadOutcomes(after, 1 << 20, WriteName.NONE)));
+            new Operation.OfCopy(new MigrationRequest.ReadOutcomes(after, 1 << 20, WriteName.NONE)));
   }
 
   private static boolean hasPrepare(Result.CopyState page) {
     DeduplicationTable copy = new DeduplicationTable(Bytes.EMPTY);
-    EarlierWrites.adopt(page.state(), EarlierWrites.Rule.MERGE, copy, _ -> {});
+    InheritedWrites.adopt(page.state(), InheritedWrites.Rule.MERGE, copy, _ -> {});
     return copy.stored(name(1)) != null;
   }
 

@@ -4,7 +4,7 @@ import dev.gamut.base.Text;
 import dev.gamut.checker.history.HistoryFormatException;
 import dev.gamut.commands.faults.action.AddAndRemoveNode;
 import dev.gamut.commands.faults.action.BackUp;
-import dev.gamut.commands.faults.action.ConvertStrategies;
+import dev.gamut.commands.faults.action.MigrateStrategies;
 import dev.gamut.commands.faults.action.NodeOutage;
 import dev.gamut.commands.faults.action.Prune;
 import dev.gamut.commands.faults.action.Repartition;
@@ -55,7 +55,7 @@ final class FaultTest {
           new Repartition("convert-bank", Bank.TABLES, List.of("consensus", "single-leader")),
           new Repartition("convert-orders", Orders.TABLES, List.of("consensus", "single-leader")),
           new Repartition("convert-prices", List.of(Prices.TABLE), List.of("consensus")),
-          new ConvertStrategies("convert-carts", Carts.TABLE),
+          new MigrateStrategies("convert-carts", Carts.TABLE),
           new BackUp(),
           new Prune(),
           new Restore());

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.archive.ScheduleRun;
 import dev.gamut.backup.read.BackupJob;
-import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.repository.PruneRun;
 import dev.gamut.backup.repository.Retention;
 import dev.gamut.base.Invariant;
@@ -15,7 +15,7 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.lease.Surroundings;
+import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
@@ -119,7 +119,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
     ClientCore client =
         new SimulatedCommand(process, config().withSite(siteOf(node.self())), 0).core();
     new TableWorkers(
-            new Surroundings(
+            new JobContext(
                 client::submit,
                 process.loops().getFirst(),
                 process.clock(),
@@ -278,7 +278,7 @@ public final class BackupSimulation implements Simulation, ServerCluster.Setup {
             random.chance(0.2) ? List.of(anyDataset().name) : List.of(),
             false,
             random.chance(0.1),
-            random.chance(0.3) ? PieceWriter.Verify.values()[random.below(2)] : null));
+            random.chance(0.3) ? ChunkWriter.Verify.values()[random.below(2)] : null));
   }
 
   private void backUp(SimulatedCommand command, BackupJob.Options options)

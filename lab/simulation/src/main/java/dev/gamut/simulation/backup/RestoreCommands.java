@@ -10,7 +10,7 @@ import dev.gamut.backup.repository.BaseFallback;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.restore.ClusterRestore;
 import dev.gamut.backup.restore.NamedRestore;
 import dev.gamut.backup.restore.RestoreCalls;
@@ -121,7 +121,7 @@ final class RestoreCommands {
   private RestoreRun newRun(Selection selected, SimulatedCommand command) {
     return new RestoreRun(
         new RestoreCalls(command),
-        new Pieces(repository.open(command).storage()),
+        new Chunks(repository.open(command).storage()),
         selected.id(),
         targets(selected),
         command);

@@ -7,7 +7,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
@@ -16,7 +16,7 @@ import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.ClientApi;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -84,7 +84,7 @@ final class SimulatedCommand implements ClusterClient, ProgressListener {
   private static boolean savesProgress(Call call) {
     return (call instanceof TableBoundCall(_, Call bound) ? bound : call)
             instanceof
-            CopyCall.AskOfCopy(_, _, _, CopyRequest.NoteProgress(_, _, Bytes progress), _)
+            MigrationCall.AskOfCopy(_, _, _, MigrationRequest.NoteProgress(_, _, Bytes progress), _)
         && !progress.isEmpty();
   }
 

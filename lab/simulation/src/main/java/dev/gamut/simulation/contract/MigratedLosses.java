@@ -5,7 +5,7 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.WriteResult;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.model.Condition;
@@ -128,7 +128,7 @@ final class MigratedLosses {
       List<Reply.Conflict> newest = list(name, before.key(), 1);
       Invariant.check(newest.size() == 1, "a list of lost values obeys its limit: %s", newest);
       check(before, find(before, ofKey));
-      check(before, find(before, conflicts(new CopyCall.RefreshLoss(name, before, TIMEOUT_NANOS))));
+      check(before, find(before, conflicts(new MigrationCall.RefreshLoss(name, before, TIMEOUT_NANOS))));
     }
   }
 

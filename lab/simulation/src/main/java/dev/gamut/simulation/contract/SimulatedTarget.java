@@ -18,7 +18,7 @@ import dev.gamut.contract.driver.Request;
 import dev.gamut.contract.driver.Result;
 import dev.gamut.contract.driver.Target;
 import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.lease.Surroundings;
+import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.Flag;
 import dev.gamut.model.User;
 import dev.gamut.node.Node;
@@ -409,7 +409,7 @@ final class SimulatedTarget implements Target {
               ClientApi.NODE,
               Defects.ESCAPE);
       new TableWorkers(
-              new Surroundings(
+              new JobContext(
                   client::submit,
                   loop,
                   process.clock(),

@@ -47,7 +47,7 @@ record CutoverContents(StoredReplicas replicas) {
   /// @param writes all of its writes, if it is leaderless
   record Position(long index, Frontier writes) {}
 
-  /// The cutover attempts in the stored [CopyMarks] of a replica.
+  /// The cutover attempts in the stored [MigrationMarks] of a replica.
   private record Attempts(long lockedFor, long openedFor) {}
 
   void check(Table source, Table target, Map<PartitionId, Position> positions) {

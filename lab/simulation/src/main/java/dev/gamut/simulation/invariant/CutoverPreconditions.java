@@ -11,7 +11,7 @@ import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Result;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -42,7 +42,7 @@ final class CutoverPreconditions {
   /// The timestamp of the latest entry that opened each of those partitions.
   private final Map<PartitionId, HybridTime> openedTimes = new HashMap<>();
 
-  private final Map<PartitionId, CopyRequest.Copier> lastWorkers = new HashMap<>();
+  private final Map<PartitionId, MigrationRequest.Copier> lastWorkers = new HashMap<>();
   private final Set<PartitionId> completedTargets = new HashSet<>();
 
   /// All writes of each leaderless source partition at its cutover.
@@ -66,33 +66,33 @@ final class CutoverPreconditions {
     this.contents = new CutoverContents(replicas);
   }
 
-  void committed(CommittedCommand step, CopyRequest request) {
+  void committed(CommittedCommand step, MigrationRequest request) {
     PartitionId partition = step.partition();
     if (step.result() instanceof Result.Refused) {
       return;
     }
-    if (request instanceof CopyRequest.LockAll lock) {
+    if (request instanceof MigrationRequest.LockAll lock) {
       Mark mark = new Mark(lock.attempt(), step.entry().index(), step.entry().time());
       locked.merge(partition, mark, Mark::orLater);
-    } else if (request instanceof CopyRequest.UnlockAll(long attempt)
+    } else if (request instanceof MigrationRequest.UnlockAll(long attempt)
         && locked.getOrDefault(partition, Mark.NONE).attempt() <= attempt) {
       locked.remove(partition);
-    } else if (request instanceof CopyRequest.Open(_, long attempt, _)) {
+    } else if (request instanceof MigrationRequest.Open(_, long attempt, _)) {
       opened.merge(partition, attempt, Math::max);
       openedTimes.put(partition, step.entry().time());
-    } else if (request instanceof CopyRequest.OfCopy) {
+    } else if (request instanceof MigrationRequest.OfCopy) {
       Invariant.check(
           !completedTargets.contains(partition),
           "cutover precondition: %s applies a request of the worker after the cutover",
           step);
     }
-    if (request instanceof CopyRequest.OfCopy fill) {
+    if (request instanceof MigrationRequest.OfCopy fill) {
       checkOrder(step, fill.copier());
     }
   }
 
-  private void checkOrder(CommittedCommand step, CopyRequest.Copier worker) {
-    CopyRequest.Copier last = lastWorkers.put(step.partition(), worker);
+  private void checkOrder(CommittedCommand step, MigrationRequest.Copier worker) {
+    MigrationRequest.Copier last = lastWorkers.put(step.partition(), worker);
     if (last != null) {
       Invariant.check(
           worker.token() > last.token()

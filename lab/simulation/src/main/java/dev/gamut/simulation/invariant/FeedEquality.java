@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// The change feed of every replica leads to its items, at any time: each change of a key begins
 /// with what the one before left, and the last one left what is there.
 public record FeedEquality(StoredReplicas replicas) {
-  // The positions of fields in the record of CopyMarks.
+  // The positions of fields in the record of MigrationMarks.
   private static final int LOCKED_FOR = 0;
   private static final int OPENED_AT = 3;
 

@@ -18,7 +18,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.node.Node;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
-import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
@@ -53,7 +53,7 @@ public final class LeaderlessQuiescence {
               names(
                   NODE,
                   """
-                  CopyGate.held DecisionWriteBack.proposals DependencyGate.writes
+                  CutoverGate.held DecisionWriteBack.proposals DependencyGate.writes
                   LeaderlessCalls.asked LeaderlessCalls.early LeaderlessLog.backlogBytes
                   LeaderlessLog.rejections LeaderlessLog.waiting PartitionPolls.running
                   PaxosCoordinator.attempts PaxosCoordinator.completing QuorumRounds.rounds
@@ -223,7 +223,7 @@ public final class LeaderlessQuiescence {
     }
     expect(stored.equals(held), name, "has not stored its write numbers");
     // Each node evicts expired clients by itself.
-    if (!held.containsKey(EarlierWrites.EVICTED_IDS)) {
+    if (!held.containsKey(InheritedWrites.EVICTED_IDS)) {
       Map<Long, SequenceWindow> shared = new TreeMap<>();
       machine.listSequences((client, used) -> shared.merge(client, used, SequenceWindow::union));
       expect(

@@ -22,7 +22,7 @@ import dev.gamut.node.strategy.replica.StepObserver.BallotNumber;
 import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
@@ -126,7 +126,7 @@ public final class Preconditions {
       expiry.committed(step, delete);
     } else if (operation instanceof Operation.OfTransaction(TransactionRequest request)) {
       transactions.committed(step, request);
-    } else if (operation instanceof Operation.OfCopy(CopyRequest request)) {
+    } else if (operation instanceof Operation.OfCopy(MigrationRequest request)) {
       cutovers.committed(step, request);
     } else if (operation instanceof Operation.OfLocks(LockRequest request)) {
       leases.committed(step, request);

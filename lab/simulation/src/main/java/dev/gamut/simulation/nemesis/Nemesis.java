@@ -33,7 +33,7 @@ public final class Nemesis {
   private final DiskNemesis disks;
   private final ClockNemesis clocks;
   private final LeaderNemesis leaders;
-  private final SwitchNemesis switches;
+  private final CutoverNemesis switches;
   private final StepNemesis steps;
   private List<String> preferredSteps = List.of();
   private final SlowNodeNemesis slowNodes;
@@ -53,7 +53,7 @@ public final class Nemesis {
     this.processes = new ProcessNemesis(world, victims, draws, lastings);
     this.disks = new DiskNemesis(world, draws, lastings);
     this.leaders = new LeaderNemesis(world, world.network(), victims, draws, lastings);
-    this.switches = new SwitchNemesis(world, victims, draws, lastings);
+    this.switches = new CutoverNemesis(world, victims, draws, lastings);
     this.steps = new StepNemesis(world, targets, lastings);
     this.slowNodes = new SlowNodeNemesis(world, victims, draws, lastings);
     this.clients = new ClientNemesis(world, lastings);

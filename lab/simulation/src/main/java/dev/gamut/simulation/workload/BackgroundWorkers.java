@@ -5,7 +5,7 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.call.ClientCore;
 import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.lease.Surroundings;
+import dev.gamut.jobs.lease.JobContext;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -78,7 +78,7 @@ final class BackgroundWorkers extends LogicalProcess {
     ClientCore core = client.get();
     BiConsumer<Call, Consumer<Reply>> calls = (call, answer) -> submitIfAlive(core, call, answer);
     return new TableWorkers(
-        new Surroundings(
+        new JobContext(
             (call, answer) -> interceptor.submit(call, answer, calls),
             seat.process().loops().getFirst(),
             seat.process().clock(),

@@ -11,8 +11,8 @@ import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.ManifestCodec;
-import dev.gamut.backup.repository.PieceWriter;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.ChunkWriter;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.RegionCutter;
 import dev.gamut.backup.repository.RestorePoint;
 import dev.gamut.backup.repository.SavedItems;
@@ -169,7 +169,7 @@ final class ContinuousArchiver extends LogicalProcess {
             Reply.Views.class);
     long openedMillis = running.millis();
     noteExpiry(views);
-    PieceWriter pieces = new PieceWriter(storage, PieceWriter.Verify.size, Set.of(), List.of());
+    ChunkWriter pieces = new ChunkWriter(storage, ChunkWriter.Verify.size, Set.of(), List.of());
     List<TableBackup> tables = new ArrayList<>();
     Map<Integer, Long> readUntil = new TreeMap<>();
     try {
@@ -197,7 +197,7 @@ final class ContinuousArchiver extends LogicalProcess {
     pending.removeIf(each -> replay(each) || each.point().millis() < follows.millis());
   }
 
-  private static TableBackup save(Table table, List<Reply.Row> rows, PieceWriter pieces)
+  private static TableBackup save(Table table, List<Reply.Row> rows, ChunkWriter pieces)
       throws IOException {
     RegionCutter cutter = new RegionCutter(pieces, table.name());
     for (Reply.Row row : rows) {
@@ -228,7 +228,7 @@ final class ContinuousArchiver extends LogicalProcess {
 
   private List<Reply.Row> restore(TableBackup table) throws IOException {
     List<Reply.Row> rows = new ArrayList<>();
-    try (SavedItems items = SavedItems.open(new Pieces(storage), table, _ -> {})) {
+    try (SavedItems items = SavedItems.open(new Chunks(storage), table, _ -> {})) {
       for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
         batch.items().forEach(item -> rows.add(RestoredPoint.row(item)));
       }

@@ -69,7 +69,7 @@ final class HastyOperator extends Operator {
   }
 
   void start() {
-    script(() -> ConversionLoop.startJobs(this, "operator"));
+    script(() -> MigrationLoop.startJobs(this, "operator"));
     own.start();
     begin();
   }

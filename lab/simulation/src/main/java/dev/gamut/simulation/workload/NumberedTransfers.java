@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A caller that numbers its transactions and single writes, and retries them while
-/// [TableConverter] converts their tables. Now and then it reuses an id for a different request.
+/// [TableMigrator] converts their tables. Now and then it reuses an id for a different request.
 ///
 /// Each request adds 1 to keys that no other request uses. So a retry is never refused as a reused
 /// id, a request is never reported as both committed and aborted, a different request is never

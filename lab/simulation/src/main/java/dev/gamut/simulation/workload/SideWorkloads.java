@@ -82,13 +82,13 @@ final class SideWorkloads {
           .begin();
     }
     if (travelling != null) {
-      new TableConverter(seat, travelling, world.entropy("converted tables")).start();
+      new TableMigrator(seat, travelling, world.entropy("converted tables")).start();
     }
     if (shape.isForUsersOnly(world)) {
       new Intruder(seat, table, addresses, world.entropy("intruder")).begin();
     }
     if (shape.hasBackups(world) && transactions != null) {
-      new CutReader(seat, world.entropy("backups")).begin();
+      new TransactionSnapshotReader(seat, world.entropy("backups")).begin();
     }
     if (shape.has(world, Workload.RESTORE_POINTS)) {
       new ContinuousArchiver(seat, world.entropy("restore points"), contract.restorePointChecks())

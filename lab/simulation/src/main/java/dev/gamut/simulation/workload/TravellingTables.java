@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Two tables that [TableConverter] takes through all strategies, and what must hold of them under
+/// Two tables that [TableMigrator] takes through all strategies, and what must hold of them under
 /// every one: `journeys` has values, and `tallies` numbers that are added to.
 ///
 /// Each key has one writer, who therefore knows what it holds. A key is left alone once that is in

@@ -79,7 +79,7 @@ final class TypedCalls {
     }
     if (client == 0 && shape.hasTravellingTables(world)) {
       Documents<List<String>> documents = TypedUpdates.documents(gamut, true);
-      new ConversionLoop(
+      new MigrationLoop(
               seat,
               world.entropy("typed conversions"),
               tables,

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,7 +33,7 @@ final class AbandonedPausesTest {
   private static final TableSpec CONSENSUS =
       TableSpec.consensus("t").withReplicas(3).withPartitions(2);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   @ParameterizedTest
   @CsvSource({"consensus, 1", "leaderless, 1", "single-leader, 800", "leaderless, 800"})
@@ -87,7 +87,7 @@ final class AbandonedPausesTest {
     holdAfterSlowProbes(60 * SECOND);
     List<Call.Part> parts =
         IntStream.range(0, 8)
-            .mapToObj(i -> ConvertingCluster.put("t", "k" + i, "v", new Condition.Always()))
+            .mapToObj(i -> MigratingCluster.put("t", "k" + i, "v", new Condition.Always()))
             .map(put -> new Call.Part("t", put.key(), put.condition(), put))
             .toList();
     long startNanos = cluster.world.nowNanos();
@@ -114,7 +114,7 @@ final class AbandonedPausesTest {
     AtomicBoolean isWritten = new AtomicBoolean(true);
     for (int i = 0; i < 200 && isWritten.getAndSet(false); i++) {
       cluster.client.submit(
-          ConvertingCluster.put("t", "k", "v", new Condition.Always()), _ -> isWritten.set(true));
+          MigratingCluster.put("t", "k", "v", new Condition.Always()), _ -> isWritten.set(true));
       cluster.world.runFor(SECOND / 250);
     }
   }

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -21,7 +21,7 @@ final class AdminTimeoutTest {
   private static final long STEP_NANOS = 5 * SECOND;
   private static final TableSpec TABLE = TableSpec.consensus("t").withReplicas(3).withPartitions(1);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   static Stream<CatalogChange> changes() {
     TableAlteration ttl = TableAlteration.between(TABLE, TABLE.withTtl(Duration.ofHours(1)));

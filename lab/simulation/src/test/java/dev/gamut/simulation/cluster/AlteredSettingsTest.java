@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -44,7 +44,7 @@ final class AlteredSettingsTest {
   private static final WriteTerms TERMS = WriteTerms.within(TIMEOUT_NANOS);
   private static final Condition ALWAYS = new Condition.Always();
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final ProgramClient application =
       new ProgramClient(
           cluster.world, "app", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
@@ -61,14 +61,14 @@ final class AlteredSettingsTest {
   }
 
   private static Call.Put put(String key) {
-    return ConvertingCluster.put("t", key, "value", ALWAYS);
+    return MigratingCluster.put("t", key, "value", ALWAYS);
   }
 
   private static Call write(String path) {
     Key key = Key.of("k");
     return switch (path) {
       case "put" -> put("k");
-      case "conditional" -> ConvertingCluster.put("t", "k", "value", new Condition.Absent());
+      case "conditional" -> MigratingCluster.put("t", "k", "value", new Condition.Absent());
       case "batch" ->
           new Call.PutMany("t", List.of(new Call.Entry(key, Value.text("value"), ALWAYS)), TERMS);
       case "update" -> new Call.Update("t", key, Change.add(1), ALWAYS, TERMS);
@@ -120,7 +120,7 @@ final class AlteredSettingsTest {
     cluster.change(alteration("ttl", "2h"));
 
     Reply reply =
-        application.await(new Call.Named(ConvertingCluster.put("t", "k", "other", ALWAYS), id));
+        application.await(new Call.Named(MigratingCluster.put("t", "k", "other", ALWAYS), id));
     assertEquals(
         Failure.Reason.OPERATION_ID_REUSED,
         assertInstanceOf(Reply.Failed.class, reply).failure().reason());

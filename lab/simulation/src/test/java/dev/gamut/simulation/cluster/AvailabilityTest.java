@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
@@ -253,7 +253,7 @@ final class AvailabilityTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anIsolatedMajorityOfReplicasServesAClientThatKnowsOfAMove(boolean isSloppy) {
-    ConvertingCluster five = new ConvertingCluster(5);
+    MigratingCluster five = new MigratingCluster(5);
     five.create(
         TableSpec.leaderless("t")
             .withPartitions(1)
@@ -272,7 +272,7 @@ final class AvailabilityTest {
     five.change(new CatalogChange.MoveReplica(partition.id(), from, to, false));
     assertTrue(five.table("t").partitions().getFirst().epoch() > partition.epoch());
 
-    write(five.client, ConvertingCluster.put("t", "k", "v", new Condition.Absent()));
+    write(five.client, MigratingCluster.put("t", "k", "v", new Condition.Absent()));
     write(five.client, put("t", "plain"));
     ReadTerms terms = new ReadTerms(Level.linearizable(), false, LIMIT_NANOS);
     assertNotNull(

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -30,7 +30,7 @@ final class BackupOfHintsTest {
 
   /// A partition whose only replica is down, and whose handoff node has acknowledged one write.
   private static final class HintedWrite {
-    final ConvertingCluster cluster = new ConvertingCluster(3);
+    final MigratingCluster cluster = new MigratingCluster(3);
     final NodeId replica;
     final NodeId handoff;
 
@@ -43,7 +43,7 @@ final class BackupOfHintsTest {
       handoff = partition().peers().fallbacks().getFirst();
       cluster.stop(replica);
       cluster.world.runFor(10 * SECOND);
-      Reply reply = cluster.call(ConvertingCluster.put("t", "k", "v", new Condition.Always()));
+      Reply reply = cluster.call(MigratingCluster.put("t", "k", "v", new Condition.Always()));
       assertTrue(NodeClient.isApplied(reply), reply::toString);
     }
 

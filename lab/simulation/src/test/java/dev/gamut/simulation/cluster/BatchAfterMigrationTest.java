@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 final class BatchAfterMigrationTest {
   @Test
   void aStaleClientsBatchFollowsTheRulesOfTheNewStrategy() {
-    ConvertingCluster cluster =
-        new ConvertingCluster(
+    MigratingCluster cluster =
+        new MigratingCluster(
             new RunParameters(
                 3,
                 1,

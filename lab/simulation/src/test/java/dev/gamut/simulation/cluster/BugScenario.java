@@ -256,7 +256,7 @@ final class BugScenario {
 
   private void arm(ScriptedFault.Stage stage) {
     if (!conversions.isEmpty()) {
-      new ScriptedConversions(stage, conversions, faultyMillis * MILLI).poll();
+      new ScriptedMigrations(stage, conversions, faultyMillis * MILLI).poll();
     }
     if (latencyMillis > 0) {
       ScriptedFault lag = ScriptedFault.lag(latencyMillis, faultyMillis);

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A reader whose nearest replica lags or is partitioned must not report that it has caught up.
 final class CaughtUpFeedTest {
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final SimulatedMachine near = cluster.machine(new NodeId(3));
   private final List<SimulatedMachine> far =
       List.of(cluster.machine(new NodeId(1)), cluster.machine(new NodeId(2)));
@@ -88,7 +88,7 @@ final class CaughtUpFeedTest {
 
   private void assertDeliversEachWrite() {
     for (int i = 0; i < 12; i++) {
-      Reply reply = cluster.call(ConvertingCluster.put("t", "k" + i, "v", new Condition.Always()));
+      Reply reply = cluster.call(MigratingCluster.put("t", "k" + i, "v", new Condition.Always()));
       assertTrue(NodeClient.isApplied(reply), reply::toString);
       assertTrue(readAll().contains("k" + i), "caught up without write " + i);
     }
@@ -146,7 +146,7 @@ final class CaughtUpFeedTest {
             .withChanges(Duration.ofHours(1)));
     assertTrue(
         NodeClient.isApplied(
-            cluster.call(ConvertingCluster.put("t", "k", "v", new Condition.Always()))));
+            cluster.call(MigratingCluster.put("t", "k", "v", new Condition.Always()))));
     PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
     NodeId node = requireNonNull(near.id());
     cluster.change(

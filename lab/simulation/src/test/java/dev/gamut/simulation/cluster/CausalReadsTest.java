@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -106,7 +106,7 @@ final class CausalReadsTest extends CausalScenario {
                         "effects",
                         Key.of(key),
                         ALWAYS,
-                        ConvertingCluster.put("effects", key, "v", ALWAYS)))
+                        MigratingCluster.put("effects", key, "v", ALWAYS)))
             .toList();
     second.write(MAJORITY, new Call.Transact(parts, second.writing(0)));
     world.runFor(SECOND);
@@ -164,7 +164,7 @@ final class CausalReadsTest extends CausalScenario {
     world.runFor(6 * SECOND);
     List<Call.Part> parts =
         List.of(
-            new Call.Part("home", KEY, ALWAYS, ConvertingCluster.put("home", "k", "v", ALWAYS)),
+            new Call.Part("home", KEY, ALWAYS, MigratingCluster.put("home", "k", "v", ALWAYS)),
             new Call.Part("effects", KEY, new Condition.Present(), null));
     reader.write(MAJORITY, new Call.Transact(parts, reader.writing(0)));
     cut();

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -40,7 +40,7 @@ abstract class CausalScenario {
   static final int ISOLATED = 0;
   static final int MAJORITY = 1;
 
-  final ConvertingCluster cluster = new ConvertingCluster(3);
+  final MigratingCluster cluster = new MigratingCluster(3);
   final SimulatedWorld world = cluster.world;
   final List<SimulatedMachine> nodes = cluster.cluster.machines();
   final List<NodeClient> clients = new ArrayList<>();
@@ -110,7 +110,7 @@ abstract class CausalScenario {
     for (SimulatedMachine node : nodes.subList(0, 2)) {
       NodeClient client = new NodeClient(world, node, cluster.cluster.addresses());
       client.leaveWithItsNode(nodes);
-      client.await(ConvertingCluster.put("effects", "old", "v", ALWAYS), NodeClient::isApplied);
+      client.await(MigratingCluster.put("effects", "old", "v", ALWAYS), NodeClient::isApplied);
       clients.add(client);
     }
     cut();

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -45,7 +45,7 @@ final class ChangeCaptureTest {
 
   /// A table of a simulated cluster, and its copy that is maintained from the tracked changes.
   private static final class Follower implements Calls {
-    final ConvertingCluster cluster = new ConvertingCluster(3);
+    final MigratingCluster cluster = new MigratingCluster(3);
     final Map<String, String> copy = new TreeMap<>();
     Map<String, Bytes> positions = Map.of();
     long timeoutNanos = 2 * SECOND;
@@ -116,7 +116,7 @@ final class ChangeCaptureTest {
     }
 
     void put(String key, String text) {
-      Reply reply = ask(ConvertingCluster.put("t", key, text, new Condition.Always()));
+      Reply reply = ask(MigratingCluster.put("t", key, text, new Condition.Always()));
       assertTrue(NodeClient.isApplied(reply), reply::toString);
     }
 

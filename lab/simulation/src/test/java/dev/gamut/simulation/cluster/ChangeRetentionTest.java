@@ -25,9 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// A consumer receives every change after its position, or learns that some have expired.
 final class ChangeRetentionTest {
-  private static final long SECOND = ConvertingCluster.SECOND;
+  private static final long SECOND = MigratingCluster.SECOND;
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   @Test
   void theConsumerLearnsThatItHasMissedChanges() {
@@ -69,7 +69,7 @@ final class ChangeRetentionTest {
     cluster.world.runFor(2 * SECOND);
     put("first");
     stallStores(cluster.world.fault(FaultKind.STORE_STALLED));
-    Call put = ConvertingCluster.put("t", "k", "v".repeat(500), new Condition.Always());
+    Call put = MigratingCluster.put("t", "k", "v".repeat(500), new Condition.Always());
     for (int i = 0; NodeClient.isApplied(cluster.call(put)); i++) {
       assertTrue(i < 1_000, "the write buffer fills up");
     }
@@ -100,7 +100,7 @@ final class ChangeRetentionTest {
   private void put(String key) {
     assertTrue(
         NodeClient.isApplied(
-            cluster.call(ConvertingCluster.put("t", key, "v", new Condition.Always()))));
+            cluster.call(MigratingCluster.put("t", key, "v", new Condition.Always()))));
     cluster.world.runFor(SECOND);
   }
 

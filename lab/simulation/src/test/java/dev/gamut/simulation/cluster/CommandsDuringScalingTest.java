@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -35,7 +35,7 @@ final class CommandsDuringScalingTest {
   private static final NodeId LEAVING = new NodeId(4);
   private static final CatalogChange DROP = new CatalogChange.DropTable("t");
 
-  private final ConvertingCluster cluster = new ConvertingCluster(4);
+  private final MigratingCluster cluster = new MigratingCluster(4);
   private final List<Reply> replies = new ArrayList<>();
 
   static Stream<Arguments> schedules() {

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -259,7 +259,7 @@ final class ConfinedRetriesTest {
     Run run = new Run(new Kind("multi-leader", "siblings", 1));
     run.sites.create(TableSpec.multiLeader("u").withReplicas(1).withPartitions(1));
     run.scope = run.scope.forToken(run.scopeOf(run.site.getFirst()).token());
-    Call put = ConvertingCluster.put("u", "k", "v", ALWAYS);
+    Call put = MigratingCluster.put("u", "k", "v", ALWAYS);
     assertEquals(ConfinedCall.REJECTED, run.gateway.await(run.confined(put, 1, FIRST)));
   }
 

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Values that lost to a delete remain listed and restorable wherever their entries are.
 final class ConflictLogTest {
-  private static final long SECOND = ConvertingCluster.SECOND;
-  private static final long TIMEOUT_NANOS = ConvertingCluster.TIMEOUT_NANOS;
+  private static final long SECOND = MigratingCluster.SECOND;
+  private static final long TIMEOUT_NANOS = MigratingCluster.TIMEOUT_NANOS;
   private static final Condition ALWAYS = new Condition.Always();
   private static final WriteTerms ONE_COPY = new WriteTerms(false, 1, TIMEOUT_NANOS);
   private static final List<String> KEYS = List.of("untouched", "deleted");
@@ -138,7 +138,7 @@ final class ConflictLogTest {
     loseToDeletes(0);
     cluster.convert(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
     ProgramClient client = cluster.clientNear(new NodeId(1));
-    ThreeSites.write(client, ConvertingCluster.put("t", "deleted", "v", ALWAYS));
+    ThreeSites.write(client, MigratingCluster.put("t", "deleted", "v", ALWAYS));
     ThreeSites.write(client, new Call.Delete("t", Key.of("deleted"), ALWAYS, TIMEOUT_NANOS));
     cluster.stop(new NodeId(3));
     cluster.world.runFor(15 * SECOND);

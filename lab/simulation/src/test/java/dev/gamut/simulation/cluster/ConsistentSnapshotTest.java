@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 /// Transactions write one number to two tables on different nodes. A backup client is far from one
 /// of the nodes, so it opens the two views at different times.
 final class ConsistentSnapshotTest {
-  private static final long SECOND = ConvertingCluster.SECOND;
-  private static final long TIMEOUT_NANOS = ConvertingCluster.TIMEOUT_NANOS;
+  private static final long SECOND = MigratingCluster.SECOND;
+  private static final long TIMEOUT_NANOS = MigratingCluster.TIMEOUT_NANOS;
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final ProgramClient writer = client("writer");
   private final ProgramClient backup = client("backup");
   private final Map<NodeId, String> tables = new TreeMap<>();
@@ -73,7 +73,7 @@ final class ConsistentSnapshotTest {
   private void commitForever() {
     List<Call.Part> parts =
         tables.values().stream()
-            .map(table -> ConvertingCluster.put(table, "k", "" + committed, new Condition.Always()))
+            .map(table -> MigratingCluster.put(table, "k", "" + committed, new Condition.Always()))
             .map(Call.Part::of)
             .toList();
     writer.submit(

@@ -1,12 +1,12 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Condition;
@@ -19,7 +19,7 @@ import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange.CopyStep;
 import dev.gamut.wire.CatalogChange.ProceedCopy;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class CutoverPauseTest {
   private static final long ROUND_TRIP_NANOS = 800_000_000;
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final List<String> failures = new ArrayList<>();
   private int sent;
   private double due;
@@ -71,7 +71,7 @@ final class CutoverPauseTest {
     cluster.setWorkerRoundTrip(SECOND / 10);
     cluster.workerReplies =
         (call, reply) -> {
-          if (TableBoundCall.unbound(call) instanceof CopyCall.AskOfCopy ask
+          if (TableBoundCall.unbound(call) instanceof MigrationCall.AskOfCopy ask
               && !(reply instanceof Reply.Failed)) {
             planWrites(ask.request());
           }
@@ -88,11 +88,11 @@ final class CutoverPauseTest {
   }
 
   /// Plans a burst just before the first attempt, and then 85% of the rate of the copy.
-  private void planWrites(CopyRequest request) {
+  private void planWrites(MigrationRequest request) {
     switch (request) {
-      case CopyRequest.ReadLosses _ when due == 0 -> due = 600;
-      case CopyRequest.Adopt(_, var items) when attempts == 0 -> due += 0.85 * items.size();
-      case CopyRequest.LockAll _ -> attempts++;
+      case MigrationRequest.ReadLosses _ when due == 0 -> due = 600;
+      case MigrationRequest.Adopt(_, var items) when attempts == 0 -> due += 0.85 * items.size();
+      case MigrationRequest.LockAll _ -> attempts++;
       default -> {}
     }
   }

@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.backup.item.LostWrite;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
@@ -42,16 +42,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// When a copy takes over from its table, and what remains of that table afterwards.
 final class CutoverTest {
-  private static final long SECOND = ConvertingCluster.SECOND;
+  private static final long SECOND = MigratingCluster.SECOND;
   private static final Condition ALWAYS = new Condition.Always();
   private static final TableSpec CONSENSUS = TableSpec.consensus("t").withReplicas(3);
   private static final TableSpec LEADERLESS =
       TableSpec.leaderless("t").lastWriterWins().withReplicas(3).withPartitions(2);
 
-  private ConvertingCluster cluster = new ConvertingCluster(3);
+  private MigratingCluster cluster = new MigratingCluster(3);
 
   private void put(String key, String text, Condition condition) {
-    Reply reply = cluster.call(ConvertingCluster.put("t", key, text, condition));
+    Reply reply = cluster.call(MigratingCluster.put("t", key, text, condition));
     assertTrue(NodeClient.isApplied(reply), reply::toString);
   }
 
@@ -65,7 +65,7 @@ final class CutoverTest {
 
   private List<String> lostValues(@Nullable Key key) {
     Reply reply =
-        cluster.call(new Call.GetConflicts("t", key, 10, ConvertingCluster.TIMEOUT_NANOS));
+        cluster.call(new Call.GetConflicts("t", key, 10, MigratingCluster.TIMEOUT_NANOS));
     return assertInstanceOf(Reply.Conflicts.class, reply, reply::toString).conflicts().stream()
         .map(each -> each.key() + "=" + each.lost().value().asText())
         .toList();
@@ -106,7 +106,7 @@ final class CutoverTest {
     Reply.Granted client = (Reply.Granted) cluster.call(new Call.GrantClient(3_600_000, SECOND));
     for (int number = 1; number <= 1_500; number++) {
       OperationId id = new OperationId(client.client(), number, 1, client.expires());
-      Reply _ = cluster.call(new Call.Named(ConvertingCluster.put("t", "k", "v", ALWAYS), id));
+      Reply _ = cluster.call(new Call.Named(MigratingCluster.put("t", "k", "v", ALWAYS), id));
     }
     // Their pages take more round trips than fit into a second.
     cluster.setRoundTrip(40_000_000);
@@ -224,7 +224,7 @@ final class CutoverTest {
     Reply.Conflict loss = assertInstanceOf(Reply.Conflicts.class, listed).conflicts().getFirst();
     Reply all = cluster.call(new Call.GetConflicts(source, null, 1, 5 * SECOND));
     Reply.Conflict known = assertInstanceOf(Reply.Conflicts.class, all).conflicts().getFirst();
-    assertEquals(listed, cluster.call(new CopyCall.RefreshLoss(source, known, 5 * SECOND)));
+    assertEquals(listed, cluster.call(new MigrationCall.RefreshLoss(source, known, 5 * SECOND)));
     return LostWrite.of(LostWrite.Ledger.LOSSES, loss, table)
         .restorationAfter(assertInstanceOf(Reply.Read.class, read), false, 0);
   }
@@ -260,7 +260,7 @@ final class CutoverTest {
     Reply.Conflict known = assertInstanceOf(Reply.Conflicts.class, all).conflicts().getFirst();
     cluster.setRoundTrip(SECOND / 10);
     long listing = roundTripsOf(new Call.GetConflicts("t", known.key(), 1, 5 * SECOND));
-    assertEquals(listing - 1, roundTripsOf(new CopyCall.RefreshLoss("t", known, 5 * SECOND)));
+    assertEquals(listing - 1, roundTripsOf(new MigrationCall.RefreshLoss("t", known, 5 * SECOND)));
   }
 
   private long roundTripsOf(Call list) {
@@ -281,7 +281,7 @@ final class CutoverTest {
 
   @Test
   void itDoesNotWaitForAFormerLeaderThatWasDeclaredLost() {
-    cluster = new ConvertingCluster(4);
+    cluster = new MigratingCluster(4);
     NodeId former = loseAWrite();
     cluster.change(new CatalogChange.SetMemberState(former, Member.State.LOST));
     cluster.convert(CONSENSUS.withPartitions(2));
@@ -295,12 +295,12 @@ final class CutoverTest {
 
   private void loseTo(TableSpec table, Function<String, Call> winner, List<String> keys) {
     cluster.create(table);
-    WriteTerms oneCopy = new WriteTerms(false, 1, ConvertingCluster.TIMEOUT_NANOS);
+    WriteTerms oneCopy = new WriteTerms(false, 1, MigratingCluster.TIMEOUT_NANOS);
     List<SimulatedMachine> nodes = cluster.cluster.machines();
     NodeClient isolated =
         new NodeClient(cluster.world, nodes.getFirst(), cluster.cluster.addresses());
     NodeClient other = new NodeClient(cluster.world, nodes.getLast(), cluster.cluster.addresses());
-    isolated.await(ConvertingCluster.put("t", "a", "v", ALWAYS), NodeClient::isApplied);
+    isolated.await(MigratingCluster.put("t", "a", "v", ALWAYS), NodeClient::isApplied);
     isolated.leaveWithItsNode(nodes);
     other.leaveWithItsNode(nodes);
     NetworkPartition cut =
@@ -319,12 +319,12 @@ final class CutoverTest {
   }
 
   private static Call delete(String key) {
-    return new Call.Delete("t", Key.of(key), ALWAYS, ConvertingCluster.TIMEOUT_NANOS);
+    return new Call.Delete("t", Key.of(key), ALWAYS, MigratingCluster.TIMEOUT_NANOS);
   }
 
   private LostWrite.Restoration restorationIfAbsent(String key) {
     Reply reply =
-        cluster.call(new Call.GetConflicts("t", Key.of(key), 1, ConvertingCluster.TIMEOUT_NANOS));
+        cluster.call(new Call.GetConflicts("t", Key.of(key), 1, MigratingCluster.TIMEOUT_NANOS));
     Reply.Conflict loss = assertInstanceOf(Reply.Conflicts.class, reply).conflicts().getFirst();
     return LostWrite.of(LostWrite.Ledger.CONFLICTS, loss, cluster.table("t"))
         .restoration(null, false, 0);
@@ -337,7 +337,7 @@ final class CutoverTest {
     Function<String, Call> vanishing =
         key ->
             doesWinnerExpire
-                ? new Call.Put("t", Key.of(key), expiring, ALWAYS, ConvertingCluster.TIMEOUT_NANOS)
+                ? new Call.Put("t", Key.of(key), expiring, ALWAYS, MigratingCluster.TIMEOUT_NANOS)
                 : delete(key);
     List<TableSpec> successors = List.of(CONSENSUS.byRange("m").forNodes(3), LEADERLESS);
     loseTo(vanishing, List.of("untouched", "k0", "k1"));
@@ -405,7 +405,7 @@ final class CutoverTest {
 
   @Test
   void theConflictLogRemainsReadable() {
-    loseTo(key -> ConvertingCluster.put("t", key, "second", ALWAYS), List.of("k"));
+    loseTo(key -> MigratingCluster.put("t", key, "second", ALWAYS), List.of("k"));
     cluster.convert(CONSENSUS.withPartitions(1));
     cluster.world.runFor(70 * SECOND);
     assertEquals(List.of("k=first"), lostValues(null));
@@ -413,7 +413,7 @@ final class CutoverTest {
 
   @Test
   void aReplacedTableDoesNotPreventTheRemovalOfALostNode() {
-    cluster = new ConvertingCluster(4);
+    cluster = new MigratingCluster(4);
     cluster.create(TableSpec.local("t").withPartitions(4).withChanges(Duration.ofDays(7)));
     put("k", "v", ALWAYS);
     cluster.convert(CONSENSUS.withPartitions(2).withChanges(Duration.ofDays(7)));
@@ -437,7 +437,7 @@ final class CutoverTest {
 
   @Test
   void theConflictLogSurvivesShrinkingToOneNode() {
-    loseTo(key -> ConvertingCluster.put("t", key, "second", ALWAYS), List.of("k"));
+    loseTo(key -> MigratingCluster.put("t", key, "second", ALWAYS), List.of("k"));
     shrinkToOneNode();
     assertEquals(List.of("k=first"), lostValues(null));
   }

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -19,7 +19,7 @@ import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
@@ -43,7 +43,7 @@ final class DelayedNameChangeTest {
           "t",
           Map.of("strategy", "leaderless", "replicas", "3", "readQuorum", "1", "writeQuorum", "1"));
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private long sentNanos;
 
   @ParameterizedTest
@@ -106,7 +106,7 @@ final class DelayedNameChangeTest {
       reportTooManyClients(WriteName.NODE_CLIENT_MIN);
     } else {
       SequenceWindow evicted = SequenceWindow.of(id.expires().millis());
-      report(Page.LAST, Map.of(EarlierWrites.EVICTED_IDS, evicted));
+      report(Page.LAST, Map.of(InheritedWrites.EVICTED_IDS, evicted));
     }
     assertEquals(new Outcome.Unknown(Outcome.Cause.EXPIRED), put(id, 2, AttemptAge.UNKNOWN));
     assertInstanceOf(Outcome.Applied.class, put(grant(), 1, AttemptAge.UNKNOWN));
@@ -118,7 +118,7 @@ final class DelayedNameChangeTest {
     NodeId isolated = new NodeId(3);
     sites.create(TABLE.withPartitions(1));
     ProgramClient writer = sites.clientNear(isolated);
-    ThreeSites.write(writer, ConvertingCluster.put("t", "before", "v", new Condition.Always()));
+    ThreeSites.write(writer, MigratingCluster.put("t", "before", "v", new Condition.Always()));
     var _ = sites.cutFromPeers(isolated);
     NetworkPartition apart = sites.isolate(isolated, writer);
     sites.world.runFor(10 * SECOND);
@@ -129,7 +129,7 @@ final class DelayedNameChangeTest {
     sites.setRoundTrip(SECOND / 10);
 
     List<Reply> replies = new ArrayList<>();
-    writer.submit(ConvertingCluster.put("t", "k", "v", new Condition.Always()), replies::add);
+    writer.submit(MigratingCluster.put("t", "k", "v", new Condition.Always()), replies::add);
     sites.world.runFor(SECOND / 25);
     sites.world.network().mend(apart);
     var _ = sites.isolate(isolated);
@@ -138,7 +138,7 @@ final class DelayedNameChangeTest {
     assertTrue(
         replies.getFirst() instanceof Reply.Written(Outcome.Unknown _, _), replies::toString);
     assertNull(sites.read("t", "k"));
-    ThreeSites.write(writer, ConvertingCluster.put("t", "later", "v", new Condition.Always()));
+    ThreeSites.write(writer, MigratingCluster.put("t", "later", "v", new Condition.Always()));
   }
 
   /// Returns an ID that was granted during the change, and whose first write the old table applied.
@@ -194,7 +194,7 @@ final class DelayedNameChangeTest {
 
   private Outcome put(Reply.Granted grant, long number, AttemptAge age) {
     OperationId id = new OperationId(grant.client(), number, 1, grant.expires());
-    Call put = ConvertingCluster.put("t", "k" + number, "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k" + number, "v", new Condition.Always());
     Reply reply = cluster.call(new Call.Named(put, id, age));
     return assertInstanceOf(Reply.Written.class, reply, reply::toString).outcome();
   }

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gamut.base.NodeId;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class DistantElectionTest {
   @Test
   void everyPartitionFailsOverWithinTenRoundTrips() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(24));
     cluster.setRoundTrip(800_000_000);
     cluster.world.runFor(15 * SECOND);

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.client.core.Call;
@@ -26,7 +26,7 @@ final class DistantIndexBuildTest {
 
   @Test
   void aNewIndexOfASmallTableIsAvailableWithinTwentyRoundTrips() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     cluster.create(
         TableSpec.consensus("t")
             .withReplicas(3)

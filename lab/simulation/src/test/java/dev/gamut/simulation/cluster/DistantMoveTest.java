@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +20,7 @@ final class DistantMoveTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aNodeFarFromTheCatalogLeaderDropsEachReplicaThatMovesAway(boolean isCatalogBusy) {
-    ConvertingCluster cluster = new ConvertingCluster(4);
+    MigratingCluster cluster = new MigratingCluster(4);
     cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
     cluster.setRoundTrip(SECOND / 5);
     List<String> events = new ArrayList<>();
@@ -49,7 +49,7 @@ final class DistantMoveTest {
   }
 
   /// Changes the catalog twice per round trip.
-  private static void keepChangingCatalog(ConvertingCluster cluster, int count) {
+  private static void keepChangingCatalog(MigratingCluster cluster, int count) {
     Flag flag = count % 2 == 0 ? Flag.on("busy") : Flag.off("busy");
     cluster.client.submit(new Call.Change(new CatalogChange.SetFlag(flag), 10 * SECOND), _ -> {});
     cluster.world.after(SECOND / 10, () -> keepChangingCatalog(cluster, count + 1));

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,7 +26,7 @@ final class DistantRetriesTest {
   private static final Condition ALWAYS = new Condition.Always();
   private static final WriteTerms TERMS = WriteTerms.within(TIMEOUT_NANOS);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final ProgramClient distant =
       new ProgramClient(
           cluster.world, "distant", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
@@ -80,8 +80,8 @@ final class DistantRetriesTest {
     return switch (kind) {
       case "delete" -> new Call.Delete("t", Key.of("k"), ALWAYS, TERMS);
       case "counter" -> new Call.Update("t", Key.of("k"), Change.add(1), ALWAYS, TERMS);
-      case "conditional" -> ConvertingCluster.put("t", "k", "v", new Condition.Absent());
-      default -> ConvertingCluster.put("t", "k", "v", ALWAYS);
+      case "conditional" -> MigratingCluster.put("t", "k", "v", new Condition.Absent());
+      default -> MigratingCluster.put("t", "k", "v", ALWAYS);
     };
   }
 }

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -53,7 +53,7 @@ final class DistantSitesTest {
   private static final Condition ALWAYS = new Condition.Always();
   private static final List<String> KEYS = List.of("a", "m", "x");
 
-  private final ConvertingCluster cluster = new ConvertingCluster(4);
+  private final MigratingCluster cluster = new MigratingCluster(4);
   private final ProgramClient client =
       new ProgramClient(
           cluster.world, "app", ClientConfig.of(cluster.cluster.addresses()), _ -> {});

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -33,7 +33,7 @@ final class DistantWriterTest {
   private static final WriteTerms TERMS = new WriteTerms(true, 0, 15 * SECOND);
   private static final Condition ALWAYS = new Condition.Always();
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final SimulatedWorld world = cluster.world;
   private final List<SimulatedMachine> nodes = cluster.cluster.machines();
   private final NodeClient client =

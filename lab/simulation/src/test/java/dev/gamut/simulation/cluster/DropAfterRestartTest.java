@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /// A dropped table is retained until its partitions have finished the transactions that they
 /// decided, even if the catalog's leader has not heard the release of every node since it started.
 final class DropAfterRestartTest {
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   @Test
   void aDropWaitsForAPartitionOnANodeThatHasBeenDownSinceTheRestart() {

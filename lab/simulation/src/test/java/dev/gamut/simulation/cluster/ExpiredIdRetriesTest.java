@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -28,14 +28,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// writes again.
 final class ExpiredIdRetriesTest {
   private static final Condition ALWAYS = new Condition.Always();
-  private static final WriteTerms TERMS = WriteTerms.within(ConvertingCluster.TIMEOUT_NANOS);
+  private static final WriteTerms TERMS = WriteTerms.within(MigratingCluster.TIMEOUT_NANOS);
   private static final TableSpec ORDERED = TableSpec.consensus("a").withReplicas(3);
   private static final TableSpec LEADERLESS = TableSpec.leaderless("a").withReplicas(3);
-  private static final Call PUT = ConvertingCluster.put("a", "k", "1", ALWAYS);
+  private static final Call PUT = MigratingCluster.put("a", "k", "1", ALWAYS);
   private static final List<Call> WRITES =
       List.of(
           PUT,
-          ConvertingCluster.put("a", "c", "1", new Condition.Absent()),
+          MigratingCluster.put("a", "c", "1", new Condition.Absent()),
           new Call.Delete("a", Key.of("k"), ALWAYS, TERMS),
           new Call.PutMany(
               "a", List.of(new Call.Entry(Key.of("b"), Value.text("1"), ALWAYS)), TERMS));

@@ -30,7 +30,7 @@ final class ExportQuorumTest {
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(all));
     NodeId node = new NodeId(3);
     ProgramClient client = sites.clientNear(node);
-    ReadTerms terms = ReadTerms.allAcknowledged(ConvertingCluster.TIMEOUT_NANOS);
+    ReadTerms terms = ReadTerms.allAcknowledged(MigratingCluster.TIMEOUT_NANOS);
     Call export = new Call.Scan("t", new ScanRange.All(), PageRequest.first(10), terms);
     assertInstanceOf(Reply.Page.class, client.await(export));
     NetworkPartition _ = sites.isolate(node, client);
@@ -45,7 +45,7 @@ final class ExportQuorumTest {
     sites.change(
         new CatalogChange.AlterTable(
             "t", TableAlteration.parse(Map.of("whenOverloaded", "scans=off, flag=lite"))));
-    long timeout = ConvertingCluster.TIMEOUT_NANOS;
+    long timeout = MigratingCluster.TIMEOUT_NANOS;
     Call scan =
         new Call.Scan("t", new ScanRange.All(), PageRequest.first(10), ReadTerms.within(timeout));
     Call snapshot =

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -74,7 +74,7 @@ final class FalseDependenciesTest extends CausalScenario {
 
   private static Call.Part put(String table, String key) {
     return new Call.Part(
-        table, Key.of(key), ALWAYS, ConvertingCluster.put(table, key, "v", ALWAYS));
+        table, Key.of(key), ALWAYS, MigratingCluster.put(table, key, "v", ALWAYS));
   }
 
   private void transact(User user, String home, Call.Part... others) {

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -37,7 +37,7 @@ final class FeedFailoverTest {
   }
 
   private void put(ProgramClient client, String key, String text) {
-    ThreeSites.write(client, ConvertingCluster.put("t", key, text, new Condition.Always()));
+    ThreeSites.write(client, MigratingCluster.put("t", key, text, new Condition.Always()));
     sites.world.runFor(2 * SECOND);
   }
 

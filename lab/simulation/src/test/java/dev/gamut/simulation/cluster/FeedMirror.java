@@ -63,7 +63,7 @@ final class FeedMirror {
     ChangeReader reader = new ChangeReader(client::submit, loop, process.clock(), "t", saved, -1);
     List<Reply> replies = new ArrayList<>();
     loop.post(() -> reader.nextOrNone(0, replies::add));
-    long untilNanos = world.nowNanos() + 60 * ConvertingCluster.SECOND;
+    long untilNanos = world.nowNanos() + 60 * MigratingCluster.SECOND;
     assertTrue(world.runUntil(() -> !replies.isEmpty(), untilNanos));
     loop.post(reader::close);
     return replies.getFirst();

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -145,6 +145,6 @@ final class FormerLeaderRequestsTest {
   }
 
   private static Call.Put put(String table, String key) {
-    return ConvertingCluster.put(table, key, "v", new Condition.Always());
+    return MigratingCluster.put(table, key, "v", new Condition.Always());
   }
 }

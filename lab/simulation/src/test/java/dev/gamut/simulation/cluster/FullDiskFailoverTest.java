@@ -29,12 +29,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Leadership in a cluster of three nodes with full or hanging disks.
 final class FullDiskFailoverTest {
-  private static final long SECOND = ConvertingCluster.SECOND;
+  private static final long SECOND = MigratingCluster.SECOND;
   private static final NodeId FULL = new NodeId(1);
   private static final List<NodeId> ALL = List.of(FULL, new NodeId(2), new NodeId(3));
   private static final int KEYS = 12;
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   @ParameterizedTest
   @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER"})

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Items expire at half speed while the time of their log is ahead of the clocks.
 final class FutureLogTimeTest {
-  private final ConvertingCluster nodes = new ConvertingCluster(3);
+  private final MigratingCluster nodes = new MigratingCluster(3);
 
   @ParameterizedTest
   @EnumSource(names = {"CONSENSUS", "SINGLE_LEADER", "LOCAL"})
@@ -67,6 +67,6 @@ final class FutureLogTimeTest {
   }
 
   private void insert(String key) {
-    ThreeSites.write(nodes.client, ConvertingCluster.put("t", key, "v", new Condition.Absent()));
+    ThreeSites.write(nodes.client, MigratingCluster.put("t", key, "v", new Condition.Absent()));
   }
 }

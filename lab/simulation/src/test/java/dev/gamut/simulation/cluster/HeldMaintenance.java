@@ -24,11 +24,11 @@ enum HeldMaintenance {
   private static final int ACCEPTOR_STATE_REQUEST = 0;
   private static final int REMOVALS_REQUEST = 7;
 
-  void hold(ConvertingCluster cluster, PartitionDescriptor partition) {
+  void hold(MigratingCluster cluster, PartitionDescriptor partition) {
     cluster.world.network().dropFrames(frame -> advances(frame, partition));
   }
 
-  static void release(ConvertingCluster cluster) {
+  static void release(MigratingCluster cluster) {
     cluster.world.network().dropFrames(_ -> false);
   }
 

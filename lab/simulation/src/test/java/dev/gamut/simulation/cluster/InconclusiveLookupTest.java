@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.NodeId;
@@ -21,7 +21,7 @@ final class InconclusiveLookupTest {
     NodeId coordinator = new NodeId(2);
     ProgramClient client = sites.clientNear(coordinator);
     Condition always = new Condition.Always();
-    ThreeSites.write(client, ConvertingCluster.put("t", "a", "v", always));
+    ThreeSites.write(client, MigratingCluster.put("t", "a", "v", always));
     sites.stop(new NodeId(3));
     sites.world.runFor(15 * SECOND);
     NetworkPartition _ =
@@ -34,7 +34,7 @@ final class InconclusiveLookupTest {
     // The first attempt is still being looked up when the client retries.
     sites.machine(coordinator).pause(7 * SECOND / 10);
 
-    ThreeSites.write(client, ConvertingCluster.put("t", "k", "v", always));
+    ThreeSites.write(client, MigratingCluster.put("t", "k", "v", always));
 
     assertEquals("v", sites.read("t", "k"));
   }

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.client.core.Call;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Queries of a built global index that has fallen behind while its worker was stopped.
 @Tag("slow")
 final class IndexBacklogTest {
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   @ParameterizedTest
   @CsvSource({"false, true", "true, false"})

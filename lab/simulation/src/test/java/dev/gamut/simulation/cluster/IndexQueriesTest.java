@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -157,7 +157,7 @@ final class IndexQueriesTest {
             reply instanceof Reply.PartitionChanges page
                 ? new Reply.PartitionChanges(List.of(), page.next(), true, "")
                 : reply;
-    sites.copier.submit(ConvertingCluster.put("t", "wake", "", new Condition.Always()), _ -> {});
+    sites.copier.submit(MigratingCluster.put("t", "wake", "", new Condition.Always()), _ -> {});
     sites.world.runFor(pause + oneWay * 3 / 2);
     if (endsAfterRows) {
       reader.pause(pause);

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -153,7 +153,7 @@ final class InheritedAddTest {
 
   private static Reply.Granted putOldValues(SimulatedWorld world, ProgramClient client) {
     for (int i = 1; i <= KEYS; i++) {
-      write(client, ConvertingCluster.put("t", "k" + i, "old", ALWAYS));
+      write(client, MigratingCluster.put("t", "k" + i, "old", ALWAYS));
     }
     world.runFor(31 * SECOND);
     return ThreeSites.expect(

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -109,7 +109,7 @@ final class InterruptedEffectTest {
 
     private static Call.Part part(String table, Condition read) {
       return new Call.Part(
-          table, KEY, read, ConvertingCluster.put(table, "k", EFFECT.asText(), ALWAYS));
+          table, KEY, read, MigratingCluster.put(table, "k", EFFECT.asText(), ALWAYS));
     }
 
     boolean seesEffect() {

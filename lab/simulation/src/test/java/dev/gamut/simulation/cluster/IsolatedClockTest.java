@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -82,7 +82,7 @@ final class IsolatedClockTest {
             table.strategy().isOfSites()
                 ? new Condition.Seen(Context.of(item(client, name)))
                 : new Condition.Present();
-        ThreeSites.write(client, ConvertingCluster.put(name, "k", "healed", condition));
+        ThreeSites.write(client, MigratingCluster.put(name, "k", "healed", condition));
         sites.world.runFor(SECOND);
         assertEquals(List.of("healed"), values(wrong, name), name);
       }
@@ -110,7 +110,7 @@ final class IsolatedClockTest {
     put(right, "t", "k", "first", session);
     if (hasContext) {
       Condition seen = new Condition.Seen(Context.of(item(right, "t")));
-      ThreeSites.write(wrong, ConvertingCluster.put("t", "k", "second", seen));
+      ThreeSites.write(wrong, MigratingCluster.put("t", "k", "second", seen));
     } else {
       put(wrong, "t", "k", "second", session);
     }
@@ -215,7 +215,7 @@ final class IsolatedClockTest {
     Condition context = new Condition.Seen(new Context(Frontier.EMPTY, forged));
     for (ProgramClient client : List.of(wrong, right)) {
       var marks = new SessionMarks(new SessionToken(forged, new LinkedHashMap<>(), true, false));
-      var _ = client.await(ConvertingCluster.put("t", "k", "v", context));
+      var _ = client.await(MigratingCluster.put("t", "k", "v", context));
       var _ =
           client.await(
               new Call.Put(
@@ -232,7 +232,7 @@ final class IsolatedClockTest {
     put(wrong, "t", "k", "v", plain);
     Dot unknown = new Dot(item(wrong, "t").single().dot().origin(), 1L << 30);
     Context altered = new Context(Frontier.of(unknown), new HybridTime(1L << 60));
-    var _ = wrong.await(ConvertingCluster.put("t", "k", "v", new Condition.Seen(altered)));
+    var _ = wrong.await(MigratingCluster.put("t", "k", "v", new Condition.Seen(altered)));
     put(wrong, "t", "k", "v", plain);
     assertCurrent(wrong, "t", "k");
   }

@@ -29,10 +29,10 @@ import org.junit.jupiter.api.Test;
 
 /// What a node must not do while it cannot confirm that its state is current.
 final class IsolatedNodeTest {
-  private static final long SECOND = ConvertingCluster.SECOND;
+  private static final long SECOND = MigratingCluster.SECOND;
   private static final TableSpec TABLE = TableSpec.consensus("t").withPartitions(1).withReplicas(3);
 
-  private static NetworkPartition isolate(ConvertingCluster cluster, NodeId node) {
+  private static NetworkPartition isolate(MigratingCluster cluster, NodeId node) {
     SimulatedMachine machine = cluster.machine(node);
     List<SimulatedMachine> others =
         cluster.cluster.machines().stream().filter(each -> each != machine).toList();
@@ -48,7 +48,7 @@ final class IsolatedNodeTest {
   }
 
   private static void assertScanFails() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     cluster.create(TABLE);
     Call get =
         new Call.Get("t", Key.of("k"), new ReadTerms(Level.linearizable(), true, 5 * SECOND));
@@ -65,7 +65,7 @@ final class IsolatedNodeTest {
   /// A later catalog may have returned the replica to the node, and its group may count on it.
   @Test
   void aReplicaIsDroppedOnlyByACatalogThatIsKnownToBeTheNewest() {
-    ConvertingCluster cluster = new ConvertingCluster(4);
+    MigratingCluster cluster = new MigratingCluster(4);
     cluster.create(TABLE);
     PartitionDescriptor partition = cluster.table("t").partitions().getFirst();
     NodeId from = partition.replicas().getLast();
@@ -94,7 +94,7 @@ final class IsolatedNodeTest {
         hasReplicaLater(cluster, node, partition.id()), "the replica is dropped afterwards");
   }
 
-  private static boolean hasReplicaLater(ConvertingCluster cluster, Node node, PartitionId id) {
+  private static boolean hasReplicaLater(MigratingCluster cluster, Node node, PartitionId id) {
     cluster.world.runFor(10 * SECOND);
     List<NodeStatus.ReplicaStatus> replicas = new ArrayList<>();
     node.metrics(metrics -> replicas.addAll(metrics.allReplicas()));

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
@@ -88,7 +88,7 @@ final class IsolatedRetriesTest {
     create("multi-leader", "add-wins");
     NetworkPartition cut = isolateFirstNode(11);
     for (long i = 1; i <= 600; i++) {
-      Call put = ConvertingCluster.put("t", "k", "v" + i, ALWAYS);
+      Call put = MigratingCluster.put("t", "k", "v" + i, ALWAYS);
       write(clients.get(0), numbered(put, i << 40, FIRST));
     }
     write(clients.get(0), numbered(put("k"), 1, FIRST));

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -52,7 +52,7 @@ final class IsolatedSiteTest {
   private static final Condition ALWAYS = new Condition.Always();
   private static final Key KEY = Key.of("k");
 
-  private final ConvertingCluster cluster = new ThreeSites(3);
+  private final MigratingCluster cluster = new ThreeSites(3);
   private final List<String> failures = new ArrayList<>();
   private NodeId node = new NodeId(3);
 

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
@@ -19,7 +19,7 @@ final class IsolatedSloppyReplicaTest {
     Quorums sloppy = Quorums.majorities(3).orSloppy();
     sites.create(
         TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(sloppy).lastWriterWins());
-    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     ProgramClient client = sites.warmClientsOf(sites.nodes(), put).getFirst();
     var _ = sites.cutFromPeers(sites.nodes().getFirst());
     sites.world.runFor(11 * SECOND);

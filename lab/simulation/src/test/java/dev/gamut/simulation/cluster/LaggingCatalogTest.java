@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class LaggingCatalogTest {
   private static final LinkProfile SLOW = new LinkProfile(SECOND / 5, 0, 1L << 30, 1L << 26);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final ProgramClient reader =
       new ProgramClient(
           cluster.world, "reader", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
@@ -64,12 +64,12 @@ final class LaggingCatalogTest {
     NodeId node = nodes().get(nodeNumber);
     String table = createTableOn(node);
     PartitionId partition = cluster.table(table).partitions().getFirst().id();
-    cluster.call(ConvertingCluster.put(table, "before", "v", new Condition.Always()));
+    cluster.call(MigratingCluster.put(table, "before", "v", new Condition.Always()));
     slowDown(node);
 
     cluster.change(
         new CatalogChange.AlterTable(table, TableAlteration.parse(Map.of("changes", "1h"))));
-    cluster.call(ConvertingCluster.put(table, "after", "v", new Condition.Always()));
+    cluster.call(MigratingCluster.put(table, "after", "v", new Condition.Always()));
 
     cluster.world.runFor(2 * SECOND);
     Bytes start = changes(table, partition, Operation.ReadChanges.FROM_START).next();

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 final class LaterEpochsTest {
   private static final long LIMIT_NANOS = 5 * SECOND;
 
-  private final ConvertingCluster cluster = new ConvertingCluster(5);
+  private final MigratingCluster cluster = new MigratingCluster(5);
   private final List<NetworkPartition> cuts = new ArrayList<>();
 
   @Test
@@ -62,7 +62,7 @@ final class LaterEpochsTest {
   void aDiscardedReplicaDoesNotAcknowledgeAWrite() {
     isolateAndMove(new Quorums(3, 1, false, ConflictPolicy.LAST_WRITER_WINS), 1, true);
 
-    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     assertFalse(NodeClient.isApplied(cluster.call(put)));
   }
 
@@ -127,6 +127,6 @@ final class LaterEpochsTest {
   }
 
   private void put(String key) {
-    write(cluster.client, ConvertingCluster.put("t", key, "v", new Condition.Always()));
+    write(cluster.client, MigratingCluster.put("t", key, "v", new Condition.Always()));
   }
 }

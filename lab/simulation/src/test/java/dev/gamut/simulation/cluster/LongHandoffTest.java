@@ -23,8 +23,8 @@ final class LongHandoffTest {
   void everyHintIsAcceptedDeliveredAndDiscarded() {
     Quorums sloppy = new Quorums(2, 2, true, ConflictPolicy.SIBLINGS);
     // Tight limits leave each node 1 KiB for dot logs.
-    ConvertingCluster nodes =
-        new ConvertingCluster(
+    MigratingCluster nodes =
+        new MigratingCluster(
             new RunParameters(
                 5,
                 1,

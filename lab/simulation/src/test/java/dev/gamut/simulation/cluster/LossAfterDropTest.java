@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Test;
 /// A table is dropped while a replica moves, and then nodes are lost. The catalog does not know
 /// whether the Raft group has completed the move.
 final class LossAfterDropTest {
-  private static final long SECOND = ConvertingCluster.SECOND;
+  private static final long SECOND = MigratingCluster.SECOND;
 
-  private final ConvertingCluster cluster = new ConvertingCluster(7);
+  private final MigratingCluster cluster = new MigratingCluster(7);
   private PartitionDescriptor partition;
   private NodeId target;
 

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -27,7 +27,7 @@ final class LostForwardedResponseTest {
   @ParameterizedTest
   @CsvSource({"false,false", "false,true", "true,false", "true,true"})
   void theOtherRequestSucceedsInTime(boolean isOrdered, boolean isWrite) {
-    ConvertingCluster cluster = new ConvertingCluster(4);
+    MigratingCluster cluster = new MigratingCluster(4);
     TableSpec table = isOrdered ? TableSpec.consensus("t") : TableSpec.leaderless("t");
     cluster.create(table.withReplicas(3).withPartitions(1));
     cluster.setRoundTrip(ROUND_TRIP);

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
@@ -22,7 +22,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -53,7 +53,7 @@ final class MigratedFeedTest {
   }
 
   private void put(String key, String text) {
-    ThreeSites.write(sites.client, ConvertingCluster.put("t", key, text, new Condition.Always()));
+    ThreeSites.write(sites.client, MigratingCluster.put("t", key, text, new Condition.Always()));
     sites.world.runFor(SECOND);
   }
 
@@ -64,8 +64,8 @@ final class MigratedFeedTest {
     ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
     sites.workerReplies =
         (call, reply) -> {
-          if (call instanceof TableBoundCall(_, CopyCall.AskOfCopy ask)
-              && ask.request() instanceof CopyRequest.Open) {
+          if (call instanceof TableBoundCall(_, MigrationCall.AskOfCopy ask)
+              && ask.request() instanceof MigrationRequest.Open) {
             NetworkPartition _ = sites.isolate(NEAR, near);
           }
           return reply;
@@ -89,7 +89,7 @@ final class MigratedFeedTest {
     put("after", "v");
 
     // The node receives the catalog, but not the log of the second table.
-    sites.world.network().dropFrames(frame -> ConvertingCluster.hasMessageOf(second, frame));
+    sites.world.network().dropFrames(frame -> MigratingCluster.hasMessageOf(second, frame));
     sites.heal(cut);
     for (int i = 0; i < 3; i++) {
       if (mirror.poll(near, saved) instanceof Reply.Changes page) {
@@ -111,18 +111,18 @@ final class MigratedFeedTest {
     List<NetworkPartition> cuts = new ArrayList<>();
     sites.workerReplies =
         (call, reply) -> {
-          if (!(call instanceof TableBoundCall(_, CopyCall.AskOfCopy ask)) || !cuts.isEmpty()) {
+          if (!(call instanceof TableBoundCall(_, MigrationCall.AskOfCopy ask)) || !cuts.isEmpty()) {
             return reply;
           }
-          if (ask.request() instanceof CopyRequest.LockAll lock
+          if (ask.request() instanceof MigrationRequest.LockAll lock
               && attempts.add(lock.attempt())
               && attempts.size() > abortedAttempts) {
             cuts.add(sites.isolate(NEAR, near));
           }
-          if (!(ask.request() instanceof CopyRequest.Open)) {
+          if (!(ask.request() instanceof MigrationRequest.Open)) {
             return reply;
           }
-          Call again = ConvertingCluster.put("t", "before", "w", new Condition.Always());
+          Call again = MigratingCluster.put("t", "before", "w", new Condition.Always());
           sites.client.submit(again, writesAfterAbort::add);
           return Reply.Failed.of(Failure.Reason.BAD_REQUEST, "aborted by the test");
         };

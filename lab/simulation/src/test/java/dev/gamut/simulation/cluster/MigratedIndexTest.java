@@ -1,14 +1,14 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class MigratedIndexTest {
   private static final int DOCUMENTS = 6;
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   /// Delays the cutover while the migration continues to copy changes.
   private boolean hidesCompletedBuilds;
@@ -75,7 +75,7 @@ final class MigratedIndexTest {
     createIndexedTable();
     putDocuments(documents);
     cluster.world.runFor(30 * SECOND);
-    failWorkerCalls(CopyCall.ScanStored.class::isInstance);
+    failWorkerCalls(MigrationCall.ScanStored.class::isInstance);
     Table source = cluster.begin(withFeed(TableSpec.singleLeader("t")).withPartitions(1));
     cluster.world.runFor(5 * SECOND);
     var nodes = cluster.cluster.machines();

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -28,7 +28,7 @@ final class MigratedParticipantTest {
   private static final WriteTerms TERMS = WriteTerms.within(TIMEOUT_NANOS);
   private static final List<String> TABLES = List.of("a", "b", "c");
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final ProgramClient writer =
       new ProgramClient(
           cluster.world, "writer", ClientConfig.of(cluster.cluster.addresses()), _ -> {});

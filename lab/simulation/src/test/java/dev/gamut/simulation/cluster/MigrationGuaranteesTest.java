@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,7 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -27,7 +27,7 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -48,7 +48,7 @@ final class MigrationGuaranteesTest {
   private final ThreeSites sites = new ThreeSites();
 
   private static Call fencedPut(long token) {
-    return ConvertingCluster.put("t", "k", "v", new Condition.Fenced("lock", token, ALWAYS));
+    return MigratingCluster.put("t", "k", "v", new Condition.Fenced("lock", token, ALWAYS));
   }
 
   private PartitionDescriptor partition() {
@@ -85,11 +85,11 @@ final class MigrationGuaranteesTest {
       others.put("a" + token, token);
     }
     for (FencingTokens page : new FencingTokens(0, others).split(1_000)) {
-      var merge = new CopyRequest.MergeFences(page);
+      var merge = new MigrationRequest.MergeFences(page);
       expect(
           Reply.Part.class,
           sites.client,
-          new CopyCall.AskOfCopy("t", partition().id(), null, merge, TIMEOUT_NANOS));
+          new MigrationCall.AskOfCopy("t", partition().id(), null, merge, TIMEOUT_NANOS));
     }
     sites.convert(LEADERLESS);
     NodeId from = partition().replicas().getFirst();
@@ -119,7 +119,7 @@ final class MigrationGuaranteesTest {
     Reply.Granted grant =
         expect(Reply.Granted.class, sites.client, new Call.GrantClient(60_000, TIMEOUT_NANOS));
     OperationId id = new OperationId(grant.client(), 1, 1, grant.expires());
-    Call put = ConvertingCluster.put("t", "k", "v", ALWAYS);
+    Call put = MigratingCluster.put("t", "k", "v", ALWAYS);
     Call first = new Call.Named(put, id, AttemptAge.first(0));
     Call retry = new Call.Named(put, id, AttemptAge.repeated(SECOND));
     assertEquals(
@@ -134,10 +134,10 @@ final class MigrationGuaranteesTest {
     Reply.Granted grant =
         expect(Reply.Granted.class, sites.client, new Call.GrantClient(600_000, TIMEOUT_NANOS));
     OperationId id = new OperationId(grant.client(), 1, 1, grant.expires());
-    Call put = ConvertingCluster.put("t", "k", "v".repeat(1_100), ALWAYS);
+    Call put = MigratingCluster.put("t", "k", "v".repeat(1_100), ALWAYS);
     long startNanos = sites.world.nowNanos();
     write(sites.client, new Call.Named(put, id, AttemptAge.first(0)));
-    write(sites.client, ConvertingCluster.put("t", "k", "later", ALWAYS));
+    write(sites.client, MigratingCluster.put("t", "k", "later", ALWAYS));
     // A new replica learns only the numbers of old writes, not their outcomes.
     sites.world.runFor(90 * SECOND);
     NodeId from = partition().replicas().getFirst();
@@ -167,7 +167,7 @@ final class MigrationGuaranteesTest {
   @MethodSource("independentOfCatalog")
   void aSessionOfManyTablesDoesNotWaitForTheCatalog(TableSpec source) {
     sites.create(source);
-    write(sites.client, ConvertingCluster.put("t", "k", "text prevents the cutover", ALWAYS));
+    write(sites.client, MigratingCluster.put("t", "k", "text prevents the cutover", ALWAYS));
     var _ = sites.begin(LEADERLESS.counters());
     NodeId node = partition().replicas().getFirst();
     ProgramClient client = sites.clientNear(node);

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -60,7 +60,7 @@ final class MovedFeedTest {
     NodeId target = neighborOf(source);
     ProgramClient writer = sites.clientOf(isolated);
     NetworkPartition cut = sites.cutFromPeers(isolated);
-    ThreeSites.write(writer, ConvertingCluster.put("t", "late", "v", new Condition.Always()));
+    ThreeSites.write(writer, MigratingCluster.put("t", "late", "v", new Condition.Always()));
     sites.world.runFor(70 * SECOND);
     put(source, "new");
     ChangePosition saved = mirror.catchUp(sites.clientNear(source), ChangePosition.START);
@@ -119,7 +119,7 @@ final class MovedFeedTest {
   private void outlastRetention(NodeId writer) {
     sites.world.runFor(80 * SECOND);
     ThreeSites.write(
-        sites.clientOf(writer), ConvertingCluster.put("t", "other", "v", new Condition.Always()));
+        sites.clientOf(writer), MigratingCluster.put("t", "other", "v", new Condition.Always()));
     sites.world.runFor(3 * SECOND);
   }
 
@@ -130,7 +130,7 @@ final class MovedFeedTest {
 
   private void put(NodeId node, String text) {
     ThreeSites.write(
-        sites.clientOf(node), ConvertingCluster.put("t", "k", text, new Condition.Always()));
+        sites.clientOf(node), MigratingCluster.put("t", "k", text, new Condition.Always()));
     sites.world.runFor(3 * SECOND);
   }
 }

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -61,7 +61,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class NameChangesTest {
   private static final TableSpec TABLE = TableSpec.consensus("t").withPartitions(1).withReplicas(3);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(5);
+  private final MigratingCluster cluster = new MigratingCluster(5);
 
   private CatalogChange prepare(String command) {
     return switch (command) {
@@ -218,7 +218,7 @@ final class NameChangesTest {
             .forNodes(5);
     cluster.create(sloppy.withPartitions(2));
     var client = (Reply.Granted) cluster.call(new Call.GrantClient(3_600_000, 5 * SECOND));
-    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     Call delete =
         new Call.Named(
             new Call.Delete(
@@ -368,7 +368,7 @@ final class NameChangesTest {
             cluster.world, "operator", ClientConfig.of(cluster.cluster.addresses()), _ -> {});
     assertTrue(
         NodeClient.isApplied(
-            operator.await(ConvertingCluster.put("t", "k", "v", new Condition.Always()))));
+            operator.await(MigratingCluster.put("t", "k", "v", new Condition.Always()))));
     var nodes = cluster.catalog().members().stream().map(Member::id).map(cluster::machine).toList();
     var cut = cluster.world.network().partition(List.of(operator.machine()), nodes);
     operator.submit(new Call.Change(prepare("drop"), 60 * SECOND), _ -> {});

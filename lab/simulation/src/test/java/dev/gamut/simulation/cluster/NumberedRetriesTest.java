@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -12,7 +12,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
@@ -31,7 +31,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.RestoreStep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ final class NumberedRetriesTest {
   private static final Call TRANSFER =
       new Call.Transact(List.of(Call.Part.of(add("a")), Call.Part.of(add("b"))), TERMS);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final Reply.Granted client =
       (Reply.Granted) cluster.call(new Call.GrantClient(3_600_000, TIMEOUT_NANOS));
   private long sentNanos;
@@ -147,8 +147,8 @@ final class NumberedRetriesTest {
     List<Reply> replies = new ArrayList<>();
     cluster.workerReplies =
         (step, reply) -> {
-          if (step instanceof TableBoundCall(_, CopyCall.AskOfCopy of)
-              && of.request() instanceof CopyRequest.Open) {
+          if (step instanceof TableBoundCall(_, MigrationCall.AskOfCopy of)
+              && of.request() instanceof MigrationRequest.Open) {
             cluster.workerReplies = (_, later) -> later;
             cluster.client.submit(call, replies::add);
           }
@@ -230,7 +230,7 @@ final class NumberedRetriesTest {
   void afterADropANewWriteWithoutAnAgeSucceeds(String strategy, boolean restarts) {
     TableSpec table =
         TableOptions.create("c", Map.of("strategy", strategy, "partitions", "1")).forNodes(3);
-    Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("c", "k", "v", new Condition.Always());
     cluster.create(table);
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
     if (restarts) {
@@ -277,7 +277,7 @@ final class NumberedRetriesTest {
   void aFirstAttemptIsAppliedAlthoughSeveralBatchesOvertookIt(String event) {
     cluster.create(
         TableOptions.create("c", Map.of("strategy", "leaderless", "partitions", "1")).forNodes(1));
-    Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("c", "k", "v", new Condition.Always());
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 3_000)));
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1_000_000)));
     switch (event) {
@@ -289,7 +289,7 @@ final class NumberedRetriesTest {
         for (int i = 0; i < 260; i++) {
           assertTrue(
               NodeClient.isApplied(
-                  cluster.call(ConvertingCluster.put("c", "k" + i, "v", new Condition.Always()))));
+                  cluster.call(MigratingCluster.put("c", "k" + i, "v", new Condition.Always()))));
         }
       }
     }
@@ -348,7 +348,7 @@ final class NumberedRetriesTest {
     TableSpec table =
         TableOptions.create("c", Map.of("strategy", "leaderless", "partitions", "1")).forNodes(1);
     cluster.create(table);
-    Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("c", "k", "v", new Condition.Always());
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
     assertTrue(
         NodeClient.isApplied(
@@ -375,16 +375,16 @@ final class NumberedRetriesTest {
                 Map.of("strategy", "leaderless", "partitions", "1", "conflict", "last-writer-wins"))
             .forNodes(1);
     cluster.create(table);
-    Call put = ConvertingCluster.put("c", "k", "first", new Condition.Always());
+    Call put = MigratingCluster.put("c", "k", "first", new Condition.Always());
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1, AttemptAge.UNKNOWN)));
-    Call later = ConvertingCluster.put("c", "k", "later", new Condition.Always());
+    Call later = MigratingCluster.put("c", "k", "later", new Condition.Always());
     for (int i = 1; i <= 16_400; i++) {
       OperationId id = new OperationId(client.client() + 1_000 + i, 1, 1, client.expires());
       assertTrue(
           NodeClient.isApplied(cluster.call(new Call.Named(later, id, AttemptAge.first(0)))));
     }
     restartNodes();
-    Call other = ConvertingCluster.put("c", "other", "v", new Condition.Always());
+    Call other = MigratingCluster.put("c", "other", "v", new Condition.Always());
     int number = 2;
     for (TableSpec next : List.of(spec("c"), table)) {
       assertInstanceOf(Outcome.Applied.class, outcome(send(other, number++, AttemptAge.UNKNOWN)));
@@ -434,7 +434,7 @@ final class NumberedRetriesTest {
   void aRetryIsNotAppliedAfterTheCatalogHasForgottenThatItsTableWasDropped() {
     TableSpec table = TableSpec.leaderless("c").withPartitions(1).withReplicas(3);
     cluster.create(table);
-    Call put = ConvertingCluster.put("c", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("c", "k", "v", new Condition.Always());
     assertInstanceOf(Outcome.Applied.class, outcome(send(put, 1)));
     cluster.change(new CatalogChange.DropTable("c"));
     cluster.create(table);

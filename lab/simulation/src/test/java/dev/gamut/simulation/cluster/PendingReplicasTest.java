@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -96,7 +96,7 @@ final class PendingReplicasTest {
 
   @Test
   void aMigrationToOneReplicaFinishesOnceTheDiskIsReplaced() {
-    ConvertingCluster converting = new ConvertingCluster(3);
+    MigratingCluster converting = new MigratingCluster(3);
     converting.create(TableSpec.consensus("t").withPartitions(1).withReplicas(3));
     SimulatedMachine wiped = converting.machine(new NodeId(3));
     wiped.crash();
@@ -228,7 +228,7 @@ final class PendingReplicasTest {
 
     boolean writes(String key) {
       return NodeClient.isApplied(
-          client.await(ConvertingCluster.put("t", key, "v", new Condition.Always())));
+          client.await(MigratingCluster.put("t", key, "v", new Condition.Always())));
     }
 
     boolean reads(String key) {

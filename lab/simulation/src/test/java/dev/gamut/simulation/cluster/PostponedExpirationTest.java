@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 final class PostponedExpirationTest {
   private static final Key KEY = Key.of("k");
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   /// For each change of the key in the feed, whether it has a value afterward.
   private final List<Boolean> changes = new ArrayList<>();
@@ -58,7 +58,7 @@ final class PostponedExpirationTest {
     String text = "v".repeat(1_000);
     for (int i = 0; ; i++) {
       assertTrue(i < 10_000, "the disks never become full");
-      Call put = ConvertingCluster.put("filler", "k" + i, text, new Condition.Always());
+      Call put = MigratingCluster.put("filler", "k" + i, text, new Condition.Always());
       if (!NodeClient.isApplied(cluster.call(put))) {
         return;
       }

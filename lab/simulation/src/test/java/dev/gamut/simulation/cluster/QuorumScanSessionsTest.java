@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class QuorumScanSessionsTest {
   private static final Condition ALWAYS = new Condition.Always();
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final SimulatedNetwork network = cluster.world.network();
   private final List<SimulatedMachine> nodes = cluster.cluster.machines();
   private final SimulatedMachine client = cluster.client.machine();

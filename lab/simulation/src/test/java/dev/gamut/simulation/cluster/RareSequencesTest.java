@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static dev.gamut.testing.InjectedBug.assertDetected;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -37,13 +37,13 @@ final class RareSequencesTest {
   private static final String ONCE = "a retry leaves a later write";
   private static final String REGULAR = "a regular read sees the preceding write";
   private static final Key KEY = Key.of("k");
-  private static final Call PUT = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+  private static final Call PUT = MigratingCluster.put("t", "k", "v", new Condition.Always());
   private static final Call DELETE =
       new Call.Delete("t", KEY, new Condition.Always(), TIMEOUT_NANOS);
 
   @Test
   void aMigrationRetainsOutcomes() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     TableSpec table = TableSpec.consensus("t").withReplicas(3);
     cluster.create(table.withPartitions(1));
     Call delete = new Call.Named(DELETE, newId(cluster));
@@ -58,7 +58,7 @@ final class RareSequencesTest {
   /// Some puts arrive while the lock of the cutover is being replicated.
   @Test
   void aWriteAcknowledgedDuringACutoverIsMigrated() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     cluster.create(
         TableSpec.singleLeader("t").with(Acknowledgement.ASYNC).withReplicas(3).withPartitions(1));
     write(cluster.client, PUT);
@@ -68,7 +68,7 @@ final class RareSequencesTest {
     for (int i = 0; i < 400; i++) {
       String key = "k" + i;
       cluster.client.submit(
-          ConvertingCluster.put("t", key, "v", new Condition.Always()),
+          MigratingCluster.put("t", key, "v", new Condition.Always()),
           reply -> {
             if (NodeClient.isApplied(reply)) {
               acknowledged.add(key);
@@ -84,7 +84,7 @@ final class RareSequencesTest {
 
   @Test
   void aRetryInAnotherSiteLeavesALaterWrite() {
-    var cluster = new ConvertingCluster(RunParameters.toMeasureSites(2, Quorums.majorities(2)));
+    var cluster = new MigratingCluster(RunParameters.toMeasureSites(2, Quorums.majorities(2)));
     cluster.create(TableSpec.multiLeader("t").withReplicas(2).withPartitions(1));
     ProgramClient first = clientIn(cluster, "s0");
     ProgramClient second = clientIn(cluster, "s1");
@@ -104,7 +104,7 @@ final class RareSequencesTest {
 
   @Test
   void aStaleReadOfASloppyTableHasAnEventualReceipt() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     Quorums sloppy = new Quorums(1, 1, true, ConflictPolicy.SIBLINGS);
     cluster.create(TableSpec.leaderless("t").withReplicas(1).withPartitions(1).with(sloppy));
     var partition = cluster.table("t").partitions().getFirst();
@@ -131,7 +131,7 @@ final class RareSequencesTest {
         Defect.EXPIRE_ANY_VERSION,
         "expiry precondition",
         () -> {
-          ConvertingCluster cluster = new ConvertingCluster(3);
+          MigratingCluster cluster = new MigratingCluster(3);
           cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
           write(cluster.client, PUT);
           cluster.setRoundTrip(SECOND / 10);
@@ -151,7 +151,7 @@ final class RareSequencesTest {
 
   @Test
   void anExplicitLevelIsNotDegraded() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     cluster.create(TableSpec.consensus("t").withReplicas(3).withPartitions(1));
     cluster.change(
         new CatalogChange.AlterTable(
@@ -170,12 +170,12 @@ final class RareSequencesTest {
         "the requested level: " + reply);
   }
 
-  private static ProgramClient clientIn(ConvertingCluster cluster, String site) {
+  private static ProgramClient clientIn(MigratingCluster cluster, String site) {
     return new ProgramClient(
         cluster.world, site, ClientConfig.of(cluster.cluster.addresses()).withSite(site), _ -> {});
   }
 
-  private static OperationId newId(ConvertingCluster cluster) {
+  private static OperationId newId(MigratingCluster cluster) {
     var granted = (Reply.Granted) cluster.call(new Call.GrantClient(600_000, TIMEOUT_NANOS));
     return new OperationId(granted.client(), 1, 1, granted.expires());
   }

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -122,7 +122,7 @@ final class ReadsDuringGrantTest {
 
   static List<Call> calls() {
     ReadTerms terms = ReadTerms.within(TIMEOUT_NANOS);
-    Call.Put put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call.Put put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     return List.of(
         put,
         new Call.Get("t", Key.of("k"), terms),

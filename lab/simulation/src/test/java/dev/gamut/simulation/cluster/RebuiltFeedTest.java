@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -120,7 +120,7 @@ final class RebuiltFeedTest {
     for (int i = 0; i < 40; i++) {
       ThreeSites.write(
           sites.client,
-          ConvertingCluster.put("t", "updated", "v".repeat(8_000), new Condition.Always()));
+          MigratingCluster.put("t", "updated", "v".repeat(8_000), new Condition.Always()));
     }
     put(FIRST, "updated", "new");
     ThreeSites.write(
@@ -190,7 +190,7 @@ final class RebuiltFeedTest {
 
   private void put(NodeId node, String key, String text) {
     ThreeSites.write(
-        sites.clientOf(node), ConvertingCluster.put("t", key, text, new Condition.Always()));
+        sites.clientOf(node), MigratingCluster.put("t", key, text, new Condition.Always()));
     sites.world.runFor(2 * SECOND);
   }
 

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -42,8 +42,8 @@ final class RemoteReadsTest {
   private static final int WRITES = 12;
   private static final TableSpec MULTI_LEADER = TableSpec.multiLeader("t").withReplicas(3);
 
-  private final ConvertingCluster cluster =
-      new ConvertingCluster(
+  private final MigratingCluster cluster =
+      new MigratingCluster(
           RunParameters.toMeasureSites(3, new Quorums(2, 2, false, ConflictPolicy.SIBLINGS)));
   private Bytes position = ReadChanges.FROM_FIRST;
 
@@ -51,7 +51,7 @@ final class RemoteReadsTest {
     cluster.create(table.withPartitions(1).withChanges(Duration.ofHours(1)));
     cluster.world.runFor(2 * SECOND);
     for (int i = 0; i < WRITES; i++) {
-      Call put = ConvertingCluster.put("t", "k" + i, "v", new Condition.Always());
+      Call put = MigratingCluster.put("t", "k" + i, "v", new Condition.Always());
       assertTrue(NodeClient.isApplied(cluster.call(put)));
     }
     cluster.world.runFor(2 * SECOND);
@@ -189,7 +189,7 @@ final class RemoteReadsTest {
     beginEndlessRebuild(local);
 
     Reply reply =
-        clientIn(siteOf(local)).await(ConvertingCluster.put("t", "k", "v", new Condition.Always()));
+        clientIn(siteOf(local)).await(MigratingCluster.put("t", "k", "v", new Condition.Always()));
     assertTrue(NodeClient.isApplied(reply), reply::toString);
     assertTrue(partition().isRebuilding(local));
   }

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -60,7 +60,7 @@ final class ReplacedTableDrainTest {
   }
 
   private void put(String key) {
-    ThreeSites.write(sites.client, ConvertingCluster.put("t", key, "v", new Condition.Always()));
+    ThreeSites.write(sites.client, MigratingCluster.put("t", key, "v", new Condition.Always()));
   }
 
   private void setState(int node, Member.State state) {

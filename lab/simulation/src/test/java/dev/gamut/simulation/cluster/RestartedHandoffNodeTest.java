@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,7 +26,7 @@ final class RestartedHandoffNodeTest {
     Quorums sloppy = new Quorums(1, 1, true, ConflictPolicy.LAST_WRITER_WINS);
     sites.create(TableSpec.leaderless("t").withReplicas(2).withPartitions(1).with(sloppy));
     if (wasWritten) {
-      ThreeSites.write(sites.client, ConvertingCluster.put("t", "earlier", "v", ALWAYS));
+      ThreeSites.write(sites.client, MigratingCluster.put("t", "earlier", "v", ALWAYS));
     }
     if (hasMoved) {
       PartitionDescriptor before = partition(sites);
@@ -41,7 +41,7 @@ final class RestartedHandoffNodeTest {
     NetworkPartition cut = sites.cutFromPeers(handoff);
     sites.restart(handoff);
     sites.world.runFor(10 * SECOND);
-    ThreeSites.write(sites.clientOf(handoff), ConvertingCluster.put("t", "k", "v", ALWAYS));
+    ThreeSites.write(sites.clientOf(handoff), MigratingCluster.put("t", "k", "v", ALWAYS));
 
     sites.heal(cut);
     assertEquals("v", sites.read("t", "k"));

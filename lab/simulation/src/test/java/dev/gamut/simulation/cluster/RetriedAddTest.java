@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
@@ -73,9 +73,9 @@ final class RetriedAddTest {
   @Test
   void aPutWithoutAnAgeReplacesWhatItsSessionReadOnAnotherNode() {
     putOldValue(1);
-    Call old = ConvertingCluster.put("t", "k", "old", ALWAYS);
+    Call old = MigratingCluster.put("t", "k", "old", ALWAYS);
     List<ProgramClient> clients = sites.warmClientsOf(sites.nodes().subList(0, 2), old);
-    ThreeSites.write(clients.get(1), withoutAge(ConvertingCluster.put("t", "x", "", ALWAYS), 1));
+    ThreeSites.write(clients.get(1), withoutAge(MigratingCluster.put("t", "x", "", ALWAYS), 1));
     LinkProfile distant = new LinkProfile(2 * SECOND / 5, 0, 1L << 30, 1L << 26);
     sites
         .world
@@ -101,7 +101,7 @@ final class RetriedAddTest {
   @ValueSource(booleans = {false, true})
   void aPutWithoutAnAgeReplacesWhatItsSessionReadBeforeAFault(boolean restarts) {
     putOldValue(1);
-    Call old = ConvertingCluster.put("t", "k", "old", ALWAYS);
+    Call old = MigratingCluster.put("t", "k", "old", ALWAYS);
     ProgramClient reader = sites.warmClientsOf(List.of(new NodeId(1)), old).getFirst();
     LinkProfile distant = new LinkProfile(2 * SECOND / 5, 0, 1L << 30, 1L << 26);
     sites
@@ -119,7 +119,7 @@ final class RetriedAddTest {
         sites.restart(new NodeId(2));
       }
       sites.world.runFor(12 * SECOND);
-      Call other = ConvertingCluster.put("t", "x", "", ALWAYS);
+      Call other = MigratingCluster.put("t", "x", "", ALWAYS);
       ProgramClient writer = sites.warmClientsOf(List.of(new NodeId(2)), other).getFirst();
       Call put = expiringPut(WriteTerms.within(10 * SECOND).in(session));
       ThreeSites.write(writer, withoutAge(put, tenths));
@@ -156,7 +156,7 @@ final class RetriedAddTest {
             .withPartitions(1)
             .with(new Quorums(2, copies, false, ConflictPolicy.ADD_WINS)));
     sites.world.runFor(5 * SECOND);
-    ThreeSites.write(sites.client, ConvertingCluster.put("t", "k", "old", ALWAYS));
+    ThreeSites.write(sites.client, MigratingCluster.put("t", "k", "old", ALWAYS));
   }
 
   private void restartWithoutThirdNode() {

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -11,7 +11,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SessionMarks;
 import dev.gamut.client.core.WriteTerms;
@@ -33,7 +33,7 @@ import dev.gamut.simulation.workload.RunParameters;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.RestoreStep;
 import java.util.List;
@@ -100,7 +100,7 @@ final class RetriesAcrossUpgradeTest {
   }
 
   private Outcome put(Reply.Granted id, long number) {
-    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     Reply reply =
         client.await(new Call.Named(put, new OperationId(id.client(), number, 1, id.expires())));
     return assertInstanceOf(Reply.Written.class, reply, reply::toString).outcome();
@@ -130,8 +130,8 @@ final class RetriesAcrossUpgradeTest {
     startBeforeUpgrade();
     change(new CatalogChange.CreateTable(TABLE));
     var partition = requireNonNull(catalog().table("t")).partitions().getFirst().id();
-    var request = new CopyRequest.ReadFences(FencePage.Position.START, 100, Bytes.EMPTY);
-    Call read = new CopyCall.AskOfCopy("t", partition, null, request, TIMEOUT_NANOS);
+    var request = new MigrationRequest.ReadFences(FencePage.Position.START, 100, Bytes.EMPTY);
+    Call read = new MigrationCall.AskOfCopy("t", partition, null, request, TIMEOUT_NANOS);
     assertInstanceOf(Reply.Failed.class, client.await(read));
     upgrade();
     assertInstanceOf(Reply.Part.class, client.await(read));
@@ -143,7 +143,7 @@ final class RetriesAcrossUpgradeTest {
     change(
         new CatalogChange.CreateTable(TableSpec.leaderless("t").withPartitions(1).withReplicas(3)));
     var idle = new ProgramClient(world, "idle", ClientConfig.of(cluster.addresses()), _ -> {});
-    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     ThreeSites.write(idle, put);
     upgrade();
 

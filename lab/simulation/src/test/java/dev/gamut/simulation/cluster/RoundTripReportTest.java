@@ -43,7 +43,7 @@ final class RoundTripReportTest {
 
     for (long nanos : new long[] {400_000_000, 1_000_000, 1_200_000_000}) {
       cluster.setRoundTrip(nanos);
-      cluster.world.runFor(20 * ConvertingCluster.SECOND);
+      cluster.world.runFor(20 * MigratingCluster.SECOND);
       assertEquals(nanos / 100_000_000, reportedNanos / 100_000_000);
     }
   }

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class ScanDuringMoveTest {
   private static final Call SCAN = scan(new ReadTerms(Level.regular(), false, TIMEOUT_NANOS));
 
-  private final ConvertingCluster cluster = new ConvertingCluster(7);
+  private final MigratingCluster cluster = new MigratingCluster(7);
 
   /// The request for the changed keys of the outgoing replica, as [#staleReader] would send it.
   private @Nullable Call staleChangedKeys;
@@ -108,7 +108,7 @@ final class ScanDuringMoveTest {
   }
 
   private void put(String key) {
-    Reply reply = cluster.call(ConvertingCluster.put("t", key, "v", new Condition.Always()));
+    Reply reply = cluster.call(MigratingCluster.put("t", key, "v", new Condition.Always()));
     assertTrue(NodeClient.isApplied(reply), reply::toString);
   }
 
@@ -166,7 +166,7 @@ final class ScanDuringMoveTest {
   @ParameterizedTest
   @CsvSource({"1, 1, 1", "2, 1, 2"})
   void conditionOnTheOutgoingReplicaSeesTheWritesOfItsSuccessor(int replicas, int read, int write) {
-    Call create = ConvertingCluster.put("t", "k", "other", new Condition.Absent());
+    Call create = MigratingCluster.put("t", "k", "other", new Condition.Absent());
     Reply reply = awaitHealed(staleReader(replicas, read, write), create);
     assertFalse(NodeClient.isApplied(reply), reply::toString);
     assertEquals("v", cluster.read("t", "k"));

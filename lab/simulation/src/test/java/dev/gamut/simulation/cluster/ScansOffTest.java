@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -36,7 +36,7 @@ final class ScansOffTest {
   private static final String OFF = "scans=off, flag=lite";
   private static final ReadTerms TERMS = ReadTerms.within(TIMEOUT_NANOS);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   @Test
   void aGlobalIndexIsBuilt() throws MalformedException {

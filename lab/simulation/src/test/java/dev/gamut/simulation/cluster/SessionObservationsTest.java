@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -55,7 +55,7 @@ final class SessionObservationsTest {
   private static final Condition ALWAYS = new Condition.Always();
   private static final WriteTerms TERMS = WriteTerms.within(TIMEOUT_NANOS);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
   private final SimulatedMachine client = cluster.client.machine();
   private SessionMarks session = new SessionMarks(SessionToken.EMPTY);
   private @Nullable NetworkPartition partition;
@@ -240,7 +240,7 @@ final class SessionObservationsTest {
         Stream.of("home", "t")
             .map(
                 table ->
-                    Call.Part.of(ConvertingCluster.put(table, "k", "x", new Condition.Absent())))
+                    Call.Part.of(MigratingCluster.put(table, "k", "x", new Condition.Absent())))
             .toList();
     assertInstanceOf(Outcome.Aborted.class, write(new Call.Transact(parts, TERMS.in(session))));
     assertSessionSkips(null, "new");

@@ -21,11 +21,11 @@ final class SimulatedApplication {
   private final Loop loop;
   private final Steps steps;
 
-  SimulatedApplication(ConvertingCluster cluster) {
+  SimulatedApplication(MigratingCluster cluster) {
     this(cluster, options -> options);
   }
 
-  SimulatedApplication(ConvertingCluster cluster, UnaryOperator<ClientOptions> adjust) {
+  SimulatedApplication(MigratingCluster cluster, UnaryOperator<ClientOptions> adjust) {
     SimulatedProcess process = requireNonNull(cluster.client.machine().process());
     loop = process.loops().getFirst();
     steps = process.steps();

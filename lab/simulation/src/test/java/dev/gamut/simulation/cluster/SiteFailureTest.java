@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -37,7 +37,7 @@ final class SiteFailureTest {
   @ParameterizedTest
   @ValueSource(ints = {4, 7})
   void theCatalogAndTablesSurviveTheLargestSite(int nodes) {
-    ConvertingCluster cluster = new ThreeSites(nodes);
+    MigratingCluster cluster = new ThreeSites(nodes);
     cluster.create(TableSpec.consensus("old").withPartitions(8).withReplicas(3));
     cluster.world.runFor(10 * SECOND);
     requireNonNull(Member.sites(cluster.catalog().members()).get("s0")).forEach(cluster::stop);
@@ -50,7 +50,7 @@ final class SiteFailureTest {
   /// The moves start at intervals, so that the failure finds one at every stage.
   @Test
   void aTableSurvivesTheSiteWithinWhichItsReplicasMove() {
-    ConvertingCluster cluster = new ThreeSites(4);
+    MigratingCluster cluster = new ThreeSites(4);
     cluster.create(TableSpec.consensus("t").withPartitions(24).withReplicas(3));
     cluster.world.runFor(2 * SECOND);
     cluster.setRoundTrip(SECOND / 20);
@@ -80,7 +80,7 @@ final class SiteFailureTest {
   /// With five voters, the first site would have two. It must not get them while there are four.
   @Test
   void aNodeThatHasNotStartedYetDoesNotWeakenTheCatalog() {
-    ConvertingCluster cluster = new ThreeSites(4);
+    MigratingCluster cluster = new ThreeSites(4);
     cluster.change(CatalogChange.AddMember.to(cluster.catalog(), "n5:1", "", "s1"));
     cluster.world.runFor(10 * SECOND);
     requireNonNull(Member.sites(cluster.catalog().members()).get("s0")).forEach(cluster::stop);
@@ -93,7 +93,7 @@ final class SiteFailureTest {
   @ParameterizedTest
   @ValueSource(strings = {"", "s2"})
   void aNewClientInTheLastSiteDoesNotWaitForTheOthers(String site) {
-    ConvertingCluster cluster = new ThreeSites(9);
+    MigratingCluster cluster = new ThreeSites(9);
     cluster.create(
         TableSpec.multiLeader("carts").lastWriterWins().withPartitions(1).withReplicas(3));
     cluster.world.runFor(SECOND);
@@ -126,7 +126,7 @@ final class SiteFailureTest {
 
   @Test
   void aNewLocalTableDoesNotDependOnAStoppedNode() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     NodeId stopped = new NodeId(1);
     cluster.create(TableSpec.local("old").withPartitions(6));
     assertWritable(cluster, "old");
@@ -141,10 +141,10 @@ final class SiteFailureTest {
     IntStream.range(0, 30).forEach(i -> assertEquals("v", cluster.read("new", "k" + i)));
   }
 
-  private static void assertWritable(ConvertingCluster cluster, String table) {
+  private static void assertWritable(MigratingCluster cluster, String table) {
     for (int i = 0; i < 30; i++) {
       Reply reply =
-          cluster.call(ConvertingCluster.put(table, "k" + i, "v", new Condition.Always()));
+          cluster.call(MigratingCluster.put(table, "k" + i, "v", new Condition.Always()));
       assertTrue(reply instanceof Reply.Written(Outcome.Applied _, _), reply::toString);
     }
   }

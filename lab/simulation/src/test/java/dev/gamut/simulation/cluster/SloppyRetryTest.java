@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static dev.gamut.simulation.cluster.ThreeSites.expect;
 import static dev.gamut.simulation.cluster.ThreeSites.write;
 import static java.util.Objects.requireNonNull;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SloppyRetryTest {
   @Test
   void aRetryOnAHandoffNodeWaitsForDistantReplicas() {
-    ConvertingCluster cluster = new ConvertingCluster(5);
+    MigratingCluster cluster = new MigratingCluster(5);
     SimulatedWorld world = cluster.world;
     cluster.create(
         TableSpec.leaderless("t")
@@ -46,7 +46,7 @@ final class SloppyRetryTest {
             .with(Quorums.majorities(3).orSloppy()));
     world.runFor(5 * SECOND);
     OperationId id = new OperationId(9, 1, 1, HybridTime.ofMillis(1L << 44));
-    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     long sentNanos = world.nowNanos();
     assertTrue(NodeClient.isApplied(cluster.call(new Call.Named(put, id, AttemptAge.first(0)))));
     assertTrue(
@@ -85,7 +85,7 @@ final class SloppyRetryTest {
     LongFunction<Call> put =
         number ->
             new Call.Named(
-                ConvertingCluster.put("t", "k" + number, "v", always),
+                MigratingCluster.put("t", "k" + number, "v", always),
                 new OperationId(id.client(), number, 1, id.expires()));
     write(cluster.client, put.apply(1));
     write(cluster.client, new Call.Delete("t", Key.of("k1"), always, TIMEOUT_NANOS));

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.client.core.Call;
@@ -26,7 +26,7 @@ final class SlowReplicaBreakerTest {
   private static final Key KEY = Key.of("k");
   private static final ReadTerms TERMS = ReadTerms.within(5 * SECOND);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(4);
+  private final MigratingCluster cluster = new MigratingCluster(4);
   private final SimulatedWorld world = cluster.world;
   private final List<String> failures = new ArrayList<>();
 

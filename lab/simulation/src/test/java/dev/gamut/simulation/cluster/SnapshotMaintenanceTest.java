@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /// An open snapshot is unaffected by maintenance.
 final class SnapshotMaintenanceTest {
-  private final ConvertingCluster cluster = new ConvertingCluster(4);
+  private final MigratingCluster cluster = new MigratingCluster(4);
 
   static Stream<TableSpec> tables() {
     return Stream.of(
@@ -146,7 +146,7 @@ final class SnapshotMaintenanceTest {
   private void put(String value) {
     assertTrue(
         NodeClient.isApplied(
-            cluster.call(ConvertingCluster.put("t", "k", value, new Condition.Always()))));
+            cluster.call(MigratingCluster.put("t", "k", value, new Condition.Always()))));
   }
 
   private Reply read(Reply.PartitionView view) {

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class SnapshotMomentTest {
   private static final List<String> KEYS = List.of("a", "m", "x");
 
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   static Stream<TableSpec> tables() {
     return Stream.of(
@@ -36,7 +36,7 @@ final class SnapshotMomentTest {
   /// Writes ascending numbers to the partitions in turn.
   private void write(int number) {
     cluster.client.submit(
-        ConvertingCluster.put("t", KEYS.get(number % 3), "" + number, new Condition.Always()),
+        MigratingCluster.put("t", KEYS.get(number % 3), "" + number, new Condition.Always()),
         reply -> {
           assertTrue(NodeClient.isApplied(reply), reply::toString);
           cluster.world.after(SECOND / 25, () -> write(number + 1));

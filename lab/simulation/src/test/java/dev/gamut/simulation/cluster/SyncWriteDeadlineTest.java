@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class SyncWriteDeadlineTest {
-  private final ConvertingCluster cluster = new ConvertingCluster(3);
+  private final MigratingCluster cluster = new MigratingCluster(3);
 
   @Test
   void aWriteThatWaitsForAStoppedReplicaEndsAtItsDeadline() {
@@ -34,6 +34,6 @@ final class SyncWriteDeadlineTest {
   }
 
   private Reply put() {
-    return cluster.call(ConvertingCluster.put("t", "k", "v", new Condition.Always()));
+    return cluster.call(MigratingCluster.put("t", "k", "v", new Condition.Always()));
   }
 }

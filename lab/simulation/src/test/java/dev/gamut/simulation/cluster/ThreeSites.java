@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /// A simulated cluster in three sites, with scripted network partitions and restarts.
-final class ThreeSites extends ConvertingCluster {
+final class ThreeSites extends MigratingCluster {
   private int clients;
 
   /// Starts one node in each site.

@@ -1,12 +1,12 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.WriteTerms;
@@ -16,7 +16,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -72,8 +72,8 @@ final class TransactionFailoverTest {
     List<Call> locks = new ArrayList<>();
     cluster.workerReplies =
         (call, reply) -> {
-          if (TableBoundCall.unbound(call) instanceof CopyCall.AskOfCopy ask
-              && ask.request() instanceof CopyRequest.LockAll) {
+          if (TableBoundCall.unbound(call) instanceof MigrationCall.AskOfCopy ask
+              && ask.request() instanceof MigrationRequest.LockAll) {
             locks.add(call);
           }
           return reply;

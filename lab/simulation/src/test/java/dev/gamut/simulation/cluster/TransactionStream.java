@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,13 +24,13 @@ final class TransactionStream {
   /// The table of each step. The first one coordinates.
   private static final List<String> SHAPES = List.of("ab", "abc", "ba", "b", "bbb", "bbac", "cabb");
 
-  private final ConvertingCluster cluster;
+  private final MigratingCluster cluster;
   private final ProgramClient writer;
   private final List<Call.Named> calls = new ArrayList<>();
   private final Map<Integer, Reply> replies = new TreeMap<>();
   private boolean isStopped;
 
-  TransactionStream(ConvertingCluster cluster) {
+  TransactionStream(MigratingCluster cluster) {
     this.cluster = cluster;
     ClientConfig config = ClientConfig.of(cluster.cluster.addresses());
     writer = new ProgramClient(cluster.world, "writer", config, _ -> {});

@@ -1,6 +1,6 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 final class TransactionTtlTest {
   @Test
   void aTtlStartsBeforeTheCommitInEveryPartition() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     Duration ttl = Duration.ofMinutes(1);
     cluster.create(TableSpec.consensus("t").byRange("m").withReplicas(3).withTtl(ttl));
-    cluster.setRoundTrip(ConvertingCluster.SECOND / 5);
+    cluster.setRoundTrip(MigratingCluster.SECOND / 5);
     List<String> keys = List.of("a", "z");
     List<Call.Part> parts =
         keys.stream()
-            .map(key -> Call.Part.of(ConvertingCluster.put("t", key, "v", new Condition.Always())))
+            .map(key -> Call.Part.of(MigratingCluster.put("t", key, "v", new Condition.Always())))
             .toList();
     Call commit = new Call.Transact(parts, WriteTerms.within(TIMEOUT_NANOS));
     Outcome outcome = ThreeSites.expect(Reply.Written.class, cluster.client, commit).outcome();

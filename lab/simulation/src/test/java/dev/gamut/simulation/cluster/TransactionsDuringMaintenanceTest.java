@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.BackupCall;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.Acknowledgement;
@@ -21,7 +21,7 @@ import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.RestoreStep;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +39,7 @@ final class TransactionsDuringMaintenanceTest {
   private static final long MILLI = SECOND / 1_000;
   private static final TableSpec TABLE = TableSpec.consensus("b").withReplicas(3).withPartitions(2);
 
-  private static TransactionStream start(ConvertingCluster cluster, TableSpec table, long millis) {
+  private static TransactionStream start(MigratingCluster cluster, TableSpec table, long millis) {
     cluster.create(table);
     cluster.create(table.named("a").withPartitions(1));
     cluster.create(table.named("c").withPartitions(1));
@@ -50,7 +50,7 @@ final class TransactionsDuringMaintenanceTest {
     return stream;
   }
 
-  private static void moveAway(ConvertingCluster cluster, int node) {
+  private static void moveAway(MigratingCluster cluster, int node) {
     cluster.setRoundTrip(MILLI);
     var distant = cluster.machine(new NodeId(node));
     LinkProfile link = new LinkProfile(200 * MILLI, 0, 1L << 30, 1L << 26);
@@ -59,13 +59,13 @@ final class TransactionsDuringMaintenanceTest {
         .forEach(each -> cluster.world.network().between(each, distant, link));
   }
 
-  private static void awaitLock(ConvertingCluster cluster) {
+  private static void awaitLock(MigratingCluster cluster) {
     boolean[] isLocked = {false};
     cluster.workerReplies =
         (call, reply) -> {
           isLocked[0] |=
-              TableBoundCall.unbound(call) instanceof CopyCall.AskOfCopy ask
-                  && ask.request() instanceof CopyRequest.LockAll;
+              TableBoundCall.unbound(call) instanceof MigrationCall.AskOfCopy ask
+                  && ask.request() instanceof MigrationRequest.LockAll;
           return reply;
         };
     assertTrue(cluster.world.runUntil(() -> isLocked[0], cluster.world.nowNanos() + 60 * SECOND));
@@ -75,7 +75,7 @@ final class TransactionsDuringMaintenanceTest {
   @ParameterizedTest
   @CsvSource({"20,false", "20,true", "200,false", "800,true"})
   void cutover(int roundTripMillis, boolean hasFeed) {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     TableSpec table = hasFeed ? TABLE.withChanges(Duration.ofDays(1)) : TABLE;
     TransactionStream stream = start(cluster, table, roundTripMillis);
     assertTrue(cluster.isReplacedWithin(cluster.begin(table.withPartitions(3)), 200));
@@ -85,7 +85,7 @@ final class TransactionsDuringMaintenanceTest {
 
   @Test
   void cutoverOfASingleLeaderTable() {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     TableSpec table =
         TableSpec.singleLeader("b").with(Acknowledgement.SYNC).withReplicas(3).withPartitions(2);
     TransactionStream stream = start(cluster, table, 40);
@@ -97,7 +97,7 @@ final class TransactionsDuringMaintenanceTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void cutoverWithADistantNode(int node) {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     TableSpec table = TABLE.withReplicas(1).withPartitions(1);
     TransactionStream stream = start(cluster, table, 100);
     moveAway(cluster, node);
@@ -109,7 +109,7 @@ final class TransactionsDuringMaintenanceTest {
   @ParameterizedTest
   @CsvSource({"1000,600000", "3500,600000", "3500,1200", "3500,2800"})
   void slowOrAbortedCutover(int budgetMillis, int stallMillis) {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     TransactionStream stream = start(cluster, TABLE, 30);
     Table before = cluster.begin(TABLE.withPartitions(3));
     var extend = CatalogChange.CopyStep.EXTEND_BUDGET;
@@ -129,7 +129,7 @@ final class TransactionsDuringMaintenanceTest {
   }
 
   private static void run(String command, int distantNode) {
-    ConvertingCluster cluster = new ConvertingCluster(3);
+    MigratingCluster cluster = new MigratingCluster(3);
     TransactionStream stream = start(cluster, TABLE, 100);
     moveAway(cluster, distantNode);
     cluster.world.runFor(5 * SECOND);
@@ -172,7 +172,7 @@ final class TransactionsDuringMaintenanceTest {
             .with(FaultKind.FRAME_DUPLICATED, 0.2)
             .with(FaultKind.FRAME_REORDERED, 0.1)
             .with(FaultKind.FRAME_DELAYED, 0.005);
-    ConvertingCluster cluster = new ConvertingCluster(3, seed, mix);
+    MigratingCluster cluster = new MigratingCluster(3, seed, mix);
     TransactionStream stream = start(cluster, TABLE, 40);
     Table before = cluster.begin(TABLE.withPartitions(3));
     awaitLock(cluster);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// A disk is reverted while the only other replica of its latest write is down.
 final class UndetectedRevertTest {
-  private static final long SECOND = ConvertingCluster.SECOND;
+  private static final long SECOND = MigratingCluster.SECOND;
   private static final NodeId REVERTED = new NodeId(1);
   private static final NodeId UNAWARE = new NodeId(2);
   private static final NodeId WITNESS = new NodeId(3);
@@ -55,6 +55,6 @@ final class UndetectedRevertTest {
   }
 
   private void put(String key, Condition condition) {
-    ThreeSites.write(sites.clientOf(REVERTED), ConvertingCluster.put("t", key, key, condition));
+    ThreeSites.write(sites.clientOf(REVERTED), MigratingCluster.put("t", key, key, condition));
   }
 }

@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -72,7 +72,7 @@ final class UnorderedNumbersTest {
 
   private Outcome put(Reply.Granted grant, long number, AttemptAge age) {
     OperationId id = new OperationId(grant.client(), number, 1, grant.expires());
-    Call put = ConvertingCluster.put("t", "k" + number, "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k" + number, "v", new Condition.Always());
     Reply reply = cluster.call(new Call.Named(put, id, age));
     return assertInstanceOf(Reply.Written.class, reply, reply::toString).outcome();
   }

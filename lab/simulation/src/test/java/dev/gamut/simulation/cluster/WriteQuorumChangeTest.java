@@ -1,7 +1,7 @@
 package dev.gamut.simulation.cluster;
 
-import static dev.gamut.simulation.cluster.ConvertingCluster.SECOND;
-import static dev.gamut.simulation.cluster.ConvertingCluster.TIMEOUT_NANOS;
+import static dev.gamut.simulation.cluster.MigratingCluster.SECOND;
+import static dev.gamut.simulation.cluster.MigratingCluster.TIMEOUT_NANOS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 final class WriteQuorumChangeTest {
   private static final ReadTerms REGULAR = new ReadTerms(Level.regular(), false, 2 * SECOND);
 
-  private final ConvertingCluster cluster = new ConvertingCluster(5);
+  private final MigratingCluster cluster = new MigratingCluster(5);
   private final SimulatedWorld world = cluster.world;
 
   private List<NodeId> create(int read, int write, boolean sloppy) {

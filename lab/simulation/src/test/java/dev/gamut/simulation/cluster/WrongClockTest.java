@@ -62,7 +62,7 @@ final class WrongClockTest {
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO));
     NodeId node = new NodeId(1);
     ProgramClient client = sites.clientOf(node);
-    Call put = ConvertingCluster.put("t", "k", "v", new Condition.Always());
+    Call put = MigratingCluster.put("t", "k", "v", new Condition.Always());
     ThreeSites.write(client, put);
     NetworkPartition cut = sites.isolate(node, client);
     sites.machine(node).setClock(HOUR_MILLIS);
@@ -90,7 +90,7 @@ final class WrongClockTest {
     BiConsumer<String, Condition> putInAll =
         (key, condition) -> {
           for (TableSpec table : tables) {
-            ThreeSites.write(client, ConvertingCluster.put(table.name(), key, "v", condition));
+            ThreeSites.write(client, MigratingCluster.put(table.name(), key, "v", condition));
           }
         };
     putInAll.accept("before", new Condition.Always());
@@ -115,7 +115,7 @@ final class WrongClockTest {
     sites.create(TableSpec.leaderless("t").withReplicas(3).withPartitions(1).with(TWO.with(3, 1)));
     NodeId node = new NodeId(1);
     ProgramClient client = sites.clientOf(node);
-    ThreeSites.write(client, ConvertingCluster.put("t", "k", "old", new Condition.Always()));
+    ThreeSites.write(client, MigratingCluster.put("t", "k", "old", new Condition.Always()));
     NetworkPartition cut = sites.isolate(node, client);
     sites.machine(node).setClock(-HOUR_MILLIS);
     sites.restart(node);
@@ -123,7 +123,7 @@ final class WrongClockTest {
     ReadTerms local = new ReadTerms(Level.eventual(), false, 5 * SECOND);
     ThreeSites.expect(Reply.Read.class, client, new Call.Get("t", Key.of("k"), local));
 
-    ThreeSites.write(client, ConvertingCluster.put("t", "k", "new", new Condition.Always()));
+    ThreeSites.write(client, MigratingCluster.put("t", "k", "new", new Condition.Always()));
     sites.heal(cut);
     assertEquals("new", sites.read("t", "k"));
   }

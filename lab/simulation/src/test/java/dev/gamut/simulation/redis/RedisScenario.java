@@ -14,7 +14,7 @@ import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
 import dev.gamut.jobs.TableWorkers;
-import dev.gamut.jobs.lease.Surroundings;
+import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -75,15 +75,15 @@ final class RedisScenario implements ServerCluster.Setup {
     admin = new ProgramClient(world, "admin", ClientConfig.of(cluster.addresses()), _ -> {});
     SimulatedProcess process = requireNonNull(admin.machine().process());
     Loop loop = process.loops().getFirst();
-    Surroundings surroundings =
-        new Surroundings(
+    JobContext surroundings =
+        new JobContext(
             admin::submit,
             loop,
             process.clock(),
             process.entropy(),
             "admin",
             10_000,
-            Surroundings.ENTRY_BYTES);
+            JobContext.ENTRY_BYTES);
     loop.post(() -> new TableWorkers(surroundings).start());
   }
 

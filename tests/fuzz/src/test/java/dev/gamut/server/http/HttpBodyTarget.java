@@ -1,4 +1,4 @@
-package dev.gamut.gateway.http;
+package dev.gamut.server.http;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,4 +1,4 @@
-package dev.gamut.gateway.redis;
+package dev.gamut.server.redis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

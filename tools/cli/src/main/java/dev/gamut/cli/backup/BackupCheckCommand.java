@@ -9,7 +9,7 @@ import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.Tracking;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Concurrently;
@@ -98,7 +98,7 @@ final class BackupCheckCommand extends RepositoryCommand {
     Selection point =
         at.isGiven() || (id != null && !all && isPoint(backups, id)) ? point(backups) : null;
     List<String> ids = point == null ? ids(backups) : List.of(point.id());
-    Pieces pieces = new Pieces(backups.storage());
+    Chunks pieces = new Chunks(backups.storage());
     for (String each : ids) {
       String prefix = all ? each + ": " : "";
       List<String> found = new ArrayList<>();
@@ -152,7 +152,7 @@ final class BackupCheckCommand extends RepositoryCommand {
 
   /// Verifies what a restore would read. The newest backup may be of some tables only, or not be
   /// the one on which the restore points build.
-  private void checkRestorable(Backups backups, Pieces pieces) throws IOException {
+  private void checkRestorable(Backups backups, Chunks pieces) throws IOException {
     List<Selection> states = all ? List.of() : newestStates(backups);
     Set<String> names = new HashSet<>();
     states.forEach(each -> names.add(each.manifest().lineage().archive()));
@@ -191,7 +191,7 @@ final class BackupCheckCommand extends RepositoryCommand {
   }
 
   /// Verifies the newest base backup and its restore points, or with `--all` all usable points.
-  private void checkArchive(Archive archive, Pieces pieces) throws IOException {
+  private void checkArchive(Archive archive, Chunks pieces) throws IOException {
     Backups.Saved base = archive.bases().getLast();
     if (all) {
       for (Backups.Saved older : archive.bases().reversed()) {
@@ -206,7 +206,7 @@ final class BackupCheckCommand extends RepositoryCommand {
     result.faults().forEach(fault -> addUnlessKnown("", fault));
   }
 
-  private void checkAlso(String backup, Manifest manifest, Pieces pieces) throws IOException {
+  private void checkAlso(String backup, Manifest manifest, Chunks pieces) throws IOException {
     List<String> found = new ArrayList<>();
     for (TableBackup table : manifest.tables()) {
       var _ = check(table, pieces, found);
@@ -243,7 +243,7 @@ final class BackupCheckCommand extends RepositoryCommand {
   }
 
   /// Returns the number of items in the regions that had not been read before.
-  private long check(TableBackup table, Pieces pieces, List<String> found) throws IOException {
+  private long check(TableBackup table, Chunks pieces, List<String> found) throws IOException {
     long before = itemsRead;
     for (Region region : table.regions()) {
       String fault = checked.get(region);

@@ -4,7 +4,7 @@ import dev.gamut.backup.read.BackupJob;
 import dev.gamut.backup.repository.BackupText;
 import dev.gamut.backup.repository.Backups;
 import dev.gamut.backup.repository.Manifest;
-import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -87,7 +87,7 @@ public final class BackupCreateCommand extends DataCommand {
               + " detect corruption. Default: size for the tables of which only"
               + " the changes are read,"
               + " otherwise checksum.")
-  private PieceWriter.@Nullable Verify verify;
+  private ChunkWriter.@Nullable Verify verify;
 
   @Option(names = "--full", description = "Read all items, even if changes are tracked.")
   private boolean isFull;

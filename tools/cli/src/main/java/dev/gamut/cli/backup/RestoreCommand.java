@@ -10,7 +10,7 @@ import dev.gamut.backup.repository.ChunkCache;
 import dev.gamut.backup.repository.Lineage;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.restore.ClusterRestore;
 import dev.gamut.backup.restore.NamedRestore;
 import dev.gamut.backup.restore.RestoreCalls;
@@ -182,7 +182,7 @@ public final class RestoreCommand extends DataCommand {
     }
     try (Backups backups = key.open(location, BackupStorage.Access.READ, output::progress);
         ChunkCache cache = new ChunkCache()) {
-      Pieces pieces = new Pieces(backups.storage(), names.size() == 1 ? null : cache);
+      Chunks pieces = new Chunks(backups.storage(), names.size() == 1 ? null : cache);
       Selection backup = select(backups, calls.catalog());
       backup.skipped().forEach(output::progress);
       if (backup.isPoint()) {
@@ -255,7 +255,7 @@ public final class RestoreCommand extends DataCommand {
     }
   }
 
-  private ExitCode restore(RestoreCalls calls, Selection backup, Pieces pieces)
+  private ExitCode restore(RestoreCalls calls, Selection backup, Chunks pieces)
       throws IOException, InterruptedException {
     Catalog catalog = calls.catalog();
     Map<String, TableBackup> targets = targets(backup.manifest());

@@ -3,7 +3,7 @@ package dev.gamut.cli.backup;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.restore.TableFit;
@@ -39,7 +39,7 @@ record RestoreReport(
   }
 
   /// Reads the saved and the current tables to count their items. Changes nothing.
-  ExitCode preview(ClusterClient client, Pieces pieces, RestoreRun run)
+  ExitCode preview(ClusterClient client, Chunks pieces, RestoreRun run)
       throws IOException, InterruptedException {
     Catalog catalog = client.catalog();
     List<String> lines = new ArrayList<>();
@@ -85,7 +85,7 @@ record RestoreReport(
   }
 
   /// The count in a manifest includes expired items, and excludes the changes since a base backup.
-  private static long countSaved(Pieces pieces, TableBackup table) throws IOException {
+  private static long countSaved(Chunks pieces, TableBackup table) throws IOException {
     long nowMillis = System.currentTimeMillis();
     long count = 0;
     try (SavedItems items = SavedItems.open(pieces, table, _ -> {})) {

@@ -4,7 +4,7 @@ import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.backup.restore.ClusterRestore;
 import dev.gamut.backup.restore.RestoreCalls;
@@ -43,12 +43,12 @@ final class TrialRestore {
   private static final long SOON_MILLIS = 600_000;
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final Pieces pieces;
+  private final Chunks pieces;
   private final OutputOptions output;
   private final @Nullable Path parent;
 
   /// @param parent the directory in which the cluster is created; null for the temporary directory
-  TrialRestore(Pieces pieces, OutputOptions output, @Nullable Path parent) {
+  TrialRestore(Chunks pieces, OutputOptions output, @Nullable Path parent) {
     this.parent = parent;
     this.pieces = pieces;
     this.output = output;

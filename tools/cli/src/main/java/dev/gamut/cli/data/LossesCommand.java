@@ -16,7 +16,7 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.data.LedgerOptions.LedgerNotes;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.LossRanges;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -393,7 +393,7 @@ public final class LossesCommand extends DataCommand {
       String source = of.newestSource(client, ledger, timeoutNanos);
       Call list =
           ledger == Ledger.LOSSES
-              ? new CopyCall.RefreshLoss(source, loss, timeoutNanos)
+              ? new MigrationCall.RefreshLoss(source, loss, timeoutNanos)
               : new Call.GetConflicts(source, loss.key(), LedgerOptions.ALL, timeoutNanos);
       return client.ask(list, Reply.Conflicts.class).conflicts().stream()
           .filter(each -> each.lost().version().equals(loss.lost().version()))

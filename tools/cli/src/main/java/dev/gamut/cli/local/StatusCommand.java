@@ -19,7 +19,7 @@ import dev.gamut.server.config.SiteLinksFile;
 import dev.gamut.admin.BackupScheduleView;
 import dev.gamut.admin.ClusterHealth;
 import dev.gamut.admin.ClusterHealth.Cut;
-import dev.gamut.admin.CopyView;
+import dev.gamut.admin.MigrationView;
 import dev.gamut.admin.NodeNotes;
 import dev.gamut.admin.ObservedCluster;
 import dev.gamut.admin.OpenCluster;
@@ -380,7 +380,7 @@ public final class StatusCommand implements Callable<Integer> {
     private void addTable(Table table, PartitionView.Known known, boolean all, List<String> lines) {
       String kind = GlobalIndex.isTable(table.spec()) ? " (a global index)" : "";
       lines.add((all ? TableText.text(table.spec()) : TableText.shortText(table.spec())) + kind);
-      CopyView copying = copyOf(table);
+      MigrationView copying = copyOf(table);
       if (copying != null) {
         lines.add(copying.toText());
       }
@@ -397,9 +397,9 @@ public final class StatusCommand implements Callable<Integer> {
       }
     }
 
-    private @Nullable CopyView copyOf(Table table) {
+    private @Nullable MigrationView copyOf(Table table) {
       Catalog catalog = facts.catalog();
-      return catalog == null ? null : CopyView.of(catalog, table, facts.members());
+      return catalog == null ? null : MigrationView.of(catalog, table, facts.members());
     }
 
     /// What a node's state does not say already.
@@ -456,7 +456,7 @@ public final class StatusCommand implements Callable<Integer> {
         Map<String, Object> one = TableText.fields(table.spec());
         List<PartitionView> partitions = PartitionView.of(table, known);
         one.put("partitionList", partitions.stream().map(PartitionView::toMap).toList());
-        CopyView copying = copyOf(table);
+        MigrationView copying = copyOf(table);
         if (copying != null) {
           one.put("becomes", copying.toMap());
         }

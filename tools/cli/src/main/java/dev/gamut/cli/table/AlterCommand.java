@@ -265,7 +265,7 @@ final class AlterCommand extends DataCommand.OfTable {
   }
 
   /// Applies the options that a running conversion takes.
-  private void adjust(ReplacementRun run, Table table) throws InterruptedException {
+  private void adjust(MigrationRun run, Table table) throws InterruptedException {
     if (maxPauseSeconds != null) {
       run.proceed(table, CatalogChange.CopyStep.LIMIT_BUDGET, Math.round(maxPauseSeconds * 1_000));
     }
@@ -281,8 +281,8 @@ final class AlterCommand extends DataCommand.OfTable {
     return siblings.equals("latest");
   }
 
-  private ReplacementRun replacement(TcpClient client) {
-    return new ReplacementRun(client, output, connection.timeoutNanos(), tableName);
+  private MigrationRun replacement(TcpClient client) {
+    return new MigrationRun(client, output, connection.timeoutNanos(), tableName);
   }
 
   /// Cancels a copy that another command has begun, or adjusts it.
@@ -295,7 +295,7 @@ final class AlterCommand extends DataCommand.OfTable {
               ? "There is nothing to cancel."
               : "Specify a change, such as --strategy consensus.");
     }
-    ReplacementRun run = replacement(client);
+    MigrationRun run = replacement(client);
     if (!cancel) {
       if (maxPauseSeconds != null && Cutover.of(table.spec()) == null) {
         throw CommandException.refused(
@@ -337,7 +337,7 @@ final class AlterCommand extends DataCommand.OfTable {
 
   private ExitCode replace(TcpClient client, Catalog catalog, Table table, TableSpec asked)
       throws InterruptedException {
-    ReplacementRun run = replacement(client);
+    MigrationRun run = replacement(client);
     if (asked.equals(TableCopy.forNew(table.spec())) && TableCopy.copy(table.spec()) == null) {
       output.sayDone(TableText.text(asked) + ", unchanged", TableText.fields(asked));
       return ExitCode.DONE;
@@ -346,7 +346,7 @@ final class AlterCommand extends DataCommand.OfTable {
     if (fault != null) {
       throw CommandException.refused(fault, "");
     }
-    ReplacementPlan plan = ReplacementPlan.of(run, catalog, table, asked);
+    MigrationPlan plan = MigrationPlan.of(run, catalog, table, asked);
     plan.lines().forEach(run::tell);
     Map<String, Object> fields = plan.toMap();
     List<String> warnings = warnings(catalog, table, plan.wanted());
@@ -376,7 +376,7 @@ final class AlterCommand extends DataCommand.OfTable {
     return run.finish(table, waitSeconds, fields);
   }
 
-  private ExitCode sayDry(ReplacementPlan plan, Map<String, Object> fields) {
+  private ExitCode sayDry(MigrationPlan plan, Map<String, Object> fields) {
     String text = "would become " + TableText.text(plan.wanted());
     try {
       plan.check(takesLatest(), force);

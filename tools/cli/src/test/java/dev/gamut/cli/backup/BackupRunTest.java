@@ -12,7 +12,7 @@ import dev.gamut.backup.read.IncrementalReads;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Status;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.PieceWriter;
+import dev.gamut.backup.repository.ChunkWriter;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
@@ -105,15 +105,15 @@ final class BackupRunTest {
   }
 
   private Manifest backup(Runnable meanwhile) throws IOException, InterruptedException {
-    PieceWriter pieces =
-        new PieceWriter(
-            new InterruptedStorage(meanwhile), PieceWriter.Verify.size, Set.of(), List.of());
+    ChunkWriter pieces =
+        new ChunkWriter(
+            new InterruptedStorage(meanwhile), ChunkWriter.Verify.size, Set.of(), List.of());
     try (TcpClient client = connection().open()) {
       BackupRun run =
           new BackupRun(
               new CommandClient(client, connection()),
               pieces,
-              new IncrementalReads(pieces, List.of(), PieceWriter.Verify.size),
+              new IncrementalReads(pieces, List.of(), ChunkWriter.Verify.size),
               () -> 0);
       Manifest manifest = run.run(List.of(), progress::add);
       itemsRead = run.items();

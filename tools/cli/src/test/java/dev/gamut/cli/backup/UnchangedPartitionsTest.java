@@ -9,8 +9,8 @@ import dev.gamut.backup.read.IncrementalReads;
 import dev.gamut.backup.repository.KnownPartitions;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.ManifestCodec;
-import dev.gamut.backup.repository.PieceWriter;
-import dev.gamut.backup.repository.Pieces;
+import dev.gamut.backup.repository.ChunkWriter;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.TestRepository;
 import dev.gamut.base.Bytes;
 import dev.gamut.cli.ConnectionOptions;
@@ -54,15 +54,15 @@ final class UnchangedPartitionsTest {
   private Manifest backUp(List<Manifest> earlier) throws IOException, InterruptedException {
     ConnectionOptions connection =
         CommandLine.populateCommand(new ConnectionOptions(), "--server", node.address());
-    PieceWriter pieces =
-        new PieceWriter(
-            repository.backups.storage(), PieceWriter.Verify.checksum, Set.of(), earlier);
+    ChunkWriter pieces =
+        new ChunkWriter(
+            repository.backups.storage(), ChunkWriter.Verify.checksum, Set.of(), earlier);
     try (TcpClient client = connection.open()) {
       BackupRun run =
           new BackupRun(
               new CommandClient(client, connection),
               pieces,
-              new IncrementalReads(pieces, List.of(), PieceWriter.Verify.size),
+              new IncrementalReads(pieces, List.of(), ChunkWriter.Verify.size),
               () -> 0);
       byte[] encoded = ManifestCodec.encode(run.run(List.of(), _ -> {}));
       itemsRead = run.items();
@@ -74,7 +74,7 @@ final class UnchangedPartitionsTest {
     List<String> lines = new ArrayList<>();
     for (Manifest.TableBackup table : manifest.tables()) {
       for (Manifest.Region region : table.regions()) {
-        lines.addAll(new Pieces(repository.backups.storage()).lines(region));
+        lines.addAll(new Chunks(repository.backups.storage()).lines(region));
       }
     }
     return lines;

@@ -12,7 +12,7 @@ import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ConfinedCall;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Defects;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.LockCall;
@@ -366,7 +366,7 @@ public final class ClientCore {
           changes.readUsers(asked, Operation.NewestCatalog.WITH_BACKUPS);
       case Call.GetStatus unused -> StatusRun.start(dispatcher, asked, view);
       case BackupCall.ProbeMembers unused -> StatusRun.start(dispatcher, asked, view);
-      case BackupCall.OpenViews of -> CutRun.start(dispatcher, loop, asked, of, this::submit);
+      case BackupCall.OpenViews of -> SnapshotRun.start(dispatcher, loop, asked, of, this::submit);
       case BackupCall.ReadView of -> ViewCalls.read(dispatcher, asked, of);
       case BackupCall.ReadViewAt of -> ViewCalls.read(dispatcher, asked, of);
       case BackupCall.ReadChangedItems of -> ViewCalls.readChanges(dispatcher, asked, of);
@@ -436,7 +436,7 @@ public final class ClientCore {
       case Call.GetTable unused -> false;
       case Call.Explain unused -> false;
       case Call.GetConflicts unused -> false;
-      case CopyCall.RefreshLoss unused -> false;
+      case MigrationCall.RefreshLoss unused -> false;
       case Call.ChooseLeader of -> table != null && LeaderChoice.rejection(of, table) == null;
       case Call.Query query -> table != null && table.table().index(query.range().index()) != null;
       case Call.ReadChanges unused -> table != null && table.table().spec().changesMillis() != 0;
@@ -484,10 +484,10 @@ public final class ClientCore {
       case Call.RecallTable unused -> asked.answer(new Reply.TableIs(table.table()));
       case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, asked, of, table);
       case Call.GetConflicts of -> ConflictsRun.start(dispatcher, asked, of, table);
-      case CopyCall.AskOfCopy of -> CopyCalls.ask(dispatcher, asked, of, table);
-      case CopyCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, asked, of, table);
+      case MigrationCall.AskOfCopy of -> MigrationCalls.ask(dispatcher, asked, of, table);
+      case MigrationCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, asked, of, table);
       case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
-      case CopyCall.ScanStored of -> CopyCalls.scan(dispatcher, asked, of, table);
+      case MigrationCall.ScanStored of -> MigrationCalls.scan(dispatcher, asked, of, table);
     }
   }
 

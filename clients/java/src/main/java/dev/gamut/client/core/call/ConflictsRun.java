@@ -12,7 +12,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
@@ -128,7 +128,7 @@ final class ConflictsRun {
   static void refresh(
       OperationDispatcher dispatcher,
       ClientCore.Asked asked,
-      CopyCall.RefreshLoss call,
+      MigrationCall.RefreshLoss call,
       TableView table) {
     var list =
         new Call.GetConflicts(

@@ -2,7 +2,7 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.CopyCall;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SliceScan;
@@ -24,7 +24,7 @@ final class HiddenTables {
             || call instanceof SliceScan
             || call instanceof Call.Query
             || call instanceof Call.ReadChanges
-            || call instanceof CopyCall.RefreshLoss
+            || call instanceof MigrationCall.RefreshLoss
             || call instanceof Call.GetConflicts);
   }
 

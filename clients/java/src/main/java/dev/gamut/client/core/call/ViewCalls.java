@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and closes views at the nodes that have them, see [CutRun].
+/// Reads and closes views at the nodes that have them, see [SnapshotRun].
 final class ViewCalls {
   private static final long CLOSE_NANOS = 2_000_000_000;
 

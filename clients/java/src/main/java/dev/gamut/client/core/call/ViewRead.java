@@ -17,7 +17,7 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.wire.CutStep;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -169,7 +169,7 @@ final class ViewRead extends TimedTask {
     if (partition == null || routes == null) {
       return;
     }
-    Operation step = new Operation.OfCut(0, CutStep.RELEASE, List.of(partition.id()));
+    Operation step = new Operation.OfCut(0, SnapshotStep.RELEASE, List.of(partition.id()));
     ReadTerms terms = new ReadTerms(Level.linearizable(), false, deadlineNanos - dispatcher.now());
     PendingOperation probe =
         dispatcher.prepare(

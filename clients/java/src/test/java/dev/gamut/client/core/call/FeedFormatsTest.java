@@ -24,7 +24,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
 import dev.gamut.model.Value;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -47,7 +47,7 @@ final class FeedFormatsTest {
   @Test
   void anAnnouncementIsWrittenAsInItsSample() {
     ByteWriter out = new ByteWriter();
-    new CopyRequest.Announce(new CopyRequest.Copier(1, 2, 3), List.of(Bytes.utf8("k"))).write(out);
+    new MigrationRequest.Announce(new MigrationRequest.Copier(1, 2, 3), List.of(Bytes.utf8("k"))).write(out);
     assertEquals("0c01020301016b", out.take().toHex());
   }
 

@@ -14,11 +14,11 @@ import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.Limits;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.StoreKeys;
-import dev.gamut.node.strategy.leaderless.state.CopyRecords;
+import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.leaderless.state.ShownChanges;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -107,7 +107,7 @@ final class FeedTransfer {
 
   private void stopOmitting() {
     if (!replica.machine().hasUnlistedDots()) {
-      append(new CopyRequest.Backfill(List.of(), null), HybridTime.ZERO);
+      append(new MigrationRequest.Backfill(List.of(), null), HybridTime.ZERO);
     }
   }
 
@@ -120,7 +120,7 @@ final class FeedTransfer {
     Bytes next = in.bool() ? in.bytes() : null;
     HybridTime time =
         new HybridTime(Math.min(in.i64(), HybridTime.ofMillis(host.wallMillis()).value()));
-    if (!(CopyRequest.read(in) instanceof CopyRequest.Backfill page)) {
+    if (!(MigrationRequest.read(in) instanceof MigrationRequest.Backfill page)) {
       throw new MalformedException("expected the keys of a change feed");
     }
     if (!scan.advance(from, id, next)) {
@@ -130,15 +130,15 @@ final class FeedTransfer {
     if (next == null && current != null && (oldest == null || oldest.reaches(current))) {
       oldest = current;
     }
-    append(new CopyRequest.Backfill(page.encodedKeys(), scan.isDone() ? oldest : null), time);
+    append(new MigrationRequest.Backfill(page.encodedKeys(), scan.isDone() ? oldest : null), time);
   }
 
-  private void append(CopyRequest.Backfill record, HybridTime time) {
+  private void append(MigrationRequest.Backfill record, HybridTime time) {
     unappliedPages++;
     replica
         .log()
         .append(
-            CopyRecords.encode(record),
+            MigrationRecords.encode(record),
             time,
             _ -> {
               unappliedPages--;
@@ -249,7 +249,7 @@ final class FeedTransfer {
     }
 
     private void send(@Nullable Bytes next) {
-      var page = new CopyRequest.Backfill(List.copyOf(keys), since);
+      var page = new MigrationRequest.Backfill(List.copyOf(keys), since);
       host.send(
           to,
           out ->

@@ -7,7 +7,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
 import dev.gamut.node.statemachine.AppliedPosition;
-import dev.gamut.node.statemachine.CopyMarks;
+import dev.gamut.node.statemachine.MigrationMarks;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Applier;
@@ -256,7 +256,7 @@ final class LeaderlessLog {
   private void applied(List<Applier.Applied> entries) {
     ReplicaObserver probe = host.probe();
     if (probe != null) {
-      CopyMarks marks = machine.copyRecords().marks();
+      MigrationMarks marks = machine.copyRecords().marks();
       var progress =
           new LeaderlessProgress(
               machine.seen(), machine.sync().unlisted(), marks.lockedFor(), marks.openedFor());

@@ -32,7 +32,7 @@ import dev.gamut.replication.leaderless.message.Write;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
 import dev.gamut.replication.leaderless.state.LeaderlessInitialState;
 import dev.gamut.replication.leaderless.state.WritePermits;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -72,9 +72,9 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final CatchUpMonitor catchUpMonitor;
   private final TransferPages pages;
   private final WriteBatcher batcher;
-  private final CopyGate gate;
+  private final CutoverGate gate;
   private final CallPreparation preparation;
-  private final CopyParticipant copying;
+  private final MigrationParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
   private List<LeaderlessInitialState.Left> left;
   private boolean closed;
@@ -121,10 +121,10 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.pages = new TransferPages(host, descriptor.id(), core.antiEntropy().catching());
     this.batcher = new WriteBatcher(host, core);
     log.listen(changes::applied);
-    this.gate = new CopyGate(host, descriptor, machine, this::dispatch);
+    this.gate = new CutoverGate(host, descriptor, machine, this::dispatch);
     var copies =
-        new CopyParticipant.Shared(machine, core, log, paxos, this::seenMore, this::converge);
-    this.copying = new CopyParticipant(host, descriptor, copies, gate);
+        new MigrationParticipant.Shared(machine, core, log, paxos, this::seenMore, this::converge);
+    this.copying = new MigrationParticipant(host, descriptor, copies, gate);
   }
 
   /// Applies what the last process left, and then begins to speak.
@@ -264,7 +264,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   /// Takes what a copy of the table is about; false for all else.
   private boolean isOfCopy(NodeCall call) {
-    if (call.request().operation() instanceof Operation.OfCopy(CopyRequest request)) {
+    if (call.request().operation() instanceof Operation.OfCopy(MigrationRequest request)) {
       copying.handle(call, request);
       return true;
     }

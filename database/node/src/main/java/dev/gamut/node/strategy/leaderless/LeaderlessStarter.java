@@ -15,7 +15,7 @@ import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.ConflictWriteAhead;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
-import dev.gamut.node.strategy.leaderless.state.CopyRecords;
+import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
@@ -161,7 +161,7 @@ public final class LeaderlessStarter {
 
   /// Dots that this replica gave: none of them may be given again.
   private void note(Bytes payload) throws MalformedException {
-    if (CopyRecords.isOne(payload)
+    if (MigrationRecords.isOne(payload)
         || ClientSequences.isRecord(payload)
         || Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted()) {
       return;

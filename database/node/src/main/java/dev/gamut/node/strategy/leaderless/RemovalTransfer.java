@@ -10,7 +10,7 @@ import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LogRecord;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.FencePage.Position;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -73,7 +73,7 @@ final class RemovalTransfer {
       return;
     }
     Bytes from = position.slice(END.length(), position.length());
-    var request = new CopyRequest.ReadFences(Position.START, replica.pageBytesMax(), from);
+    var request = new MigrationRequest.ReadFences(Position.START, replica.pageBytesMax(), from);
     Fences fences = replica.machine().copyRecords().fences();
     fences.read(
         request,

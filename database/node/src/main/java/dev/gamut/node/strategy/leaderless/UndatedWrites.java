@@ -9,7 +9,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
-import dev.gamut.node.strategy.leaderless.state.CopyRecords;
+import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
@@ -34,7 +34,7 @@ record UndatedWrites(
     PartitionPolls polls,
     Leaderless core,
     ClientSequences sequences,
-    CopyRecords copy) {
+    MigrationRecords copy) {
   /// The result of a check.
   ///
   /// @param isRetry whether a node has applied the write, or may have forgotten it

@@ -15,7 +15,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.Command;
-import dev.gamut.node.statemachine.CopySteps;
+import dev.gamut.node.statemachine.MigrationSteps;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.TransactionLocks;
@@ -275,7 +275,7 @@ public final class LocalReplica implements Replica {
   @Override
   public void addFigures(Map<String, Long> figures) {
     transactions.addFigures(figures);
-    CopySteps copying = machine.copying();
+    MigrationSteps copying = machine.copying();
     if (copying != null) {
       copying.addFigures(figures);
     }

@@ -3,7 +3,7 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.ChangeFeed;
-import dev.gamut.node.statemachine.CopySteps;
+import dev.gamut.node.statemachine.MigrationSteps;
 import dev.gamut.node.statemachine.LocalIndexes;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.Transactions;
@@ -20,7 +20,7 @@ public final class OrderedItems {
   private final AppliedStateReader reader;
   private final @Nullable ItemMaintenance maintenance;
   private final @Nullable ChangeRetention retention;
-  private final @Nullable CopySteps copying;
+  private final @Nullable MigrationSteps copying;
   private final Runnable reportState;
 
   /// @param appliers the applier of the time
@@ -34,7 +34,7 @@ public final class OrderedItems {
       Consumer<NodeCall> writes,
       BooleanSupplier isLeader) {
     ChangeFeed changes = machine.changes();
-    CopySteps copying = machine.copying();
+    MigrationSteps copying = machine.copying();
     this.copying = copying;
     this.reportState = () -> reportState(host, descriptor, machine, appliers.get());
     this.retention =
@@ -112,7 +112,7 @@ public final class OrderedItems {
     return reader;
   }
 
-  /// See [CopySteps#answers].
+  /// See [MigrationSteps#answers].
   public boolean isWholeFor(Operation.Read read) {
     return copying == null || copying.answers(read);
   }

@@ -4,7 +4,7 @@ import dev.gamut.base.NodeId;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.statemachine.CopySteps;
+import dev.gamut.node.statemachine.MigrationSteps;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
@@ -50,7 +50,7 @@ public final class Refusals {
       return null;
     }
     OperationId id = write.request().envelope().operation();
-    CopySteps copying = machine.copying();
+    MigrationSteps copying = machine.copying();
     if (copying != null
         && write.request().operation() instanceof Operation.Write
         && WriteName.of(id).isOfCaller()

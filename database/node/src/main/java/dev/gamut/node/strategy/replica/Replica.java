@@ -102,7 +102,7 @@ public interface Replica {
     return false;
   }
 
-  /// See [dev.gamut.node.statemachine.CopySteps#hasDroppedItems].
+  /// See [dev.gamut.node.statemachine.MigrationSteps#hasDroppedItems].
   default boolean hasDroppedItems() {
     return false;
   }

@@ -14,7 +14,7 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.OpenViews.OpenView;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CutStep;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.List;
@@ -103,7 +103,7 @@ public final class ViewOpener {
   private void open(
       NodeCall call, Operation.OfCut of, PartitionDescriptor partition, List<PartitionId> homes) {
     String backupUser =
-        of.step() == CutStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
+        of.step() == SnapshotStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
     if (!host.views().hasRoomFor(partition.id(), backupUser)) {
       call.answer(OpenViews.TOO_MANY, null);
       return;
@@ -127,7 +127,7 @@ public final class ViewOpener {
           }
         };
     log.accept(
-        OwnCall.of(host, partition, new Operation.OfCut(id, CutStep.OPEN, List.of()), logged));
+        OwnCall.of(host, partition, new Operation.OfCut(id, SnapshotStep.OPEN, List.of()), logged));
   }
 
   /// A full disk must not prevent a snapshot.

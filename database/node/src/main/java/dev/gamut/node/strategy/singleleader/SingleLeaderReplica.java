@@ -24,7 +24,7 @@ import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.node.strategy.replica.WrappedReplica;
 import dev.gamut.replication.raft.FollowerStatus;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Result;
@@ -160,7 +160,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       case Operation.GetConflicts lost ->
           machine.readLosses(lost, result -> call.answer(result, null));
       case Operation.Write _ when view.leadingTerm() != 0 -> write(call);
-      case Operation.OfCopy(CopyRequest.LockAll _) -> log.handle(countLocking(call));
+      case Operation.OfCopy(MigrationRequest.LockAll _) -> log.handle(countLocking(call));
       case Operation.OfTransaction(TransactionRequest request)
           when view.leadingTerm() != 0 && acknowledgement.canLose() && isTwoPhase(request) ->
           write(countLocking(call));

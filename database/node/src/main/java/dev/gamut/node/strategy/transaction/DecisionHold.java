@@ -12,7 +12,7 @@ import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ViewOpener;
-import dev.gamut.wire.CutStep;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.io.Loop;
@@ -135,7 +135,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     if (hold != null && of.step().opensView()) {
       hold.expiry().extendOnce(holdNanos);
     }
-    if (hold != null || of.step() != CutStep.HOLD) {
+    if (hold != null || of.step() != SnapshotStep.HOLD) {
       return;
     }
     if (heldBack.isEmpty()) {
@@ -174,7 +174,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     Hold hold = holds.get(of.cut());
     if (hold == null) {
       if (of.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
-        call.answer(of.step() == CutStep.HOLD ? LATER : ENDED, null);
+        call.answer(of.step() == SnapshotStep.HOLD ? LATER : ENDED, null);
       } else if (of.step().opensView()) {
         view.accept(List.of());
       } else {

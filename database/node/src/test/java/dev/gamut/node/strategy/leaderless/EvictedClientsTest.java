@@ -12,7 +12,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import java.util.Map;
@@ -77,7 +77,7 @@ final class EvictedClientsTest {
   void theReservedClientsMatchTheirGoldenSample() throws MalformedException {
     Map<Long, UsedNumbers> page = new TreeMap<>();
     ClientSequences.markComplete(page);
-    page.put(EarlierWrites.EVICTED_IDS, new UsedNumbers(SequenceWindow.below(8_001), 7));
+    page.put(InheritedWrites.EVICTED_IDS, new UsedNumbers(SequenceWindow.below(8_001), 7));
     ByteWriter out = new ByteWriter();
     UsedNumbers.write(page, out);
     Bytes encoded = out.take();

@@ -8,7 +8,7 @@ import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.Replica;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -37,7 +37,7 @@ final class LeaderlessLogTest {
   void closingAReplicaRejectsOnlyTheRequestsThatAwaitItsLog() {
     LoneHome home = new LoneHome(LoneHome.table(1, 1));
     List<Result> results = new ArrayList<>();
-    Operation lock = new Operation.OfCopy(new CopyRequest.LockAll(1, 1_000, WriteName.NONE));
+    Operation lock = new Operation.OfCopy(new MigrationRequest.LockAll(1, 1_000, WriteName.NONE));
     Replica replica = home.replica();
     replica.handle(OwnCall.of(home.host, replica.descriptor(), lock, results::add));
     home.pass();

@@ -20,7 +20,7 @@ import dev.gamut.node.strategy.Asked;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;
@@ -47,7 +47,7 @@ final class WriteAcknowledgmentTest {
   }
 
   private static List<Result> lock(LoneHome home) {
-    return send(home, new Operation.OfCopy(new CopyRequest.LockAll(1, 2_048, WriteName.NONE)));
+    return send(home, new Operation.OfCopy(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE)));
   }
 
   private static void assertApplied(List<Result> responses) {

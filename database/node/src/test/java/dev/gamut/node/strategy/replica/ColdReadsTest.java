@@ -32,14 +32,14 @@ import dev.gamut.node.statemachine.TableStateMachine;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.node.strategy.SlowDisk;
 import dev.gamut.node.strategy.leaderless.LoneHome;
-import dev.gamut.node.strategy.leaderless.state.CopyRecords;
+import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.leaderless.state.PaxosRecord;
 import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.paxos.Ballot;
 import dev.gamut.replication.paxos.PaxosMessage;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
@@ -113,9 +113,9 @@ final class ColdReadsTest {
     return Item.of(new Version(new HybridTime(number + 1), new Dot(1, number + 1)), VALUE);
   }
 
-  private static CopyRequest adopt(int number) {
-    var items = List.of(new CopyRequest.Adopted(key(number), item(number)));
-    return new CopyRequest.Adopt(new CopyRequest.Copier(1, 1, 1), items);
+  private static MigrationRequest adopt(int number) {
+    var items = List.of(new MigrationRequest.Adopted(key(number), item(number)));
+    return new MigrationRequest.Adopt(new MigrationRequest.Copier(1, 1, 1), items);
   }
 
   private void add(int count, IntFunction<Bytes> payloads) {
@@ -252,7 +252,7 @@ final class ColdReadsTest {
   @Test
   void itemsCopiedToALeaderlessTable() {
     useLeaderless();
-    assertOverlapped(KEYS, KEYS, i -> CopyRecords.encode(adopt(i)));
+    assertOverlapped(KEYS, KEYS, i -> MigrationRecords.encode(adopt(i)));
   }
 
   @Test

@@ -14,7 +14,7 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.statemachine.EarlierWrites;
+import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.replication.leaderless.WriteNumbers;
@@ -50,7 +50,7 @@ public final class ClientSequences implements WriteNumbers {
   private static final Limit EVICTION_INTERVAL_MILLIS =
       new Limit("leaderless.client-eviction-millis", 60_000, 2_000, 5_000);
 
-  private static final long EXPIRED = EarlierWrites.EVICTED_IDS;
+  private static final long EXPIRED = InheritedWrites.EVICTED_IDS;
 
   /// The entry that follows all numbers of a replica. Its receiver stores it, but never sends it.
   private static final long COMPLETE = EXPIRED - 1;
@@ -196,7 +196,7 @@ public final class ClientSequences implements WriteNumbers {
 
   /// Returns whether the numbers of a client may have been evicted.
   public boolean hasExpired(OperationId id) {
-    return mayBeUsed(EarlierWrites.evictionOf(id));
+    return mayBeUsed(InheritedWrites.evictionOf(id));
   }
 
   /// Returns whether another node may have applied a write that this one has not received.

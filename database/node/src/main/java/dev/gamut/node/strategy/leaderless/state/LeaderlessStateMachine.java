@@ -64,7 +64,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final ConflictLedger ledger;
   private final ReplicaIdentity identity;
   private final LogRecordCache records;
-  private final CopyRecords copying;
+  private final MigrationRecords copying;
   private final MigrationWatch migration;
 
   /// By log index: what minted records became, until the replica takes it.
@@ -116,7 +116,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.feed = feed;
     this.changes = new ShownChanges(feed, rules, table);
     this.records = new LogRecordCache(descriptor.id());
-    this.copying = new CopyRecords(store, descriptor, held, tree, changes, migration);
+    this.copying = new MigrationRecords(store, descriptor, held, tree, changes, migration);
     feed.beginBehind(copying.marks()::openedAt);
   }
 
@@ -224,7 +224,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     return records;
   }
 
-  public CopyRecords copyRecords() {
+  public MigrationRecords copyRecords() {
     return copying;
   }
 
@@ -236,7 +236,7 @@ public final class LeaderlessStateMachine implements StateMachine {
       done.result(new Result.Missing());
       return;
     }
-    if (CopyRecords.isOne(entry.payload())) {
+    if (MigrationRecords.isOne(entry.payload())) {
       copying.apply(
           entry,
           batch,
@@ -330,8 +330,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     if (ClientSequences.isRecord(entry.payload())) {
       return List.of();
     }
-    if (CopyRecords.isOne(entry.payload())) {
-      return held.storeKeys(CopyRecords.itemsToRead(entry));
+    if (MigrationRecords.isOne(entry.payload())) {
+      return held.storeKeys(MigrationRecords.itemsToRead(entry));
     }
     PaxosMessage question = records.question(entry);
     if (question == null) {
@@ -402,7 +402,7 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   /// Notes again, at a start, what an applied entry wrote.
   public void remember(LogEntry entry) {
-    if (ClientSequences.isRecord(entry.payload()) || CopyRecords.isOne(entry.payload())) {
+    if (ClientSequences.isRecord(entry.payload()) || MigrationRecords.isOne(entry.payload())) {
       return;
     }
     PaxosMessage question = records.question(entry);

@@ -15,7 +15,7 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.CopyRequest;
+import dev.gamut.wire.MigrationRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +106,7 @@ public final class ShownChanges {
 
   /// Records the states of those keys that the backfill may lack, such as deleted ones.
   void backfill(
-      LogEntry entry, CopyRequest.Backfill page, Map<Bytes, Item> items, Store.Batch batch) {
+      LogEntry entry, MigrationRequest.Backfill page, Map<Bytes, Item> items, Store.Batch batch) {
     if (!feed.awaitsTransfer()) {
       return;
     }

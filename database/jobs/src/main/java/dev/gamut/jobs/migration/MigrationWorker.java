@@ -1,0 +1,70 @@
+package dev.gamut.jobs.migration;
+
+import dev.gamut.client.core.Call;
+import dev.gamut.client.core.Reply;
+import dev.gamut.client.core.TableBoundCall;
+import dev.gamut.jobs.lease.JobContext;
+import dev.gamut.jobs.lease.LeasedJob;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Online migration: copies a table that is in use into a target table, which then replaces it (see
+/// [TableCopy]). Every node runs a worker, but only the holder of the migration's lock copies
+/// ([MigrationJob]).
+///
+///     backfill   copy all items with their versions, a few partitions at a time, and save the
+///                progress
+///     follow     apply the source's change feed until the target is close behind
+///     prepare    check that a cutover can succeed, and transfer the outcomes of earlier writes
+///                ([CutoverPreparation])
+///     cut over   lock the source, copy the last changes, and give the target the table's name
+///                ([CutoverRun])
+///
+/// A new lock holder resumes from the saved progress. Clients wait only during the cutover, and
+/// only the catalog decides whether it succeeds. An attempt that fails or exceeds its time budget
+/// unlocks the source, and is retried with backoff.
+///
+/// See `docs/internals/decisions/0052-online-migration.md`.
+public final class MigrationWorker {
+  private final JobContext surroundings;
+  final Table original;
+  final Table copy;
+
+  /// For the values that the copy has no place for; null where there are none.
+  final @Nullable Table leftOver;
+
+  private final LeasedJob work;
+
+  public MigrationWorker(JobContext surroundings, Catalog catalog, Table original, Table copy) {
+    TableId others = TableCopy.leftOverIn(copy.spec());
+    this.leftOver = others == null ? null : catalog.table(others);
+    this.surroundings = surroundings;
+    this.original = original;
+    this.copy = copy;
+    this.work =
+        new LeasedJob(surroundings, "copy/" + copy.id(), turn -> new MigrationJob(this, turn).begin());
+  }
+
+  /// Takes calls for one of the two tables alone: once it is gone another may have its name.
+  BiConsumer<Call, Consumer<Reply>> only(Table of) {
+    return (call, done) ->
+        surroundings
+            .client()
+            .accept(
+                call instanceof Call.OfTable one ? new TableBoundCall(of.id(), one) : call, done);
+  }
+
+  public void start() {
+    work.start();
+  }
+
+  /// @param released hears that others can go on
+  public void close(Runnable released) {
+    work.close(released);
+  }
+}

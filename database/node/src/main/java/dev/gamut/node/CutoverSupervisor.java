@@ -1,0 +1,351 @@
+package dev.gamut.node;
+
+import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.base.LogLine;
+import dev.gamut.base.NodeId;
+import dev.gamut.base.PartitionId;
+import dev.gamut.base.Text;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Cutover;
+import dev.gamut.model.Member;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PauseLimit;
+import dev.gamut.model.Priority;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableHistory;
+import dev.gamut.model.TableId;
+import dev.gamut.node.catalog.ReplacedTables;
+import dev.gamut.node.shard.Shard;
+import dev.gamut.node.strategy.replica.OwnCall;
+import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.Envelope;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Request;
+import dev.gamut.wire.Result;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// The work of the catalog's leader while a copy takes the place of a table ([TableCopy]): whoever
+/// copies may end at any moment, and the partitions of the table must not stay locked for it. An
+/// attempt that takes too long has failed as soon as the catalog says so; then its locks go. On the
+/// first loop.
+final class CutoverSupervisor {
+  private static final long ANSWER_NANOS = 1_000_000_000;
+  private static final long PAUSE_NANOS = 50_000_000;
+
+  /// The budget of an attempt starts with its catalog entry, which the worker learns of and reads
+  /// before it locks anything.
+  private static final int ROUND_TRIPS_BEFORE_LOCK = 2;
+
+  /// How far the default limit of a cutover may be below the [PauseLimit], so that the catalog does
+  /// not change with every measurement of the round trip.
+  private static final long LIMIT_SLACK_MILLIS = 400;
+
+  /// A node that failed this long before an attempt may still have passed its preparation.
+  private static final long RECENT_FAILURE_NANOS = 5_000_000_000L;
+
+  private static final RarePath STEP_RETRIED = new RarePath("catalog.cutover-step-retried");
+
+  private final Shard first;
+  private final CatalogProposals proposals;
+
+  /// Attempts that this leader has seen.
+  private final Set<Long> seen = new HashSet<>();
+
+  /// The partitions of each attempt that have yet to take its locks away.
+  private final Map<Long, Set<PartitionId>> left = new HashMap<>();
+
+  /// Replaced tables whose items go, or have gone.
+  private final Set<TableId> emptied = new HashSet<>();
+
+  /// When each other node was last reachable.
+  private final Map<NodeId, Long> reachedNanos = new HashMap<>();
+
+  /// When this node first saw each attempt, and each lock for a change of a table's name.
+  private final Map<Long, Long> lockSeenNanos = new HashMap<>();
+
+  private Catalog catalog;
+
+  CutoverSupervisor(Shard first, CatalogProposals proposals, Catalog catalog) {
+    this.first = first;
+    this.proposals = proposals;
+    this.catalog = catalog;
+  }
+
+  /// Called by the leader of the catalog when that has changed, and now and then.
+  void proceed(Catalog latest) {
+    logFailures(latest);
+    catalog = latest;
+    timeLocks(latest);
+    Set<Long> there = new HashSet<>();
+    for (Table table : latest.tables().values()) {
+      long switching = TableCopy.switching(table.spec());
+      long unlocking = TableCopy.unlocking(table.spec());
+      there.add(switching);
+      there.add(unlocking);
+      if (switching != 0 && isInterrupted(table, switching)) {
+        giveUp(table, switching);
+      } else if (switching != 0 && seen.add(switching)) {
+        expireAttempt(table, switching);
+      }
+      if (unlocking != 0 && !left.containsKey(unlocking)) {
+        Set<PartitionId> partitions = new HashSet<>();
+        table.partitions().forEach(partition -> partitions.add(partition.id()));
+        left.put(unlocking, partitions);
+        table.partitions().forEach(partition -> unlock(table, partition, unlocking));
+      } else if (unlocking != 0 && Set.of().equals(left.get(unlocking))) {
+        // The proposal may have been lost.
+        proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.UNLOCKED, unlocking));
+      }
+    }
+    for (Table table : latest.tables().values()) {
+      adjustLimit(table);
+      if (TableCopy.isReplaced(table.spec())) {
+        lookAfter(table);
+      }
+    }
+    for (TableHistory.Fence fence : latest.history().fences().values()) {
+      there.add(fence.lock());
+      expireLock(fence);
+    }
+    emptied.retainAll(latest.tables().values().stream().map(Table::id).toList());
+    seen.retainAll(there);
+    left.keySet().retainAll(there);
+  }
+
+  /// Aborts an attempt when its budget is used up.
+  private void expireAttempt(Table table, long attempt) {
+    Runnable expire =
+        () -> {
+          if (proposals.isLeader()) {
+            giveUp(table, attempt);
+          } else {
+            seen.remove(attempt);
+          }
+        };
+    long endNanos = startOf(attempt) + Cutover.budgetNanos(table.spec());
+    var _ = first.loop().schedule(Math.max(first.monotonicNanos(), endNanos), expire);
+  }
+
+  private long startOf(long lock) {
+    return lockSeenNanos.getOrDefault(lock, first.monotonicNanos());
+  }
+
+  /// Returns whether a node has failed that an attempt may need, as a replica or as its worker.
+  /// Requests would otherwise wait for the whole budget, in addition to the failover.
+  private boolean isInterrupted(Table table, long attempt) {
+    for (Member member : catalog.members()) {
+      Long reached = reachedNanos.get(member.id());
+      if (reached != null
+          && !isReachable(member.id())
+          && (startOf(attempt) - reached < RECENT_FAILURE_NANOS
+              || locksReplicaOn(member.id(), table))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean locksReplicaOn(NodeId node, Table table) {
+    return table.partitions().stream()
+        .anyMatch(each -> each.isLeaderless() && each.participants().contains(node));
+  }
+
+  private boolean isReachable(NodeId node) {
+    return !first.reachability().isUnreachable(node, Long.MAX_VALUE);
+  }
+
+  /// Makes the default limit of a cutover follow the [PauseLimit].
+  private void adjustLimit(Table table) {
+    Cutover cutover = Cutover.of(table.spec());
+    if (cutover == null || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      return;
+    }
+    int roundTrips = PauseLimit.ROUND_TRIPS + ROUND_TRIPS_BEFORE_LOCK;
+    long millis = first.time().withRoundTrips(PauseLimit.NANOS, roundTrips) / 1_000_000;
+    long slackMillis = millis - cutover.limitMillis();
+    if ((slackMillis < 0 || slackMillis > LIMIT_SLACK_MILLIS)
+        && !cutover.withDefaultLimit(millis).equals(cutover)) {
+      proposals.make(
+          new CatalogChange.ProceedCopy(table.id(), CopyStep.DEFAULT_LIMIT, millis / 100 * 100));
+    }
+  }
+
+  /// Starts the time of new locks. Followers do so too, so that an election extends no lock.
+  void timeLocks(Catalog latest) {
+    Set<Long> locks = new HashSet<>();
+    for (TableHistory.Fence fence : latest.history().fences().values()) {
+      locks.add(fence.lock());
+    }
+    latest.tables().values().forEach(table -> locks.add(TableCopy.switching(table.spec())));
+    for (Member member : latest.members()) {
+      if (isReachable(member.id())) {
+        reachedNanos.put(member.id(), first.monotonicNanos());
+      }
+    }
+    lockSeenNanos.keySet().retainAll(locks);
+    locks.forEach(lock -> lockSeenNanos.putIfAbsent(lock, first.monotonicNanos()));
+  }
+
+  /// Schedules the release of a lock for a change of a table's name, whose client may have stopped.
+  private void expireLock(TableHistory.Fence fence) {
+    if (fence.lock() != 0 && seen.add(fence.lock())) {
+      long ageNanos = first.monotonicNanos() - startOf(fence.lock());
+      releaseAfter(Math.max(0, fence.lockMillis() * 1_000_000 - ageNanos), fence.lock());
+    }
+  }
+
+  private void releaseAfter(long nanos, long lock) {
+    var _ = first.loop().schedule(first.monotonicNanos() + nanos, () -> release(lock));
+  }
+
+  private void release(long lock) {
+    if (!proposals.isLeader() || !seen.contains(lock)) {
+      seen.remove(lock);
+      return;
+    }
+    for (TableId table : catalog.history().fences().keySet()) {
+      if (catalog.history().fence(table).lock() == lock) {
+        proposals.make(new CatalogChange.ProceedCopy(table, CopyStep.UNLOCK_NAME, lock));
+      }
+    }
+    // A proposal can be lost.
+    releaseAfter(ANSWER_NANOS, lock);
+  }
+
+  /// Logs an aborted attempt, and again when the node that ran it has reported its last step.
+  private void logFailures(Catalog latest) {
+    for (Table table : latest.tables().values()) {
+      Cutover now = Cutover.of(table.spec());
+      if (now == null || now.failedAttempts() == 0) {
+        continue;
+      }
+      Table earlier = catalog.table(table.id());
+      Cutover before = earlier == null ? null : Cutover.of(earlier.spec());
+      if (before == null
+          || before.failedAttempts() != now.failedAttempts()
+          || before.failedStep() != now.failedStep()) {
+        first.event(
+            LogLine.of(
+                "cutover-failed",
+                "table",
+                table.name(),
+                "attempts",
+                now.failedAttempts(),
+                "step",
+                Text.label(now.failedStep()),
+                "budgetMillis",
+                now.budgetMillis(),
+                "limitMillis",
+                now.limitMillis()));
+      }
+    }
+  }
+
+  /// Drops the replaced tables that would make the catalog reject a change of a node's state. The
+  /// leader calls this just before it proposes the change, so the drops precede it in the log.
+  void prepareFor(CatalogChange change, Catalog latest) {
+    if (change instanceof CatalogChange.SetMemberState(NodeId node, Member.State state)) {
+      for (Table table : ReplacedTables.blocking(latest, node, state)) {
+        first.event(
+            LogLine.of(
+                "replaced-table-dropped",
+                "table",
+                table.name(),
+                "of",
+                latest.ownerOf(table),
+                "node",
+                node));
+        proposals.propose(new CatalogChange.ProceedCopy(table.id(), CopyStep.FORGET, 0));
+      }
+    }
+  }
+
+  /// A replaced table gives back the room of its changes in time, and that of its items at once,
+  /// unless its replicas are compared with each other by them.
+  private void lookAfter(Table table) {
+    if (table.spec().strategy().ordersWrites() && emptied.add(table.id())) {
+      table.partitions().forEach(partition -> empty(table.id(), partition));
+    }
+    if (first.time().wallMillis() >= TableCopy.until(table.spec())) {
+      proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.FORGET, 0));
+    }
+  }
+
+  private void empty(TableId table, PartitionDescriptor partition) {
+    ask(
+        partition,
+        new MigrationRequest.DropItems(),
+        result -> {
+          if (!(result instanceof Result.Missing) || STEP_RETRIED.isTaken()) {
+            emptied.remove(table);
+          }
+        });
+  }
+
+  private void giveUp(Table table, long attempt) {
+    Table now = catalog.table(table.id());
+    if (now != null && TableCopy.switching(now.spec()) == attempt) {
+      DefensiveBranch.ABANDONED_CUTOVER_ABORTED.taken();
+      proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.UNLOCK, attempt));
+      // Another node may lead the catalog by now, or the proposal be lost.
+      seen.remove(attempt);
+    }
+  }
+
+  private void unlock(Table table, PartitionDescriptor partition, long attempt) {
+    Set<PartitionId> partitions = left.get(attempt);
+    if (partitions == null || !partitions.contains(partition.id()) || !proposals.isLeader()) {
+      left.remove(attempt);
+      return;
+    }
+    ask(
+        partition,
+        new MigrationRequest.UnlockAll(attempt),
+        result -> answered(table, partition, attempt, result));
+  }
+
+  private void ask(PartitionDescriptor partition, MigrationRequest request, Consumer<Result> done) {
+    Envelope envelope =
+        Envelope.own(
+            Priority.CONTROL,
+            first.time().withRoundTrips(ANSWER_NANOS, 6),
+            partition.id(),
+            partition.epoch(),
+            OperationId.NONE,
+            true);
+    first.route(
+        new OwnCall(
+            new Request(envelope, new Operation.OfCopy(request)),
+            first.monotonicNanos() + first.time().withRoundTrips(ANSWER_NANOS, 6),
+            (result, _) -> first.run(() -> done.accept(result))));
+  }
+
+  private void answered(Table table, PartitionDescriptor partition, long attempt, Result result) {
+    Set<PartitionId> partitions = left.get(attempt);
+    if (partitions == null) {
+      return;
+    }
+    if (!(result instanceof Result.Missing) || STEP_RETRIED.isTaken()) {
+      var _ =
+          first
+              .loop()
+              .schedule(
+                  first.monotonicNanos() + PAUSE_NANOS, () -> unlock(table, partition, attempt));
+      return;
+    }
+    partitions.remove(partition.id());
+    if (partitions.isEmpty()) {
+      proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.UNLOCKED, attempt));
+    }
+  }
+}

@@ -1,0 +1,298 @@
+package dev.gamut.node.catalog;
+
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.PartitionId;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Cutover;
+import dev.gamut.model.GlobalIndex;
+import dev.gamut.model.ItemConversion;
+import dev.gamut.model.LossReports;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.PlacementRules;
+import dev.gamut.model.Table;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableIdentity;
+import dev.gamut.model.TableRestore;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.TransactionTables;
+import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.wire.CatalogChange;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// Computes the catalog when a table is replaced by a copy of itself, see [TableCopy]: the copy and
+/// its indexes begin beside the table, and take its name in one change. Everything that names the
+/// table by its id is for the old one, and ends with it.
+final class TableMigrations {
+  /// For so long a leaderless table that was replaced says what became of writes: longer than it
+  /// remembers them.
+  private static final long LOOKUP_MILLIS = 60_000;
+
+  private TableMigrations() {}
+
+  /// Without the copy of a table, if there is one.
+  static Catalog withoutCopy(Catalog catalog, long version, Table table) {
+    Catalog left = catalog;
+    for (Table each : catalog.tables().values()) {
+      if (table.id().equals(TableCopy.original(each.spec()))) {
+        left = left.without(version, each.name());
+      }
+    }
+    return left;
+  }
+
+  /// Also without what is left of the tables that it has replaced.
+  static Catalog withoutRelated(Catalog catalog, long version, Table table) {
+    Catalog left = withoutCopy(catalog, version, table);
+    for (Table old = catalog.replacedBy(table.id());
+        old != null;
+        old = catalog.replacedBy(old.id())) {
+      left = ended(left.without(version, old.name()), old);
+    }
+    return left;
+  }
+
+  /// Begins a copy, with the indexes of the table.
+  ///
+  /// @param cutover its initial state; null for an entry of release 0.4.0, whose copy records no
+  ///   [TableIdentity] either
+  /// @throws IllegalArgumentException when there can be no such table
+  static Catalog begin(
+      Catalog catalog, long version, Table table, TableSpec wanted, @Nullable Cutover cutover) {
+    TableId id = new TableId(catalog.counters().table());
+    String name = name("copy_", catalog, id);
+    TableSpec spec = TableCopy.copyOf(table.id(), TableCopy.forNew(wanted), name);
+    if (TableCopy.reverts(wanted, table.id())) {
+      spec = TableCopy.reverting(spec, table.id());
+    }
+    TableIdentity identity = TableIdentity.of(table).inheritedBy(table.spec(), spec);
+    Catalog made =
+        TableMaker.add(catalog, version, cutover == null ? spec : identity.recordIn(spec));
+    Table copy = there(made, name).with(table.indexes());
+    int nodes = catalog.replicaNodes().size();
+    if (new ItemConversion(table.spec(), wanted).mayLeaveOver()) {
+      TableId leftOver = new TableId(made.counters().table());
+      int replicas = Math.clamp(table.spec().replicaCount(), TableSpec.replicasFor(nodes), nodes);
+      TableSpec plain = TableSpec.consensus(table.name()).withPartitions(1).withReplicas(replicas);
+      made =
+          TableMaker.add(
+              made,
+              version,
+              TableCopy.copyOf(table.id(), plain, name("left_over_", made, leftOver)));
+      copy = copy.with(TableCopy.leavingOverIn(copy.spec(), leftOver));
+    }
+    made = made.with(version, copy, made.counters());
+    for (Table rows : catalog.indexTables(table)) {
+      GlobalIndex index = GlobalIndex.of(rows.spec());
+      if (index != null) {
+        made = TableMaker.add(made, version, GlobalIndex.tableFor(copy, index.index(), nodes));
+      }
+    }
+    TableSpec copied = TableCopy.copiedTo(table.spec(), id);
+    return made.with(
+        version, table.with(cutover == null ? copied : cutover.recordIn(copied)), made.counters());
+  }
+
+  static String name(String prefix, Catalog catalog, TableId id) {
+    String name = prefix + id.value();
+    while (catalog.table(name) != null) {
+      name += "_";
+    }
+    return name;
+  }
+
+  private static Table there(Catalog catalog, String name) {
+    Table table = catalog.table(name);
+    if (table == null) {
+      throw new IllegalStateException("no table " + name);
+    }
+    return table;
+  }
+
+  /// Takes a step, if the table is in the state for it.
+  static Catalog proceed(Catalog catalog, LogEntry entry, CatalogChange.ProceedCopy change) {
+    long version = entry.index();
+    Table table = catalog.table(change.original());
+    if (table == null) {
+      return catalog;
+    }
+    TableSpec spec = table.spec();
+    TableId copy = TableCopy.copy(spec);
+    long attempt = change.attempt();
+    boolean isOfAttempt = attempt != 0 && TableCopy.switching(spec) == attempt;
+    return switch (change.step()) {
+      case SWITCH ->
+          copy != null && TableCopy.switching(spec) == 0 && TableCopy.unlocking(spec) == 0
+              ? with(catalog, version, table, TableCopy.switching(spec, version))
+              : catalog;
+      case REPLACE, REPLACE_AND_KEEP ->
+          isOfAttempt
+              ? replace(settleLeftOver(catalog, version, table, change.step()), entry, table)
+              : catalog;
+      case UNLOCK ->
+          isOfAttempt
+              ? with(catalog, version, table, TableCopy.givenUp(changed(spec, Cutover::failed)))
+              : catalog;
+      case LIMIT_BUDGET -> {
+        boolean isRecorded = catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+        yield change(catalog, version, table, state -> state.withLimit(attempt, isRecorded));
+      }
+      case DEFAULT_LIMIT ->
+          change(catalog, version, table, state -> state.withDefaultLimit(attempt));
+      case EXTEND_BUDGET ->
+          change(catalog, version, table, state -> state.withBudgetAtLeast(attempt));
+      case REPORT_FAILURE -> change(catalog, version, table, state -> state.failedAt(attempt));
+      case ACCEPT_LOSS -> change(catalog, version, table, Cutover::acceptingLoss);
+      case KEEP_REPORTS -> change(catalog, version, table, state -> state.keepingReports(attempt));
+      case UNLOCKED ->
+          attempt != 0 && TableCopy.unlocking(spec) == attempt
+              ? with(catalog, version, table, TableCopy.unlocked(spec))
+              : catalog;
+      case UNLOCK_NAME -> TableHistories.unlock(catalog, version, table.id(), attempt);
+      case CANCEL -> cancel(catalog, version, table);
+      case TAKE_LATEST ->
+          copy == null ? catalog : with(catalog, version, table, TableCopy.takingLatest(spec));
+      case RESTART ->
+          copy != null && copy.value() == attempt ? restart(catalog, version, table) : catalog;
+      case FORGET ->
+          TableCopy.isReplaced(spec)
+              ? ended(catalog.without(version, table.name()), table)
+              : catalog;
+    };
+  }
+
+  private static Catalog with(Catalog catalog, long version, Table table, TableSpec changed) {
+    return catalog.with(version, table.with(changed), catalog.counters());
+  }
+
+  private static Catalog change(
+      Catalog catalog, long version, Table table, UnaryOperator<Cutover> change) {
+    TableSpec next = changed(table.spec(), change);
+    return next.equals(table.spec()) ? catalog : with(catalog, version, table, next);
+  }
+
+  private static TableSpec changed(TableSpec table, UnaryOperator<Cutover> change) {
+    Cutover cutover = Cutover.of(table);
+    return cutover == null ? table : change.apply(cutover).recordIn(table);
+  }
+
+  private static Catalog cancel(Catalog catalog, long version, Table table) {
+    if (catalog.copyOf(table) == null) {
+      return catalog;
+    }
+    TableSpec left = TableCopy.notCopied(TableCopy.givenUp(table.spec()));
+    return with(withoutCopy(catalog, version, table), version, table, left);
+  }
+
+  /// Whether a table's replicas are not moved or rebuilt. Those of a leaderless copy get their
+  /// items one by one, and say nothing to each other: it begins anew instead.
+  static boolean beginsAnew(Table table) {
+    return TableCopy.isCopy(table.spec()) && table.spec().strategy().hasQuorums();
+  }
+
+  /// The catalog after such a copy has lost a replica of this partition, or is to; null for a
+  /// partition of any other table.
+  static @Nullable Catalog withoutReplica(Catalog catalog, long version, PartitionId id) {
+    PartitionDescriptor partition = catalog.partitions().get(id);
+    Table copy = partition == null ? null : catalog.table(partition.table());
+    if (copy != null && beginsAnew(copy) && TableRestore.isStaged(copy.spec())) {
+      // Only the restore can load it again.
+      return catalog.without(version, copy.name());
+    }
+    TableId original = copy != null && beginsAnew(copy) ? TableCopy.original(copy.spec()) : null;
+    Table table = original == null ? null : catalog.table(original);
+    return table == null ? null : restart(catalog, version, table);
+  }
+
+  /// Another copy of the same kind, on the nodes that take replicas now; none if these are too few.
+  private static Catalog restart(Catalog catalog, long version, Table table) {
+    Table copy = catalog.copyOf(table);
+    if (copy == null || PlacementRules.fault(catalog, copy.spec()) != null) {
+      return cancel(catalog, version, table);
+    }
+    Table unlocked = table.with(TableCopy.givenUp(table.spec()));
+    return begin(
+        withoutCopy(catalog, version, table),
+        version,
+        unlocked,
+        copy.spec(),
+        Cutover.of(table.spec()));
+  }
+
+  /// The table of the values that are left over becomes one like any other, or goes.
+  private static Catalog settleLeftOver(
+      Catalog catalog, long version, Table table, CatalogChange.CopyStep step) {
+    Table copy = catalog.copyOf(table);
+    TableId id = copy == null ? null : TableCopy.leftOverIn(copy.spec());
+    Table leftOver = id == null ? null : catalog.table(id);
+    if (copy == null || leftOver == null) {
+      return catalog;
+    }
+    Catalog left = catalog.without(version, leftOver.name());
+    return step == CatalogChange.CopyStep.REPLACE
+        ? with(left, version, copy, TableCopy.leavingOverIn(copy.spec(), null))
+        : with(
+            left,
+            version,
+            leftOver,
+            TableCopy.forNew(leftOver.spec())
+                .named(TableRenames.unusedName(left, table.name(), "siblings")));
+  }
+
+  /// The old table stays for its changes, its loss reports or repeated writes; otherwise it ends.
+  private static Catalog replace(Catalog catalog, LogEntry entry, Table table) {
+    long version = entry.index();
+    Table copy = catalog.copyOf(table);
+    if (copy == null) {
+      return catalog;
+    }
+    List<Table> indexes = catalog.indexTables(copy);
+    Catalog left = catalog.without(version, table.name()).without(version, copy.name());
+    TableSpec spec =
+        TableCopy.inPlaceOf(table, copy.spec(), entry.time().millis(), catalog.counters().origin());
+    Catalog next = left.with(version, copy.with(spec), left.counters());
+    for (Table rows : indexes) {
+      GlobalIndex index = GlobalIndex.of(rows.spec());
+      if (index != null) {
+        String name = GlobalIndex.tableName(table.name(), index.index().name());
+        next = next.with(version, rows.with(rows.spec().named(name)), next.counters());
+      }
+    }
+    long keptMillis = keptMillis(catalog, table, entry.time().millis());
+    if (keptMillis == 0) {
+      return ended(next, table);
+    }
+    long until = entry.time().millis() + keptMillis;
+    TableSpec changes =
+        TableCopy.replaced(table.spec(), copy.id(), name("replaced_", next, table.id()), until);
+    if (catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
+      changes = TableCopy.retainingInheritance(changes, table.spec());
+    }
+    return next.with(version, table.with(changes).with(List.of()), next.counters());
+  }
+
+  /// How long a table stays once it is replaced; 0 for not at all.
+  private static long keptMillis(Catalog catalog, Table table, long nowMillis) {
+    long keptMillis =
+        Math.max(
+            TableCopy.notCopied(table.spec()).changesMillis(),
+            table.spec().strategy().ordersWrites() ? 0 : LOOKUP_MILLIS);
+    Cutover cutover = Cutover.of(table.spec());
+    if (cutover == null) {
+      return keptMillis;
+    }
+    // The loss reports of earlier tables are found only through this one.
+    Table earlier = catalog.replacedBy(table.id());
+    if (earlier != null && !LossReports.ofNewestKind(catalog, earlier).isEmpty()) {
+      keptMillis = Math.max(keptMillis, TableCopy.until(earlier.spec()) - nowMillis);
+    }
+    return Math.max(keptMillis, cutover.keepReportsMillis());
+  }
+
+  /// As one that is dropped: what it has decided is finished everywhere first.
+  private static Catalog ended(Catalog without, Table table) {
+    return TransactionTables.fault(table.spec()) == null ? without.keeping(table) : without;
+  }
+}

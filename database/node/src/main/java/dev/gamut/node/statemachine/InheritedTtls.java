@@ -1,0 +1,74 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.model.TableId;
+import dev.gamut.model.TableIdentity;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.TransactionRequest.Decide;
+import dev.gamut.wire.TransactionRequest.Step;
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Lists the forms that an earlier attempt at a request may have had, if a conversion has changed a
+/// table's time to live: a client adds that to every put without one. Each list begins with the
+/// request as it is. See [TableIdentity#ttls].
+final class InheritedTtls {
+  /// Bounds the work for a transaction over many such tables.
+  private static final int FORMS_MAX = 16;
+
+  private InheritedTtls() {}
+
+  /// Returns the forms of an operation of a single partition.
+  static List<Operation> forms(Operation operation, TableId table, List<Long> ttls) {
+    Stream<Operation> earlier =
+        switch (operation) {
+          case Operation.Write write -> ttls.stream().map(ttl -> with(write, ttls.getLast(), ttl));
+          case Operation.OfTransaction(Decide alone) when alone.request() == 0 ->
+              forms(alone.steps(), table, ttls)
+                  .map(steps -> new Operation.OfTransaction(new Decide(steps)));
+          default -> Stream.empty();
+        };
+    return Stream.concat(Stream.of(operation), earlier).toList();
+  }
+
+  /// Returns the forms of a transaction.
+  ///
+  /// @param steps as [Step#translate] returns them
+  static List<List<Step>> forms(List<Step> steps, Collection<TableIdentity> tables) {
+    List<List<Step>> all = List.of(steps);
+    for (TableIdentity each : tables) {
+      if (!each.ttls().isEmpty() && steps.stream().anyMatch(step -> isPutIn(step, each))) {
+        all =
+            all.stream()
+                .flatMap(form -> forms(form, each.table(), each.ttls()))
+                .limit(FORMS_MAX)
+                .toList();
+      }
+    }
+    return all;
+  }
+
+  private static boolean isPutIn(Step step, TableIdentity table) {
+    return step.write() instanceof Operation.Put && step.table().equals(table.table());
+  }
+
+  private static Stream<List<Step>> forms(List<Step> steps, TableId table, List<Long> ttls) {
+    return ttls.reversed().stream()
+        .map(ttl -> steps.stream().map(step -> with(step, table, ttls.getLast(), ttl)).toList());
+  }
+
+  private static Step with(Step step, TableId table, long current, long earlier) {
+    Operation.Write write = step.write();
+    return write == null || !step.table().equals(table)
+        ? step
+        : new Step(
+            step.number(), table, step.encodedKey(), step.read(), with(write, current, earlier));
+  }
+
+  private static Operation.Write with(Operation.Write write, long current, long earlier) {
+    return write instanceof Operation.Put put && put.value().ttlMillis() == current
+        ? new Operation.Put(
+            put.encodedKey(), put.condition(), put.value().withTtl(earlier), put.expiresAtMillis())
+        : write;
+  }
+}

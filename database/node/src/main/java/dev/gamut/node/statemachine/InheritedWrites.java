@@ -1,0 +1,144 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.CallerWrites;
+import dev.gamut.model.ConflictPolicy;
+import dev.gamut.model.Cutover;
+import dev.gamut.model.FencingTokens;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.WriteName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// What a partition tells the copy of its table of earlier writes, so that none takes effect twice:
+/// pages of `fences bytes · outcomes`. The fences are empty but on the first page of a partition
+/// that has some, and outcomes are as [DeduplicationTable#writeFrom] has them.
+public final class InheritedWrites {
+  /// Longer than a client id is good: leaderless replicas do not know when one expires.
+  private static final long KEPT_MILLIS = 2 * 86_400_000L;
+
+  /// The client whose write numbers are the expiry times of the IDs that a table may have evicted.
+  /// They are thus stored, exchanged and migrated like any other numbers.
+  public static final long EVICTED_IDS = WriteName.OWN_CLIENT_MIN - 1;
+
+  /// Added to a client ID in a report of numbers whose writes may have been rejected.
+  public static final long ATTEMPTED = 1L << 62;
+
+  private InheritedWrites() {}
+
+  /// Returns the write that counts as forgotten if the client of an operation may have been
+  /// evicted.
+  public static WriteName evictionOf(OperationId id) {
+    return new WriteName(EVICTED_IDS, id.expires().millis());
+  }
+
+  /// Adds the IDs that an ordered partition treats as expired to a page, as a client without
+  /// outcomes. A leaderless copy would otherwise accept their retries as new writes.
+  static void writeEvictions(DeduplicationTable outcomes, HybridTime now, ByteWriter out) {
+    if (outcomes.grantedMillis() > 0) {
+      ClientOutcomes evicted = new ClientOutcomes(EVICTED_IDS);
+      evicted.expiresAt(HybridTime.ofMillis(now.millis() + KEPT_MILLIS));
+      evicted.forgetBelow(outcomes.grantedMillis() + 1, _ -> {});
+      long _ = evicted.write(out.varint(EVICTED_IDS), 0, 1, _ -> true, _ -> 0);
+    }
+  }
+
+  /// How a copy combines a page with what it already knows.
+  public enum Rule {
+    /// For a copy with a recorded [dev.gamut.model.TableIdentity].
+    MERGE,
+    /// For a copy that release 0.4.0 began: the last page wins, except over an abort.
+    OVERWRITE,
+    /// The same, where fingerprints do not apply to the copy.
+    OVERWRITE_WITHOUT_FINGERPRINTS;
+
+    /// Returns what to store, or null to leave `known` as it is.
+    @Nullable InheritedOutcome combine(@Nullable InheritedOutcome known, InheritedOutcome sent) {
+      if (this == MERGE) {
+        return known == null ? sent : known.merge(sent);
+      }
+      if (known != null && known.outcome() instanceof Outcome.Aborted) {
+        return null;
+      }
+      return this == OVERWRITE
+          ? sent
+          : new InheritedOutcome(sent.outcome(), RequestFingerprints.ANY);
+    }
+  }
+
+  /// Returns the encoded fencing tokens of a page.
+  static Bytes fencesOf(Bytes page) {
+    try {
+      return new ByteReader(page).bytes();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("what another partition knows cannot be read", e);
+    }
+  }
+
+  /// Adds a page to the outcomes of a copy.
+  public static void adopt(
+      Bytes page, Rule rule, DeduplicationTable outcomes, Consumer<FencingTokens> fences) {
+    try {
+      ByteReader in = new ByteReader(page);
+      fences.accept(Fences.decode(in.bytes()));
+      outcomes.adopt(in, rule);
+      in.finish();
+    } catch (MalformedException e) {
+      throw new IllegalStateException("what another partition knows cannot be read", e);
+    }
+  }
+
+  /// The pages of a leaderless replica.
+  ///
+  /// @param inherited what it was told itself, if its table has replaced another one
+  /// @param fences the fencing tokens that it has inherited
+  /// @param table that the replica belongs to
+  public static List<Bytes> pages(
+      DeduplicationTable inherited,
+      Bytes fences,
+      List<CallerWrites> recent,
+      TableSpec table,
+      Paging paging) {
+    DeduplicationTable remembered = new DeduplicationTable(Bytes.EMPTY);
+    HybridTime expires = HybridTime.ofMillis(paging.nowMillis() + KEPT_MILLIS);
+    recent.forEach(caller -> remembered.adopt(caller, write -> outcome(write, table), expires));
+    List<Bytes> pages = new ArrayList<>();
+    for (DeduplicationTable each :
+        inherited.clientCount() == 0 ? List.of(remembered) : List.of(inherited, remembered)) {
+      WriteName from = WriteName.NONE;
+      do {
+        ByteWriter out = new ByteWriter().bytes(pages.isEmpty() ? fences : Bytes.EMPTY);
+        from = each.writeFrom(from, paging.sizeMax(), _ -> true, out);
+        pages.add(out.take());
+      } while (!from.isNone());
+    }
+    return pages;
+  }
+
+  private static InheritedOutcome outcome(CallerWrites.Write write, TableSpec table) {
+    // A copy that release 0.4.0 began would not recognize these fingerprints.
+    boolean isCompared = Cutover.of(table) != null;
+    boolean isValueKnown = write.valueHash() != CallerWrites.UNKNOWN_VALUE;
+    // The sum that a counter's caller was told is not kept.
+    boolean isUnknown =
+        table.quorums().conflict() == ConflictPolicy.COUNTER || (isCompared && !isValueKnown);
+    return new InheritedOutcome(
+        isUnknown
+            ? new Outcome.Unknown(Outcome.Cause.FORGOTTEN)
+            : new Outcome.Applied(write.version()),
+        isCompared && isValueKnown
+            ? RequestFingerprints.ofHashes(write.keyHash(), write.valueHash())
+            : RequestFingerprints.NONE);
+  }
+
+  /// @param sizeMax of a page, about
+  public record Paging(int sizeMax, long nowMillis) {}
+}

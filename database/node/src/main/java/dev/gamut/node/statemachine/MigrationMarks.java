@@ -1,0 +1,225 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.base.MalformedException;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.Result;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// What a replica keeps of the replacement of its table by a copy ([TableCopy]), under every
+/// strategy: as one of the original, or of the copy.
+///
+/// It is one record: `1 u8 · locked for LEB128 · unlocked LEB128 · opened for LEB128 · opened at
+/// LEB128 · token LEB128 · step LEB128 · hash i64 · figures · progress bytes`.
+public final class MigrationMarks {
+  private static final int FORMAT = 1;
+  private static final String RECORD = "copy";
+
+  private static final Result.Refused OVERTAKEN =
+      Result.Refused.of(Result.Reason.FENCED, "the migration has already advanced past this step");
+
+  private static final Result.Refused IN_PLACE =
+      Result.Refused.of(Result.Reason.BAD_REQUEST, "the cutover may already have completed");
+
+  private final PartitionDescriptor descriptor;
+
+  /// The attempt for which all keys are locked; 0 for none.
+  private long lockedFor;
+
+  /// The last one that was taken back.
+  private long unlocked;
+
+  /// The last one for which the copy had everything.
+  private long openedFor;
+
+  private long writtenOpenedFor;
+  private long openedAt;
+  private long token;
+  private long step;
+
+  /// Of all items, where each replica gets them by itself.
+  private long hash;
+
+  private MigrationRequest.Figures figures = MigrationRequest.Figures.NONE;
+  private Bytes progress = Bytes.EMPTY;
+  private boolean isChanged;
+
+  public MigrationMarks(PartitionDescriptor descriptor) {
+    this.descriptor = descriptor;
+  }
+
+  public long lockedFor() {
+    return lockedFor;
+  }
+
+  /// The items are gone for good: no attempt is later.
+  void drop() {
+    lock(Long.MAX_VALUE);
+  }
+
+  boolean isDropped() {
+    return lockedFor == Long.MAX_VALUE;
+  }
+
+  long unlocked() {
+    return unlocked;
+  }
+
+  /// Returns whether the replica has taken any step as the target of a migration or restore.
+  public boolean hasBeenFilled() {
+    return token != 0 || step != 0 || openedFor != 0;
+  }
+
+  public long openedFor() {
+    return openedFor;
+  }
+
+  /// Returns [#openedFor] as of the last batch that the store has accepted.
+  long writtenOpenedFor() {
+    return writtenOpenedFor;
+  }
+
+  void written() {
+    writtenOpenedFor = openedFor;
+  }
+
+  /// The entry before which no change is one of callers; 0 where all are.
+  public long openedAt() {
+    return openedAt;
+  }
+
+  public long hash() {
+    return hash;
+  }
+
+  public void lock(long attempt) {
+    lockedFor = Math.max(lockedFor, attempt);
+    isChanged = true;
+  }
+
+  void unlock(long attempt) {
+    unlocked = attempt;
+    lockedFor = lockedFor <= attempt ? 0 : lockedFor;
+    isChanged = true;
+  }
+
+  /// Why a request is not carried out; null when it is, and then no earlier one will be.
+  public Result.@Nullable Refused admit(MigrationRequest.OfCopy request) {
+    MigrationRequest.Copier copier = request.copier();
+    boolean isStale = copier.token() < token || (copier.token() == token && copier.step() < step);
+    if (isStale && !Defect.ACCEPT_STALE_COPY_STEP.isPlanted()) {
+      DefensiveBranch.STALE_COPY_STEP_REJECTED.taken();
+      return OVERTAKEN;
+    }
+    boolean isOfCutover =
+        request instanceof MigrationRequest.Open || request instanceof MigrationRequest.Announce;
+    if (openedFor > copier.catalogVersion() && !isOfCutover) {
+      return IN_PLACE;
+    }
+    token = copier.token();
+    step = copier.step();
+    isChanged = true;
+    return null;
+  }
+
+  /// Returns what was noted last.
+  public Bytes note(MigrationRequest.NoteProgress noted) {
+    if (!noted.progress().isEmpty()) {
+      figures = noted.figures();
+      progress = noted.progress();
+    }
+    return progress;
+  }
+
+  public void open(long attempt, long index) {
+    if (attempt > openedFor) {
+      openedFor = attempt;
+      openedAt = index;
+    }
+  }
+
+  /// An item has come or gone.
+  public void toggle(long itemHash) {
+    hash ^= itemHash;
+  }
+
+  /// Adds how far the copy is, where that is noted.
+  public void addFigures(Map<String, Long> into) {
+    if (!progress.isEmpty()) {
+      into.put(NodeStatus.copiedItemsFigure(descriptor.table()), figures.items());
+      into.put(NodeStatus.copiedPermilleFigure(descriptor.table()), (long) figures.permille());
+      into.put(NodeStatus.leftOverFigure(descriptor.table()), figures.leftOver());
+      into.put(NodeStatus.copySecondsFigure(descriptor.table()), figures.secondsLeft());
+    }
+  }
+
+  private Bytes key() {
+    return StoreKeys.state(descriptor, RECORD);
+  }
+
+  public void save(Store.Batch batch) {
+    if (isChanged) {
+      batch.put(key(), encode());
+      isChanged = false;
+    }
+  }
+
+  Bytes encode() {
+    ByteWriter out = new ByteWriter(64 + progress.length()).u8(FORMAT);
+    out.varint(lockedFor).varint(unlocked).varint(openedFor).varint(openedAt);
+    figures.write(out.varint(token).varint(step).i64(hash));
+    return out.bytes(progress).take();
+  }
+
+  Store.Range range() {
+    return new Store.Range(key(), StoreKeys.behind(key()), Integer.MAX_VALUE, Integer.MAX_VALUE);
+  }
+
+  /// Forgets what is in memory, and reads it back from the store.
+  public void load(Store store, Runnable done) {
+    store.get(
+        key(),
+        found -> {
+          try {
+            read(found);
+          } catch (MalformedException e) {
+            throw new IllegalStateException("the state of a table's copy cannot be read", e);
+          }
+          written();
+          done.run();
+        });
+  }
+
+  private void read(@Nullable Bytes record) throws MalformedException {
+    isChanged = false;
+    if (record == null) {
+      lockedFor = unlocked = openedFor = openedAt = token = step = hash = 0;
+      figures = MigrationRequest.Figures.NONE;
+      progress = Bytes.EMPTY;
+      return;
+    }
+    ByteReader in = new ByteReader(record);
+    int format = in.u8();
+    if (format != FORMAT) {
+      throw new MalformedException("format " + format + " is not known here");
+    }
+    lockedFor = in.varint();
+    unlocked = in.varint();
+    openedFor = in.varint();
+    openedAt = in.varint();
+    token = in.varint();
+    step = in.varint();
+    hash = in.i64();
+    figures = MigrationRequest.Figures.read(in);
+    progress = in.bytes();
+    in.finish();
+  }
+}

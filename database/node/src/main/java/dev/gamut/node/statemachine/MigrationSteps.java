@@ -1,0 +1,295 @@
+package dev.gamut.node.statemachine;
+
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Defect;
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.base.Dot;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.Version;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.InheritedWrites.Rule;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.MigrationRequest.Adopted;
+import dev.gamut.wire.MigrationRequest.LossSummary;
+import dev.gamut.wire.FencePage.Position;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.TransactionRequest.TransactionId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Applies what the log of a partition with one order of writes has of the replacement of a table
+/// by a copy, see [MigrationRequest]: of the original as of the copy.
+public final class MigrationSteps {
+  private static final Result.Refused UNFINISHED =
+      Result.Refused.forNow(
+          Result.Reason.RECOVERING, "previously prepared transactions are still completing");
+
+  public static final Result.Refused TAKEN_BACK =
+      Result.Refused.of(Result.Reason.BAD_REQUEST, "the cutover attempt was canceled");
+
+  private static final List<Bytes> NO_POSITIONS =
+      List.of(
+          Operation.ReadChanges.FROM_START,
+          Operation.ReadChanges.FROM_FIRST,
+          Operation.ReadChanges.FROM_NOW);
+
+  private final PartitionDescriptor descriptor;
+  private final AppliedItems held;
+  private final ItemWriter writer;
+  private final DeduplicationTable outcomes;
+  private final Fences fences;
+  private final Transactions transactions;
+  private final MigrationMarks marks;
+
+  /// See [TableCopy#wholeFrom]: as this node knows the table, and not part of the state.
+  private long wholeFrom;
+
+  private Function<HybridTime, LossSummary> losses = _ -> LossSummary.NONE;
+
+  MigrationSteps(
+      PartitionDescriptor descriptor,
+      AppliedItems held,
+      ItemWriter writer,
+      DeduplicationTable outcomes,
+      Fences fences,
+      Transactions transactions) {
+    this.descriptor = descriptor;
+    this.held = held;
+    this.writer = writer;
+    this.outcomes = outcomes;
+    this.fences = fences;
+    this.transactions = transactions;
+    this.marks = new MigrationMarks(descriptor);
+  }
+
+  /// The table is as the catalog says now.
+  public void follow(TableSpec table) {
+    wholeFrom = TableCopy.wholeFrom(table);
+    transactions.retries().setTable(table);
+  }
+
+  /// Whether the table is a copy that has not taken the place yet: it does nothing by itself, since
+  /// nobody would hear of it.
+  public boolean isBeingFilled() {
+    return wholeFrom == Long.MAX_VALUE;
+  }
+
+  /// Whether the state is what callers may see: a copy that is filled has only a part.
+  public boolean isWhole() {
+    return marks.writtenOpenedFor() >= wholeFrom;
+  }
+
+  /// Whether any replica may answer a read. Changes behind a position need no whole state, and the
+  /// index of a copy asks each replica for them while it is filled.
+  public boolean answers(Operation.Read read) {
+    return isWhole()
+        || (read instanceof Operation.ReadChanges changes
+            && !NO_POSITIONS.contains(changes.after()));
+  }
+
+  /// Whether the items were dropped, because a copy has the place of the table. The catalog of this
+  /// node may not say so yet.
+  public boolean hasDroppedItems() {
+    return marks.isDropped();
+  }
+
+  /// Returns whether a replaced table may have applied a write and evicted its client.
+  public boolean mayBeEvicted(OperationId id) {
+    return outcomes.adopted(InheritedWrites.evictionOf(id)) != null && outcomes.stored(id) == null;
+  }
+
+  /// Whether all keys are locked.
+  public boolean isLocked() {
+    return marks.lockedFor() != 0;
+  }
+
+  /// Adds how far the copy is, where that is noted.
+  public void addFigures(Map<String, Long> figures) {
+    if (isBeingFilled()) {
+      marks.addFigures(figures);
+    }
+  }
+
+  /// Sets the source of the partition's loss reports at a given log time.
+  void reportLosses(Function<HybridTime, LossSummary> source) {
+    losses = source;
+  }
+
+  MigrationMarks marks() {
+    return marks;
+  }
+
+  void apply(MigrationRequest request, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
+    Result.Refused refused = request instanceof MigrationRequest.OfCopy of ? marks.admit(of) : null;
+    if (refused != null) {
+      done.result(refused);
+      return;
+    }
+    Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
+    switch (request) {
+      case MigrationRequest.LockAll asked -> done.result(lock(asked, version));
+      case MigrationRequest.Converge _, MigrationRequest.Backfill _ -> done.result(new Result.Missing());
+      case MigrationRequest.UnlockAll(long attempt) -> {
+        unlock(attempt);
+        done.result(new Result.Missing());
+      }
+      case MigrationRequest.DropItems() -> {
+        batch.deleteRange(StoreKeys.itemsFrom(descriptor), StoreKeys.itemsTo(descriptor));
+        marks.drop();
+        done.result(new Result.Missing());
+      }
+      case MigrationRequest.Adopt(_, List<Adopted> adopted) ->
+          adopt(adopted, entry, batch, () -> done.result(new Result.Missing()));
+      case MigrationRequest.AdoptState(_, boolean isReordered, Bytes state) -> {
+        Rule rule = isReordered ? Rule.OVERWRITE_WITHOUT_FINGERPRINTS : Rule.OVERWRITE;
+        InheritedWrites.adopt(state, rule, outcomes, in -> fences.adopt(in, batch));
+        done.result(new Result.Missing());
+      }
+      case MigrationRequest.MergeOutcomes(_, List<Bytes> pages) -> {
+        for (Bytes page : pages) {
+          InheritedWrites.adopt(page, Rule.MERGE, outcomes, in -> fences.adopt(in, batch));
+        }
+        done.result(new Result.Missing());
+      }
+      case MigrationRequest.Announce(_, List<Bytes> keys) ->
+          held.visitAll(
+              batch,
+              new ArrayList<@Nullable Bytes>(keys),
+              (place, item) -> writer.announce(keys.get(place), item),
+              () -> done.result(new Result.CopyState(Bytes.EMPTY, version)));
+      case MigrationRequest.ReadOutcomes asked -> done.result(read(asked, version));
+      case MigrationRequest.MergeFences merge -> {
+        fences.adopt(merge.tokens(), batch);
+        done.result(new Result.CopyState(Bytes.EMPTY, version));
+      }
+      case MigrationRequest.ReadFences asked ->
+          fences.read(
+              asked,
+              new Position(entry.term(), entry.index()),
+              page -> done.result(new Result.CopyState(page.encode(), version)));
+      case MigrationRequest.ReadLosses() ->
+          done.result(new Result.CopyState(losses.apply(entry.time()).encode(), version));
+      case MigrationRequest.NoteProgress noted ->
+          done.result(new Result.CopyState(marks.note(noted), version));
+      case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
+        writer.watch().recordUntil(watchUntilMillis, batch);
+        marks.open(attempt, entry.index());
+        done.result(new Result.CopyState(Bytes.EMPTY, version));
+      }
+    }
+  }
+
+  private Result lock(MigrationRequest.LockAll asked, Version version) {
+    long attempt = asked.attempt();
+    if (attempt <= marks.unlocked()) {
+      return TAKEN_BACK;
+    }
+    if (attempt > marks.lockedFor()) {
+      marks.lock(attempt);
+      transactions.locks().lockAll(id(attempt));
+    }
+    if (!transactions.prepared().isEmpty() && !Defect.SWITCH_WHILE_PREPARED.isPlanted()) {
+      DefensiveBranch.CUTOVER_AWAITS_TRANSACTIONS.taken();
+      return UNFINISHED;
+    }
+    ByteWriter out = new ByteWriter().bytes(asked.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
+    InheritedWrites.writeEvictions(outcomes, version.time(), out);
+    WriteName next = outcomes.writeFrom(asked.from(), asked.sizeMax(), _ -> true, out);
+    return new Result.CopyState(out.take(), next, version);
+  }
+
+  /// Omits the prepares that can still be released, because the copy would keep their outcomes. The
+  /// reported index precedes them, so that the read under the lock includes those that remain.
+  private Result read(MigrationRequest.ReadOutcomes asked, Version version) {
+    Set<Outcome> omitted = new HashSet<>();
+    long index = version.dot().sequence();
+    for (Prepared each : transactions.prepared()) {
+      if (each.attempt() != 0
+          && outcomes.stored(each.operation()) instanceof Outcome.Applied stored) {
+        omitted.add(stored);
+        index = Math.min(index, stored.version().dot().sequence() - 1);
+      }
+    }
+    ByteWriter out = new ByteWriter().bytes(Bytes.EMPTY);
+    InheritedWrites.writeEvictions(outcomes, version.time(), out);
+    WriteName next =
+        outcomes.writeFrom(
+            asked.from(),
+            asked.sizeMax(),
+            each -> mayBeAfter(asked.afterIndex(), each) && !omitted.contains(each),
+            out);
+    Version complete = new Version(version.time(), new Dot(descriptor.origin(), index));
+    return new Result.CopyState(out.take(), next, complete);
+  }
+
+  /// Whether an outcome may have been stored after an entry. Only an applied write has the index of
+  /// its entry in its version; one with another origin was inherited before the first request.
+  private boolean mayBeAfter(long index, Outcome outcome) {
+    Version written = outcome.written();
+    return index == 0
+        || written == null
+        || (written.dot().origin() == descriptor.origin() && written.dot().sequence() > index);
+  }
+
+  private void unlock(long attempt) {
+    if (attempt <= marks.unlocked()) {
+      return;
+    }
+    if (isLocked() && marks.lockedFor() <= attempt) {
+      transactions.locks().unlock(id(marks.lockedFor()), List.of());
+    }
+    marks.unlock(attempt);
+  }
+
+  private static TransactionId id(long attempt) {
+    // No client has number 0.
+    return new TransactionId(0, attempt, 0);
+  }
+
+  /// Returns the encoded keys of the items that adopting these will read.
+  List<Bytes> itemsToRead(List<Adopted> adopted) {
+    return writer.needsOld() ? adopted.stream().map(Adopted::encodedKey).toList() : List.of();
+  }
+
+  private void adopt(List<Adopted> adopted, LogEntry entry, Store.Batch batch, Runnable then) {
+    boolean needsOld = writer.needsOld();
+    held.visitAll(
+        batch,
+        adopted.stream().<@Nullable Bytes>map(each -> needsOld ? each.encodedKey() : null).toList(),
+        (place, old) -> {
+          Adopted each = adopted.get(place);
+          writer.write(each.encodedKey(), old, each.item(), entry.time().millis(), batch);
+        },
+        then);
+  }
+
+  /// Forgets what is in memory, and reads it back from the store. After the transactions, whose
+  /// locks are cleared before.
+  void load(Store store, Runnable done) {
+    marks.load(
+        store,
+        () -> {
+          if (isLocked()) {
+            transactions.locks().lockAll(id(marks.lockedFor()));
+          }
+          if (marks.openedFor() == 0) {
+            done.run();
+          } else {
+            writer.watch().load(done);
+          }
+        });
+  }
+}

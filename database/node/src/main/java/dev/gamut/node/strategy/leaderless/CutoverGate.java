@@ -1,0 +1,202 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.model.OperationId;
+import dev.gamut.model.Outcome;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.TableSpec;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.RetryMatcher;
+import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.Refusals;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.wire.FeedEnd;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import dev.gamut.wire.SlowDetails.Wait;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps callers from a leaderless replica while another table may have the place of its own
+/// ([TableCopy]): from one that is locked for the switch to a copy, and from one of a copy until
+/// its node knows that it has the place. They wait for the catalog's word.
+final class CutoverGate {
+  private static final Result.Refused SWITCHING =
+      Result.Refused.forNow(
+          Result.Reason.RECOVERING,
+          "the table is being migrated, and this node has not yet learned from the catalog"
+              + " whether the cutover completed");
+
+  /// A repeated write may say its age wrongly by so much, and clocks differ.
+  private static final long MARGIN_MILLIS = 2_000;
+
+  private final ReplicaHost host;
+  private final MigrationRecords records;
+  private final RetryMatcher retries;
+  private final Consumer<NodeCall> again;
+  private TableSpec table;
+  private boolean isBeingFilled;
+  private boolean isReplaced;
+
+  /// The last attempt for which a lock is on its way into the log.
+  private long locking;
+
+  private List<Held> held = new ArrayList<>();
+
+  /// @param untilNanos when it is refused, so that its caller hears in time that nothing was done
+  private record Held(NodeCall call, long untilNanos) {}
+
+  /// @param again takes calls that have waited
+  CutoverGate(
+      ReplicaHost host,
+      PartitionDescriptor descriptor,
+      LeaderlessStateMachine machine,
+      Consumer<NodeCall> again) {
+    this.host = host;
+    this.records = machine.copyRecords();
+    this.again = again;
+    this.table = machine.table();
+    this.retries = new RetryMatcher(descriptor, records.inherited());
+    retries.setTable(table);
+    alter(table);
+  }
+
+  /// The table is as the catalog says now.
+  void alter(TableSpec changed) {
+    table = changed;
+    isBeingFilled = TableCopy.isCopy(changed);
+    isReplaced = TableCopy.isReplaced(changed);
+    List<NodeCall> all = held.stream().map(Held::call).toList();
+    held = new ArrayList<>();
+    (isOpen() ? WriteAttempts.withoutOvertaken(all, host.monotonicNanos()) : all).forEach(again);
+  }
+
+  TableSpec table() {
+    return table;
+  }
+
+  /// Whether its replicas may differ for no reason that they know of, and so must not speak.
+  boolean isBeingFilled() {
+    return isBeingFilled;
+  }
+
+  boolean isReplaced() {
+    return isReplaced;
+  }
+
+  void lock(long attempt) {
+    locking = Math.max(locking, attempt);
+  }
+
+  private boolean isLocked() {
+    long logged = records.marks().lockedFor();
+    long attempt = Math.max(locking, logged);
+    return attempt != 0 && TableCopy.isLocked(table, attempt);
+  }
+
+  /// Returns whether the replica serves requests.
+  boolean isOpen() {
+    return !(isBeingFilled || isReplaced || isLocked());
+  }
+
+  /// Whether a call waits, or is answered, instead of being carried out.
+  boolean stops(NodeCall call) {
+    if (isOpen() && isDelayed(call) && mayMissEarlierOutcome(call)) {
+      // The delay alone gives a first attempt an age, and only its client knows that it is one.
+      call.refuseForNow(
+          Result.Reason.RECOVERING, "the write was delayed just after a migration: send it again");
+      return true;
+    }
+    if (isOpen() || !isStopped(call)) {
+      return false;
+    }
+    if (isReplaced) {
+      // A write that was sent before has been looked up by now.
+      boolean isRepeated = call.request().operation() instanceof Operation.Write && age(call) > 0;
+      call.answer(isRepeated ? Result.Refused.NEVER_CARRIED_OUT : Refusals.REPLACED, null);
+    } else {
+      long now = host.monotonicNanos();
+      DefensiveBranch.REQUEST_HELD_DURING_CUTOVER.taken();
+      call.waitsFor(Wait.LOCK, now);
+      held.add(new Held(call, now + (call.deadlineNanos() - now) / 2));
+    }
+    return true;
+  }
+
+  private boolean isStopped(NodeCall call) {
+    return switch (call.request().operation()) {
+      case Operation.ReadChanges read -> isBeingFilled || read.equals(FeedEnd.REQUEST);
+      case Operation.ScanStored _, Operation.NodeRead _ -> false;
+      default -> true;
+    };
+  }
+
+  private long age(NodeCall call) {
+    return call.ageNanos(host.monotonicNanos());
+  }
+
+  /// What became of a write in the table whose place this one has taken; null if it was not there.
+  @Nullable Outcome earlierOutcome(NodeCall call) {
+    WriteName name = WriteName.of(call.request().envelope().operation());
+    if (!name.isOfCaller() || !(call.request().operation() instanceof Operation.Write)) {
+      return null;
+    }
+    Outcome inherited = records.marks().openedFor() == 0 ? null : records.inherited().adopted(name);
+    if (inherited != null) {
+      return inherited;
+    }
+    return !isDelayed(call) && mayMissEarlierOutcome(call)
+        ? new Outcome.Unknown(Outcome.Cause.FORGOTTEN)
+        : null;
+  }
+
+  private static boolean isDelayed(NodeCall call) {
+    return call.request().envelope().attempts().isDelayed();
+  }
+
+  /// Handoff nodes and later replicas have not inherited the outcomes of the replaced table, and no
+  /// replica has those of the clients that it had evicted.
+  private boolean mayMissEarlierOutcome(NodeCall call) {
+    OperationId id = call.request().envelope().operation();
+    long switched = TableCopy.switchedMillis(table);
+    long sentMillis = host.wallMillis() - age(call) / 1_000_000;
+    return switched != 0
+        && WriteName.of(id).isOfCaller()
+        && age(call) > 0
+        && sentMillis < switched + MARGIN_MILLIS
+        && (records.marks().openedFor() == 0
+            || records.inherited().adopted(InheritedWrites.evictionOf(id)) != null);
+  }
+
+  /// Returns whether the [#earlierOutcome] of a call belongs to a different request.
+  boolean isIdReused(NodeCall call) {
+    return retries.isReused(call.request().envelope().operation(), call.request().operation());
+  }
+
+  /// Refuses those who have waited for half of their time.
+  void expire() {
+    refuse(host.monotonicNanos());
+  }
+
+  void close() {
+    refuse(Long.MAX_VALUE);
+  }
+
+  private void refuse(long dueNanos) {
+    List<Held> all = held;
+    held = new ArrayList<>();
+    for (Held each : all) {
+      if (each.untilNanos() <= dueNanos) {
+        each.call().answer(SWITCHING, null);
+      } else {
+        held.add(each);
+      }
+    }
+  }
+}

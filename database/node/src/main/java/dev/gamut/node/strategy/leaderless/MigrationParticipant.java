@@ -1,0 +1,270 @@
+package dev.gamut.node.strategy.leaderless;
+
+import dev.gamut.base.Buggify.Limit;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.ClusterVersion;
+import dev.gamut.base.DefensiveBranch;
+import dev.gamut.base.HybridTime;
+import dev.gamut.base.Version;
+import dev.gamut.model.CallerWrites;
+import dev.gamut.model.Cutover;
+import dev.gamut.model.Item;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.TableCopy;
+import dev.gamut.model.WriteName;
+import dev.gamut.node.statemachine.MigrationSteps;
+import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.Fences;
+import dev.gamut.node.strategy.leaderless.state.ClientSequences;
+import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
+import dev.gamut.node.strategy.leaderless.state.ForgottenWrites;
+import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
+import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.ReplicaHost;
+import dev.gamut.replication.leaderless.Leaderless;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.MigrationRequest.Adopted;
+import dev.gamut.wire.MigrationRequest.LossSummary;
+import dev.gamut.wire.Result;
+import java.util.ArrayList;
+import java.util.List;
+
+/// The part of a leaderless replica that answers whoever copies a table ([MigrationRequest]): it takes
+/// the items of a copy, or comes to rest for the switch to one.
+final class MigrationParticipant {
+  private static final long LOOK_NANOS = 1_000_000;
+
+  /// Of numbered writes that a copy is told of: callers wait meanwhile.
+  private static final Limit NAMES_MAX = new Limit("leaderless.migrated-ids", 4_096, 1, 16);
+
+  private final ReplicaHost host;
+  private final Shared replica;
+  private final CutoverGate gate;
+  private final OrphanedProposals orphans;
+
+  /// What the copy is told of earlier writes, and for which attempt.
+  private List<Bytes> pages = List.of();
+
+  private long pagedFor;
+  private boolean isClosed;
+  private PartitionDescriptor partition;
+
+  /// What it shares with its replica.
+  ///
+  /// @param seenMore tells the replica that it has seen more
+  /// @param converge has it exchange with the others at once
+  record Shared(
+      LeaderlessStateMachine machine,
+      Leaderless core,
+      LeaderlessLog log,
+      PaxosParticipant paxos,
+      Runnable seenMore,
+      Runnable converge) {}
+
+  MigrationParticipant(ReplicaHost host, PartitionDescriptor descriptor, Shared replica, CutoverGate gate) {
+    this.host = host;
+    this.replica = replica;
+    this.gate = gate;
+    this.partition = descriptor;
+    this.orphans = new OrphanedProposals(host, descriptor, replica.machine(), replica.paxos());
+  }
+
+  /// The catalog's next epoch has begun.
+  void reconfigure(PartitionDescriptor next) {
+    partition = next;
+    orphans.reconfigure(next);
+  }
+
+  void runMaintenance() {
+    gate.expire();
+    if (TableCopy.copy(gate.table()) != null) {
+      orphans.finish();
+    } else {
+      pages = List.of();
+      pagedFor = 0;
+    }
+  }
+
+  void handle(NodeCall call, MigrationRequest request) {
+    switch (request) {
+      case MigrationRequest.LockAll lock -> lock(call, lock);
+      case MigrationRequest.Converge _ -> {
+        replica.converge().run();
+        if (replica.machine().hasUnlistedDots()) {
+          call.refuseForNow(Result.Reason.RECOVERING, "the replica is still catching up");
+          return;
+        }
+        ByteWriter seen = new ByteWriter();
+        replica.machine().seen().write(seen);
+        call.answer(new Result.CopyState(seen.take(), latest()), null);
+      }
+      case MigrationRequest.OfCopy of -> fill(call, of);
+      case MigrationRequest.MergeFences merge ->
+          replica
+              .log()
+              .ask(
+                  call,
+                  MigrationRecords.encode(merge),
+                  HybridTime.ZERO,
+                  result -> call.answer(result, null));
+      case MigrationRequest.ReadFences read -> readFences(call, read);
+      case MigrationRequest.ReadLosses _ -> {
+        LossSummary losses = new LossSummary(List.of(), replica.machine().ledger().keepMillis());
+        call.answer(new Result.CopyState(losses.encode(), latest()), null);
+      }
+      case MigrationRequest.Backfill _ ->
+          call.refuse(Result.Reason.BAD_REQUEST, "a replica logs this step itself");
+      case MigrationRequest.ReadOutcomes _ ->
+          call.refuse(
+              Result.Reason.BAD_REQUEST, "this step requires the leaderless replica to be locked");
+      case MigrationRequest.UnlockAll _, MigrationRequest.DropItems _ ->
+          call.refuse(
+              Result.Reason.BAD_REQUEST, "a leaderless replica takes this step from the catalog");
+    }
+  }
+
+  private void readFences(NodeCall call, MigrationRequest.ReadFences read) {
+    if (!partition.replicas().contains(host.self()) || partition.isRebuilding(host.self())) {
+      call.refuseForNow(Result.Reason.RECOVERING, "this node has no complete replica");
+      return;
+    }
+    Fences fences = replica.machine().copyRecords().fences();
+    fences.read(
+        read,
+        MigrationRecords.position(replica.log().writtenIndex()),
+        page -> call.answer(new Result.CopyState(page.encode(), latest()), null));
+  }
+
+  private void fill(NodeCall call, MigrationRequest.OfCopy request) {
+    if (!gate.isBeingFilled()) {
+      call.refuse(Result.Reason.BAD_REQUEST, "the cutover has already completed");
+      return;
+    }
+    HybridTime stamp = HybridTime.ZERO;
+    if (request instanceof MigrationRequest.Adopt(_, List<Adopted> items)) {
+      for (Adopted each : items) {
+        Item item = each.item();
+        stamp = item == null ? stamp : later(stamp, item.time());
+      }
+    }
+    replica.core().clock().observe(stamp, host.now());
+    replica
+        .log()
+        .ask(
+            call,
+            MigrationRecords.encode(request),
+            stamp,
+            result -> {
+              replica.seenMore().run();
+              if (request instanceof MigrationRequest.Open) {
+                inheritEvictions();
+              }
+              call.answer(
+                  result instanceof Result.CopyState noted
+                      ? new Result.CopyState(noted.state(), version(now()))
+                      : result,
+                  null);
+            });
+  }
+
+  /// The partition's other nodes receive them with the write numbers. A restart repeats this.
+  private void inheritEvictions() {
+    LeaderlessStateMachine machine = replica.machine();
+    machine
+        .copyRecords()
+        .inherited()
+        .listSequences(
+            (client, used) -> {
+              if (client == InheritedWrites.EVICTED_IDS) {
+                machine.sequences().addRemote(client, new UsedNumbers(used, Long.MAX_VALUE));
+              }
+            });
+  }
+
+  private void lock(NodeCall call, MigrationRequest.LockAll lock) {
+    gate.lock(lock.attempt());
+    orphans.finish();
+    if (lock.from().isNone()) {
+      replica
+          .log()
+          .ask(call, MigrationRecords.encode(lock), HybridTime.ZERO, _ -> onceAtRest(call, lock));
+    } else if (pagedFor == lock.attempt() && lock.from().client() < pages.size()) {
+      answer(call, (int) lock.from().client());
+    } else {
+      call.answer(MigrationSteps.TAKEN_BACK, null);
+    }
+  }
+
+  private void onceAtRest(NodeCall call, MigrationRequest.LockAll lock) {
+    long now = host.monotonicNanos();
+    if (isClosed || now >= call.deadlineNanos()) {
+      call.refuseForNow(Result.Reason.RECOVERING, "earlier writes are still completing");
+    } else if (!TableCopy.isLocked(gate.table(), lock.attempt())) {
+      call.answer(MigrationSteps.TAKEN_BACK, null);
+    } else if (!isAtRest()) {
+      DefensiveBranch.CUTOVER_AWAITS_WRITES.taken();
+      var _ = host.loop().schedule(now + LOOK_NANOS, () -> onceAtRest(call, lock));
+    } else {
+      if (pagedFor != lock.attempt()) {
+        pages = earlierWrites(lock.sizeMax());
+        pagedFor = lock.attempt();
+      }
+      answer(call, 0);
+    }
+  }
+
+  /// Whether it has seen every write that it will ever give a dot, or that it may have helped to
+  /// decide for a replica that is gone.
+  private boolean isAtRest() {
+    return replica.log().isIdle()
+        && !replica.core().isBusy()
+        && replica.paxos().isSettled()
+        && replica.machine().given().all().isEmpty()
+        && orphans.areFinished();
+  }
+
+  private List<Bytes> earlierWrites(int sizeMax) {
+    ClientSequences numbers = replica.machine().sequences();
+    List<CallerWrites> callers = new ArrayList<>(replica.core().callerWrites(NAMES_MAX.getInt()));
+    callers.addAll(numbers.forgotten());
+    boolean isExact =
+        host.clusterVersion().isAtLeast(ClusterVersion.V0_6) && Cutover.of(gate.table()) != null;
+    return InheritedWrites.pages(
+        replica.machine().copyRecords().inherited(),
+        replica.machine().copyRecords().fences().toBytes(),
+        isExact ? ForgottenWrites.enumerate(callers, numbers) : callers,
+        gate.table(),
+        new InheritedWrites.Paging(sizeMax, host.wallMillis()));
+  }
+
+  private void answer(NodeCall call, int page) {
+    // The number of a page stands in the place of a client's.
+    WriteName next = page + 1 < pages.size() ? new WriteName(page + 1, 0) : WriteName.NONE;
+    call.answer(new Result.CopyState(pages.get(page), next, latest()), null);
+  }
+
+  /// No earlier than any stamp here, and than any expiry that a caller was shown.
+  private Version latest() {
+    return version(later(now(), replica.core().clock().last()));
+  }
+
+  private HybridTime now() {
+    return HybridTime.ofMillis(host.wallMillis());
+  }
+
+  private static HybridTime later(HybridTime one, HybridTime other) {
+    return one.compareTo(other) >= 0 ? one : other;
+  }
+
+  private static Version version(HybridTime time) {
+    return new Version(time, Version.NONE.dot());
+  }
+
+  void close() {
+    isClosed = true;
+    orphans.close();
+    gate.close();
+  }
+}

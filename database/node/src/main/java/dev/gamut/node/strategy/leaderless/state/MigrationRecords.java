@@ -1,0 +1,251 @@
+package dev.gamut.node.strategy.leaderless.state;
+
+import dev.gamut.base.ByteReader;
+import dev.gamut.base.ByteWriter;
+import dev.gamut.base.Bytes;
+import dev.gamut.base.Dot;
+import dev.gamut.base.Frontier;
+import dev.gamut.base.Invariant;
+import dev.gamut.base.MalformedException;
+import dev.gamut.base.Version;
+import dev.gamut.model.FencingTokens;
+import dev.gamut.model.Item;
+import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.Token;
+import dev.gamut.node.statemachine.MigrationMarks;
+import dev.gamut.node.statemachine.DeduplicationTable;
+import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.InheritedWrites.Rule;
+import dev.gamut.node.statemachine.Fences;
+import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.statemachine.MigrationWatch;
+import dev.gamut.node.statemachine.StateLoader;
+import dev.gamut.node.statemachine.StoreKeys;
+import dev.gamut.replication.leaderless.merkle.MerkleTree;
+import dev.gamut.replication.leaderless.message.LogRecord;
+import dev.gamut.storage.Store;
+import dev.gamut.wire.MigrationRequest;
+import dev.gamut.wire.MigrationRequest.Adopted;
+import dev.gamut.wire.FencePage.Position;
+import dev.gamut.wire.Operation;
+import dev.gamut.wire.Result;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/// Applies what the log of a leaderless replica has of the replacement of a table by a copy
+/// ([MigrationRequest]). Such a record has format 3, beside [LogRecord]'s format 1: `format u8 = 3 ·
+/// request`.
+///
+/// Each replica of a copy gets every item by itself. The items keep the dots that they had, and a
+/// replica has *seen* all dots of their origins up to the last one that came. So to the protocol
+/// they are old writes of replicas that have left: a write supersedes them as any others, and a
+/// replica that begins later walks for them.
+public final class MigrationRecords {
+  private static final int FORMAT = 3;
+
+  private final Store store;
+  private final PartitionDescriptor descriptor;
+  private final ItemStore held;
+  private final MerkleTree tree;
+  private final ShownChanges changes;
+  private final MigrationMarks marks;
+  private final MigrationWatch watch;
+  private final Fences fences;
+
+  /// Of writes to the table whose place this one has taken.
+  private final DeduplicationTable inherited;
+
+  MigrationRecords(
+      Store store,
+      PartitionDescriptor descriptor,
+      ItemStore held,
+      MerkleTree tree,
+      ShownChanges changes,
+      MigrationWatch watch) {
+    this.watch = watch;
+    this.changes = changes;
+    this.store = store;
+    this.descriptor = descriptor;
+    this.held = held;
+    this.tree = tree;
+    this.marks = new MigrationMarks(descriptor);
+    this.fences = new Fences(store, descriptor);
+    this.inherited = new DeduplicationTable(StoreKeys.protocol(descriptor));
+  }
+
+  public static Bytes encode(MigrationRequest request) {
+    ByteWriter out = new ByteWriter(128 + request.size()).u8(FORMAT);
+    request.write(out);
+    return out.take();
+  }
+
+  public static boolean isOne(Bytes record) {
+    return !record.isEmpty() && record.get(0) == FORMAT;
+  }
+
+  private static MigrationRequest decode(Bytes record) {
+    try {
+      return MigrationRequest.read(new ByteReader(record.slice(1, record.length())));
+    } catch (MalformedException e) {
+      throw new IllegalStateException("a step of a table's copy cannot be read", e);
+    }
+  }
+
+  public MigrationMarks marks() {
+    return marks;
+  }
+
+  /// Returns the fencing tokens of earlier ordered tables, which a later one enforces again.
+  public Fences fences() {
+    return fences;
+  }
+
+  public DeduplicationTable inherited() {
+    return inherited;
+  }
+
+  /// Returns the encoded keys of the items that applying an entry reads.
+  static List<Bytes> itemsToRead(LogEntry entry) {
+    return decode(entry.payload()) instanceof MigrationRequest.Adopt(_, List<Adopted> items)
+        ? items.stream().map(Adopted::encodedKey).toList()
+        : List.of();
+  }
+
+  /// @param done gets the result, and the dots that are seen by it
+  void apply(LogEntry entry, Store.Batch batch, BiConsumer<Result, Frontier> done) {
+    MigrationRequest request = decode(entry.payload());
+    Result.Refused refused = request instanceof MigrationRequest.OfCopy of ? marks.admit(of) : null;
+    if (refused != null) {
+      done.accept(refused, Frontier.EMPTY);
+    } else if (request instanceof MigrationRequest.Adopt(_, List<Adopted> items)) {
+      held.read(
+          items.stream().map(Adopted::encodedKey).distinct().toList(),
+          old -> done.accept(new Result.Missing(), adopt(items, old, batch)));
+    } else if (request instanceof MigrationRequest.Backfill page) {
+      held.read(
+          page.encodedKeys(),
+          items -> {
+            changes.backfill(entry, page, items, batch);
+            done.accept(new Result.Missing(), Frontier.EMPTY);
+          });
+    } else if (request instanceof MigrationRequest.Announce(_, List<Bytes> keys)) {
+      held.read(
+          keys,
+          items -> {
+            changes.announced(entry, keys, items, batch);
+            done.accept(new Result.CopyState(Bytes.EMPTY, Version.NONE), Frontier.EMPTY);
+          });
+    } else {
+      if (request instanceof MigrationRequest.MergeFences) {
+        fences.retainAll(batch);
+      }
+      fences.fetch(
+          Fences.locksOf(new Operation.OfCopy(request)),
+          position(entry.index()),
+          () ->
+              done.accept(
+                  new Result.CopyState(note(request, entry, batch), Version.NONE), Frontier.EMPTY));
+    }
+  }
+
+  /// Returns the position of an entry in a convergent replica's own log, which has no terms.
+  public static Position position(long index) {
+    return new Position(0, index);
+  }
+
+  /// Adds the fencing tokens that a record has from another replica, if any.
+  void adoptFences(LogEntry entry, LogRecord record, Store.Batch batch, Runnable done) {
+    if (!(record instanceof LogRecord.Removals page) || page.fences().isEmpty()) {
+      done.run();
+      return;
+    }
+    FencingTokens tokens = Fences.decode(page.fences());
+    fences.retainAll(batch);
+    fences.fetch(
+        List.copyOf(tokens.tokens().keySet()),
+        position(entry.index()),
+        () -> {
+          fences.adopt(tokens, batch);
+          done.run();
+        });
+  }
+
+  private Bytes note(MigrationRequest request, LogEntry entry, Store.Batch batch) {
+    Consumer<FencingTokens> adoptFences = tokens -> fences.adopt(tokens, batch);
+    switch (request) {
+      case MigrationRequest.LockAll lock -> marks.lock(lock.attempt());
+      case MigrationRequest.AdoptState(_, _, Bytes page) ->
+          InheritedWrites.adopt(page, Rule.OVERWRITE_WITHOUT_FINGERPRINTS, inherited, adoptFences);
+      case MigrationRequest.MergeOutcomes(_, List<Bytes> pages) ->
+          pages.forEach(page -> InheritedWrites.adopt(page, Rule.MERGE, inherited, adoptFences));
+      case MigrationRequest.MergeFences(FencingTokens tokens) -> adoptFences.accept(tokens);
+      case MigrationRequest.NoteProgress noted -> {
+        return marks.note(noted);
+      }
+      case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
+        watch.recordUntil(watchUntilMillis, batch);
+        marks.open(attempt, entry.index());
+        return new ByteWriter(Long.BYTES).i64(marks.hash()).take();
+      }
+      case MigrationRequest.Adopt _,
+          MigrationRequest.Announce _,
+          MigrationRequest.Backfill _,
+          MigrationRequest.Converge _,
+          MigrationRequest.ReadOutcomes _,
+          MigrationRequest.ReadLosses _,
+          MigrationRequest.ReadFences _,
+          MigrationRequest.UnlockAll _,
+          MigrationRequest.DropItems _ ->
+          throw Invariant.unreachable("not noted by a leaderless replica: " + request);
+    }
+    return Bytes.EMPTY;
+  }
+
+  private Frontier adopt(List<Adopted> items, Map<Bytes, Item> old, Store.Batch batch) {
+    Frontier seen = Frontier.EMPTY;
+    Map<Bytes, Item> current = new HashMap<>(old);
+    for (Adopted each : items) {
+      Bytes key = each.encodedKey();
+      Item before = current.getOrDefault(key, Item.NOTHING);
+      Item given = Objects.requireNonNullElse(each.item(), Item.NOTHING);
+      Item item = each.isAddition() ? before.merge(given) : given;
+      current.put(key, item);
+      marks.toggle(hash(key, before) ^ hash(key, item));
+      tree.replace(key, before, item);
+      held.put(key, before, item, batch);
+      for (Item.Sibling sibling : item.siblings()) {
+        Dot dot = sibling.dot();
+        if (!seen.covers(dot)) {
+          seen = seen.join(Frontier.ofRange(dot.origin(), 1, dot.sequence()));
+        }
+      }
+    }
+    return seen;
+  }
+
+  private static long hash(Bytes encodedKey, Item item) {
+    return item.isNothing() ? 0 : Token.of(Bytes.concat(encodedKey, item.encode()));
+  }
+
+  void save(Store.Batch batch) {
+    marks.save(batch);
+    inherited.save(batch);
+  }
+
+  void load(boolean isSuccessor, Runnable done) {
+    inherited.clear();
+    Runnable last =
+        () -> {
+          if (!marks.hasBeenFilled() && !isSuccessor) {
+            done.run();
+          } else {
+            fences.load(() -> watch.load(done));
+          }
+        };
+    StateLoader.load(store, inherited, descriptor, () -> marks.load(store, last));
+  }
+}
