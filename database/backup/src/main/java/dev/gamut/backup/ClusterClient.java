@@ -3,7 +3,6 @@ package dev.gamut.backup;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.snapshot.SnapshotCalls;
-import dev.gamut.jobs.lease.LeasedJob;
 import dev.gamut.model.Catalog;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ public interface ClusterClient extends Calls, SnapshotCalls {
   }
 
   @Override
-  default List<Reply> askAllDuring(List<? extends Call> calls, LeasedJob work)
+  default List<Reply> askAllDuring(List<? extends Call> calls, Work work)
       throws IOException, InterruptedException {
     List<CompletableFuture<Reply>> sent = calls.stream().map(this::submit).toList();
     work.run();

@@ -91,18 +91,18 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   /// Opens the event loop and network of a client that runs inside a node.
-  static ClientWorld openWorld(ServerNode node) {
+  public static ClientWorld openWorld(ServerNode node) {
     UUID cluster = NodeConfig.clusterUuid(node.config().clusterId());
     return RealClientWorld.openWith(cluster, node.links(), node.tls());
   }
 
   /// Connects through `world`, which is closed with the client.
-  static Gamut connect(ServerNode node, ClientWorld world, Priority priority, ClientApi api) {
+  public static Gamut connect(ServerNode node, ClientWorld world, Priority priority, ClientApi api) {
     return connect(node, world, api, config -> config.withPriority(priority));
   }
 
   /// Connects with all privileges, and to the nodes of all sites alike.
-  static Gamut connectAsNode(ServerNode node, Priority priority) {
+  public static Gamut connectAsNode(ServerNode node, Priority priority) {
     return connect(
         node,
         openWorld(node),

@@ -137,7 +137,7 @@ public final class Archiver {
       String prefix = Layout.archived(archive, started);
       manifest =
           capture(
-              snapshot, new ChangeWriter(chunk -> write(storage, prefix, chunk)), since, lacking);
+              snapshot, new ChangeWriter(bytes -> write(storage, prefix, bytes)), since, lacking);
     } finally {
       Reply _ = calls.ask(new BackupCall.CloseViews(snapshot.views(), calls.timeoutNanos()));
     }
@@ -148,11 +148,11 @@ public final class Archiver {
     return point;
   }
 
-  private static Manifest.Piece write(BackupStorage storage, String prefix, byte[] chunk)
+  private static Manifest.Chunk write(BackupStorage storage, String prefix, byte[] bytes)
       throws IOException {
-    Manifest.Piece piece = new Manifest.Piece(storage.digest(chunk), chunk.length, prefix);
-    storage.write(piece.file(), chunk);
-    return piece;
+    Manifest.Chunk chunk = new Manifest.Chunk(storage.digest(bytes), bytes.length, prefix);
+    storage.write(chunk.file(), bytes);
+    return chunk;
   }
 
   /// @param since receives [RestorePoint#since]

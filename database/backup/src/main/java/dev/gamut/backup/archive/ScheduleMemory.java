@@ -90,7 +90,7 @@ final class ScheduleMemory {
 
   private static long countChunks(BackupStorage storage) throws IOException {
     long[] count = {0};
-    storage.scan(Layout.PIECES, "", BackupStorage.LAST, _ -> count[0]++);
+    storage.scan(Layout.CHUNKS, "", BackupStorage.LAST, _ -> count[0]++);
     return count[0];
   }
 

@@ -105,17 +105,17 @@ public final class BackupJob {
             requireNonNullElse(verify, ChunkWriter.Verify.checksum),
             client.platform())) {
       identify(catalog);
-      ChunkWriter pieces = writer.pieces();
-      pieces.beforeEachNewPiece(owner::requireMemory);
+      ChunkWriter chunks = writer.chunks();
+      chunks.beforeEachNewChunk(owner::requireMemory);
       if (options.isFull()) {
-        pieces.partitions().clear();
+        chunks.partitions().clear();
       }
       var incremental =
           new IncrementalReads(
-              pieces,
+              chunks,
               options.isFull() ? List.of() : history,
               requireNonNullElse(verify, ChunkWriter.Verify.size));
-      BackupRun running = new BackupRun(client, pieces, incremental, owner::millis);
+      BackupRun running = new BackupRun(client, chunks, incremental, owner::millis);
       run = running;
       String follows = owner.lastPoint();
       Manifest read = running.run(options.tables(), progress);
@@ -128,7 +128,7 @@ public final class BackupJob {
       if (manifest.isOfCluster() && manifest.isComplete()) {
         record();
       }
-      return new Done(id, manifest, pieces.storedBytes(), running.items(), pieces.damaged());
+      return new Done(id, manifest, chunks.storedBytes(), running.items(), chunks.damaged());
     }
   }
 

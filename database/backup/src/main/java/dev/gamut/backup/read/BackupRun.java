@@ -73,7 +73,7 @@ public final class BackupRun {
   private static final RarePath UNKNOWN_PARTITION = new RarePath("backup.unknown-partition");
 
   private final ClusterClient client;
-  private final ChunkWriter pieces;
+  private final ChunkWriter chunks;
   private final AtomicLong items = new AtomicLong();
   private final IncrementalReads incremental;
   private final LongSupplier clock;
@@ -109,11 +109,11 @@ public final class BackupRun {
 
   /// @param clock for [#readUntil]
   public BackupRun(
-      ClusterClient client, ChunkWriter pieces, IncrementalReads incremental, LongSupplier clock) {
+      ClusterClient client, ChunkWriter chunks, IncrementalReads incremental, LongSupplier clock) {
     this.incremental = incremental;
     this.clock = clock;
     this.client = client;
-    this.pieces = pieces;
+    this.chunks = chunks;
   }
 
   /// Returns the number of items read so far. May be called from any thread.
@@ -292,11 +292,11 @@ public final class BackupRun {
   private SavedPart save(ClusterSnapshot reader, Table table, ClusterSnapshot.Part part)
       throws IOException, InterruptedException {
     ClusterSnapshot.Contents contents = part.contents();
-    Known known = contents == null ? null : pieces.partitions().find(table.spec(), contents);
-    if (known != null && pieces.areIntact(known.regions()) && !UNKNOWN_PARTITION.isTaken()) {
+    Known known = contents == null ? null : chunks.partitions().find(table.spec(), contents);
+    if (known != null && chunks.areIntact(known.regions()) && !UNKNOWN_PARTITION.isTaken()) {
       return new SavedPart(known.regions(), null, known.validity());
     }
-    RegionCutter cutter = new RegionCutter(pieces, table.name());
+    RegionCutter cutter = new RegionCutter(chunks, table.name());
     boolean expires = table.spec().ttlMillis() > 0;
     long[] firstDeadline = {Long.MAX_VALUE};
     try {
@@ -325,7 +325,7 @@ public final class BackupRun {
       return new SavedPart(regions, null, null);
     }
     Validity validity = new Validity(contents.state(), contents.millis(), firstDeadline[0]);
-    pieces.partitions().add(table.spec(), validity, regions);
+    chunks.partitions().add(table.spec(), validity, regions);
     return new SavedPart(regions, null, validity);
   }
 

@@ -35,7 +35,7 @@ public final class IncrementalReads {
   private static final Limit FULL_READ_MILLIS =
       new Limit("backup.full-read-millis", 7 * 86_400_000L, 10_000, 60_000);
 
-  private final ChunkWriter pieces;
+  private final ChunkWriter chunks;
   private final List<Manifest> earlier;
   private final ChunkWriter.Verify verify;
 
@@ -48,8 +48,8 @@ public final class IncrementalReads {
 
   /// @param earlier the backups to build on, the newest first; empty to read everything
   /// @param verify how their chunks are verified
-  public IncrementalReads(ChunkWriter pieces, List<Manifest> earlier, ChunkWriter.Verify verify) {
-    this.pieces = pieces;
+  public IncrementalReads(ChunkWriter chunks, List<Manifest> earlier, ChunkWriter.Verify verify) {
+    this.chunks = chunks;
     this.earlier = earlier;
     this.verify = verify;
   }
@@ -97,14 +97,14 @@ public final class IncrementalReads {
             && !EXTRA_CHUNKS_MAX.isReachedBy(
                 base.tracking().changes().size() - base.regions().size())
             && reader.missing(table.name()).isEmpty()
-            && pieces.areIntact(base, verify);
+            && chunks.areIntact(base, verify);
     return isUsable ? base : null;
   }
 
   private @Nullable Tracking changes(
       ClusterSnapshot reader, Table table, TableBackup base, Runnable progress)
       throws IOException, InterruptedException {
-    ChangeWriter writer = new ChangeWriter(pieces::write);
+    ChangeWriter writer = new ChangeWriter(chunks::write);
     long[] count = {base.tracking().count()};
     long[] bytes = {base.tracking().bytes()};
     long countMax = base.items() / CHANGED_PARTS_MAX.get();

@@ -50,10 +50,10 @@ public final class ArchiveCheck {
       if (Layout.millis(point.previous()) > fromMillis && !existing.contains(point.previous())) {
         faults.add(Layout.point(archive.name(), point.previous()) + " is missing");
       }
-      Chunks pieces = new Chunks(archive.backups().storage());
-      for (Manifest.Piece piece : point.manifest().pieces()) {
-        if (!pieces.isIntact(piece)) {
-          faults.add(piece.file() + " is missing or damaged");
+      Chunks chunks = new Chunks(archive.backups().storage());
+      for (Manifest.Chunk chunk : point.manifest().chunks()) {
+        if (!chunks.isIntact(chunk)) {
+          faults.add(chunk.file() + " is missing or damaged");
         }
       }
     } catch (BackupException damaged) {

@@ -1,7 +1,7 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
 import dev.gamut.base.Buggify.Limit;
@@ -16,26 +16,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Adds one backup to a repository, under a [Lease]: first its pieces, then its manifest.
+/// Adds one backup to a repository, under a [Lease]: first its chunks, then its manifest.
 public final class BackupWriter implements AutoCloseable {
   /// Earlier backups that are searched for regions to reuse.
   private static final Limit HISTORY_MAX = new Limit("backup.history", 30, 1, 4);
 
-  /// A file size that no piece matches.
+  /// A file size that no chunk matches.
   private static final Long ABSENT = Long.MIN_VALUE;
 
   private final BackupStorage storage;
   private final Lease lease;
-  private final ChunkWriter pieces;
+  private final ChunkWriter chunks;
 
   /// The latest time in the ids of the backups that existed when this one started.
   private final long latestMillis;
 
-  private BackupWriter(BackupStorage storage, Lease lease, ChunkWriter pieces, long latestMillis) {
+  private BackupWriter(BackupStorage storage, Lease lease, ChunkWriter chunks, long latestMillis) {
     this.latestMillis = latestMillis;
     this.storage = storage;
     this.lease = lease;
-    this.pieces = pieces;
+    this.chunks = chunks;
   }
 
   /// @param earlier the result of [#history]
@@ -131,21 +131,21 @@ public final class BackupWriter implements AutoCloseable {
             location));
   }
 
-  public ChunkWriter pieces() {
-    return pieces;
+  public ChunkWriter chunks() {
+    return chunks;
   }
 
-  /// Writes the manifest once all its pieces are durable, and returns the id of the backup.
+  /// Writes the manifest once all its chunks are durable, and returns the id of the backup.
   public String commit(Manifest manifest) throws IOException {
-    storage.sync(Layout.PIECES);
-    requirePieces(manifest);
+    storage.sync(Layout.CHUNKS);
+    requireChunks(manifest);
     byte[] encoded = ManifestCodec.encode(manifest);
     // If a clock was wrong, the newest backup must still not be taken for an old one and pruned.
     String id = ManifestCodec.id(Math.max(manifest.cut(), latestMillis + 1), encoded);
     lease.condemn(List.of(Layout.manifest(id)));
     storage.write(Layout.manifest(id), encoded);
     try {
-      requirePieces(manifest);
+      requireChunks(manifest);
     } catch (BackupException lost) {
       storage.delete(Layout.manifest(id));
       lease.condemnNothing();
@@ -156,20 +156,20 @@ public final class BackupWriter implements AutoCloseable {
     return id;
   }
 
-  private void requirePieces(Manifest manifest) throws IOException {
-    // In this order: prune stops condemning a piece only after it has deleted it.
+  private void requireChunks(Manifest manifest) throws IOException {
+    // In this order: prune stops condemning a chunk only after it has deleted it.
     Set<String> condemned = lease.condemnedByOthers();
-    Set<Piece> needed = manifest.pieces();
+    Set<Chunk> needed = manifest.chunks();
     Map<String, Long> sizes = new HashMap<>();
-    needed.forEach(piece -> sizes.put(piece.file(), ABSENT));
+    needed.forEach(chunk -> sizes.put(chunk.file(), ABSENT));
     storage.scan(
-        Layout.PIECES, "", BackupStorage.LAST, file -> sizes.replace(file.name(), file.bytes()));
-    for (Piece piece : needed) {
-      if (condemned.contains(piece.file()) || !piece.matchesSize(sizes.get(piece.file()))) {
+        Layout.CHUNKS, "", BackupStorage.LAST, file -> sizes.replace(file.name(), file.bytes()));
+    for (Chunk chunk : needed) {
+      if (condemned.contains(chunk.file()) || !chunk.matchesSize(sizes.get(chunk.file()))) {
         throw BackupException.unavailable(
             Text.format(
                 "%s in %s was deleted or changed during the backup",
-                piece.file(), storage.location()),
+                chunk.file(), storage.location()),
             "No backup was added. Run it again: chunks that are already stored are reused.");
       }
     }

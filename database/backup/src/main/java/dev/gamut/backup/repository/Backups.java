@@ -125,17 +125,17 @@ public final class Backups implements AutoCloseable {
     return ManifestCodec.decode(id, encoded);
   }
 
-  /// Reads all manifests, and keeps outlines that have all [Manifest#pieces]. Backups have most of
+  /// Reads all manifests, and keeps outlines that have all [Manifest#chunks]. Backups have most of
   /// those in common, so each is in memory once.
   Inventory inventory() throws IOException {
-    Map<Manifest.Piece, Manifest.Piece> pieces = new HashMap<>();
-    Map<List<Manifest.Piece>, List<Manifest.Piece>> lists = new HashMap<>();
-    Function<List<Manifest.Region>, List<Manifest.Piece>> shared =
+    Map<Manifest.Chunk, Manifest.Chunk> chunks = new HashMap<>();
+    Map<List<Manifest.Chunk>, List<Manifest.Chunk>> lists = new HashMap<>();
+    Function<List<Manifest.Region>, List<Manifest.Chunk>> shared =
         regions ->
             lists.computeIfAbsent(
                 regions.stream()
-                    .flatMap(region -> region.pieces().stream())
-                    .map(piece -> pieces.computeIfAbsent(piece, first -> first))
+                    .flatMap(region -> region.chunks().stream())
+                    .map(chunk -> chunks.computeIfAbsent(chunk, first -> first))
                     .collect(Collectors.toUnmodifiableList()),
                 first -> first);
     Map<Tracking.Changes, Tracking.Changes> changes = new HashMap<>();

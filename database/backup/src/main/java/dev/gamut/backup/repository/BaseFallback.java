@@ -113,7 +113,7 @@ public final class BaseFallback {
   }
 
   private boolean isDamaged(Manifest manifest) {
-    return manifest.pieces().stream().anyMatch(piece -> damaged.contains(piece.file()));
+    return manifest.chunks().stream().anyMatch(chunk -> damaged.contains(chunk.file()));
   }
 
   private @Nullable Manifest resolve(Selection selection, List<Saved> intact) throws IOException {

@@ -33,7 +33,7 @@ public final class ChangeWriter {
 
   /// Stores compressed chunks.
   public interface Target {
-    Manifest.Piece write(byte[] chunk) throws IOException;
+    Manifest.Chunk write(byte[] chunk) throws IOException;
   }
 
   private static final class Totals {
@@ -80,13 +80,13 @@ public final class ChangeWriter {
     if (text.isEmpty()) {
       return;
     }
-    Manifest.Piece piece =
+    Manifest.Chunk chunk =
         target.write(Compression.fast(text.toString().getBytes(StandardCharsets.UTF_8)));
     unwritten.forEach(
         (table, totals) ->
             written
                 .computeIfAbsent(table, _ -> new ArrayList<>())
-                .add(new Tracking.Changes(piece, totals.count, totals.bytes)));
+                .add(new Tracking.Changes(chunk, totals.count, totals.bytes)));
     unwritten.clear();
     text.setLength(0);
   }

@@ -1,7 +1,7 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Concurrently;
@@ -20,21 +20,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Stores the regions of one backup as [Chunks]. An existing piece is reused only after it has been
+/// Stores the regions of one backup as [Chunks]. An existing chunk is reused only after it has been
 /// verified; otherwise the region is written again from the items just read. Thread-safe.
 public final class ChunkWriter {
   /// A region is rewritten once its changes reach this fraction of its size.
   private static final Limit CHANGED_PARTS_MAX = new Limit("backup.region-divisor", 3, 1, 1);
 
-  /// A region is rewritten once it has this many pieces.
-  private static final Limit PIECES_MAX = new Limit("backup.region-chunks", 8, 2, 4);
+  /// A region is rewritten once it has this many chunks.
+  private static final Limit CHUNKS_MAX = new Limit("backup.region-chunks", 8, 2, 4);
 
   private static final int GZIP_TIME_OFFSET = 4;
 
   /// Verifying a chunk takes its size twice: encrypted and decrypted.
   private static final long VERIFIER_BYTES = 2 * RegionCutter.BYTES_MAX;
 
-  /// How an existing piece is verified.
+  /// How an existing chunk is verified.
   public enum Verify {
     /// Read it and compare its SHA-256.
     checksum,
@@ -44,7 +44,7 @@ public final class ChunkWriter {
 
   /// Can stop a backup. Called from several threads.
   public interface Check {
-    /// @param count the number of new pieces, including this one
+    /// @param count the number of new chunks, including this one
     void require(long count) throws IOException;
   }
 
@@ -58,8 +58,8 @@ public final class ChunkWriter {
   private final Set<String> intact = ConcurrentHashMap.newKeySet();
   private final Set<String> damaged = ConcurrentHashMap.newKeySet();
   private final AtomicLong storedBytes = new AtomicLong();
-  private final AtomicLong newPieces = new AtomicLong();
-  private volatile Check newPieceCheck = _ -> {};
+  private final AtomicLong newChunks = new AtomicLong();
+  private volatile Check newChunkCheck = _ -> {};
 
   /// @param condemned files that a `prune` may delete at any time; see [Lease]
   /// @param earlier backups whose regions can be reused, the newest first
@@ -79,12 +79,12 @@ public final class ChunkWriter {
     this.verify = verify;
     this.condemned = condemned;
     storage.scan(
-        Layout.PIECES, "", BackupStorage.LAST, file -> sizes.put(file.name(), file.bytes()));
+        Layout.CHUNKS, "", BackupStorage.LAST, file -> sizes.put(file.name(), file.bytes()));
   }
 
-  /// Sets a check that runs before each piece that no earlier backup has is added to this one.
-  public void beforeEachNewPiece(Check check) {
-    newPieceCheck = check;
+  /// Sets a check that runs before each chunk that no earlier backup has is added to this one.
+  public void beforeEachNewChunk(Check check) {
+    newChunkCheck = check;
   }
 
   /// Returns the number of bytes written to the storage.
@@ -106,10 +106,10 @@ public final class ChunkWriter {
     return partitions;
   }
 
-  /// Verifies the pieces of regions that are to be reused as they are.
+  /// Verifies the chunks of regions that are to be reused as they are.
   public boolean areIntact(List<Region> regions) throws IOException {
     for (Region region : regions) {
-      if (!areListed(region.pieces()) || reuse(region) == null) {
+      if (!areListed(region.chunks()) || reuse(region) == null) {
         return false;
       }
     }
@@ -118,13 +118,13 @@ public final class ChunkWriter {
 
   /// Verifies the chunks of a table on which an incremental backup is to build.
   public boolean areIntact(Manifest.TableBackup table, Verify how) throws IOException {
-    List<Piece> pieces = new ArrayList<>();
-    table.regions().forEach(region -> pieces.addAll(region.pieces()));
-    table.tracking().changes().forEach(changes -> pieces.add(changes.piece()));
+    List<Chunk> chunks = new ArrayList<>();
+    table.regions().forEach(region -> chunks.addAll(region.chunks()));
+    table.tracking().changes().forEach(changes -> chunks.add(changes.chunk()));
     int verifiers = storage.platform().fittingHeap(VERIFIER_BYTES, Concurrently.REQUESTS);
-    return areListed(pieces)
+    return areListed(chunks)
         && (how == Verify.size
-            || !Concurrently.map(storage, pieces, verifiers, this::isIntact).contains(false));
+            || !Concurrently.map(storage, chunks, verifiers, this::isIntact).contains(false));
   }
 
   /// Stores consecutive lines.
@@ -135,96 +135,96 @@ public final class ChunkWriter {
     byte[] text = Chunks.join(lines);
     String content = BackupStorage.sha256(text);
     Region known = before.get(first);
-    List<Piece> pieces = null;
-    if (known != null && areListed(known.pieces())) {
-      pieces = known.content().equals(content) ? reuse(known) : extend(known, lines, text.length);
+    List<Chunk> chunks = null;
+    if (known != null && areListed(known.chunks())) {
+      chunks = known.content().equals(content) ? reuse(known) : extend(known, lines, text.length);
     }
-    if (pieces == null) {
-      pieces = List.of(write(compress(text, known)));
+    if (chunks == null) {
+      chunks = List.of(write(compress(text, known)));
     }
-    return new Region(first, content, lines.size(), text.length, pieces);
+    return new Region(first, content, lines.size(), text.length, chunks);
   }
 
-  /// Reproduces a damaged piece of release 0.4.0 if possible, so that writing it repairs it.
+  /// Reproduces a damaged chunk of release 0.4.0 if possible, so that writing it repairs it.
   private byte[] compress(byte[] text, @Nullable Region known) throws IOException {
-    if (known != null && damaged.contains(known.pieces().getFirst().file())) {
+    if (known != null && damaged.contains(known.chunks().getFirst().file())) {
       byte[] original = Compression.ofFirstRelease(text);
-      if (BackupStorage.sha256(original).equals(known.pieces().getFirst().digest())) {
+      if (BackupStorage.sha256(original).equals(known.chunks().getFirst().digest())) {
         return original;
       }
     }
     return Compression.fast(text);
   }
 
-  private boolean areListed(List<Piece> pieces) {
-    for (Piece piece : pieces) {
-      if (condemned.contains(piece.file())) {
+  private boolean areListed(List<Chunk> chunks) {
+    for (Chunk chunk : chunks) {
+      if (condemned.contains(chunk.file())) {
         return false;
       }
-      if (!piece.matchesSize(sizes.get(piece.file()))) {
-        damaged.add(piece.file());
+      if (!chunk.matchesSize(sizes.get(chunk.file()))) {
+        damaged.add(chunk.file());
         return false;
       }
     }
     return true;
   }
 
-  /// Returns the pieces of a region with their sizes, or null if one is damaged.
-  private @Nullable List<Piece> reuse(Region known) throws IOException {
-    List<Piece> pieces = new ArrayList<>();
-    for (Piece piece : known.pieces()) {
-      if (!isIntact(piece)) {
+  /// Returns the chunks of a region with their sizes, or null if one is damaged.
+  private @Nullable List<Chunk> reuse(Region known) throws IOException {
+    List<Chunk> chunks = new ArrayList<>();
+    for (Chunk chunk : known.chunks()) {
+      if (!isIntact(chunk)) {
         return null;
       }
-      pieces.add(new Piece(piece.digest(), Objects.requireNonNull(sizes.get(piece.file()))));
+      chunks.add(new Chunk(chunk.digest(), Objects.requireNonNull(sizes.get(chunk.file()))));
     }
-    return pieces;
+    return chunks;
   }
 
-  /// Adds a piece with the changes to a region. Returns null if it has to be rewritten instead.
-  private @Nullable List<Piece> extend(Region known, List<String> lines, int bytes)
+  /// Adds a chunk with the changes to a region. Returns null if it has to be rewritten instead.
+  private @Nullable List<Chunk> extend(Region known, List<String> lines, int bytes)
       throws IOException {
-    // Release 0.4.0 wrote regions that are too large to read in a small node. The first piece
+    // Release 0.4.0 wrote regions that are too large to read in a small node. The first chunk
     // keeps that size when its region shrinks.
     long bytesMax = bytes + RegionCutter.BYTES_MAX / 2;
-    if (PIECES_MAX.isReachedBy(known.pieces().size()) || known.bytes() > bytesMax) {
+    if (CHUNKS_MAX.isReachedBy(known.chunks().size()) || known.bytes() > bytesMax) {
       return null;
     }
     List<String> before;
     try {
       before = reader.lines(known, bytesMax);
     } catch (BackupException | IOException _) {
-      var _ = reuse(known); // Records which piece is damaged, if any.
+      var _ = reuse(known); // Records which chunk is damaged, if any.
       return null;
     }
-    known.pieces().forEach(piece -> intact.add(piece.file()));
+    known.chunks().forEach(chunk -> intact.add(chunk.file()));
     byte[] changes = Chunks.join(Chunks.changes(before, lines));
-    List<Piece> pieces = changes.length < bytes / CHANGED_PARTS_MAX.get() ? reuse(known) : null;
-    if (pieces != null) {
-      pieces.add(write(Compression.fast(changes)));
+    List<Chunk> chunks = changes.length < bytes / CHANGED_PARTS_MAX.get() ? reuse(known) : null;
+    if (chunks != null) {
+      chunks.add(write(Compression.fast(changes)));
     }
-    return pieces;
+    return chunks;
   }
 
-  /// Verifies a piece that is in the listing.
-  private boolean isIntact(Piece piece) throws IOException {
-    String file = piece.file();
+  /// Verifies a chunk that is in the listing.
+  private boolean isIntact(Chunk chunk) throws IOException {
+    String file = chunk.file();
     if (intact.contains(file)) {
       return true;
     }
-    boolean sizeSuffices = verify == Verify.size && piece.bytes() != Piece.UNKNOWN_SIZE;
+    boolean sizeSuffices = verify == Verify.size && chunk.bytes() != Chunk.UNKNOWN_SIZE;
     boolean isIntact =
         !damaged.contains(file)
-            && piece.matchesSize(sizes.get(file))
-            && (sizeSuffices || isReadable(piece));
+            && chunk.matchesSize(sizes.get(file))
+            && (sizeSuffices || isReadable(chunk));
     (isIntact ? intact : damaged).add(file);
     return isIntact;
   }
 
-  /// A bad sector or an archived object is no reason to fail: the piece is written again.
-  private boolean isReadable(Piece piece) throws IOException {
+  /// A bad sector or an archived object is no reason to fail: the chunk is written again.
+  private boolean isReadable(Chunk chunk) throws IOException {
     try {
-      return reader.isIntact(piece);
+      return reader.isIntact(chunk);
     } catch (IOException e) {
       if (Thread.currentThread().isInterrupted()) {
         throw e;
@@ -233,21 +233,21 @@ public final class ChunkWriter {
     }
   }
 
-  /// Overwriting a damaged piece of the same name also repairs the earlier backups that use it.
-  public Piece write(byte[] bytes) throws IOException {
-    newPieceCheck.require(newPieces.incrementAndGet());
-    Piece piece = new Piece(storage.digest(bytes), bytes.length);
-    for (int salt = 1; condemned.contains(piece.file()); salt++) {
+  /// Overwriting a damaged chunk of the same name also repairs the earlier backups that use it.
+  public Chunk write(byte[] bytes) throws IOException {
+    newChunkCheck.require(newChunks.incrementAndGet());
+    Chunk chunk = new Chunk(storage.digest(bytes), bytes.length);
+    for (int salt = 1; condemned.contains(chunk.file()); salt++) {
       // Another modification time in the gzip header gives the same content another name.
       ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).putInt(GZIP_TIME_OFFSET, salt);
-      piece = new Piece(storage.digest(bytes), bytes.length);
+      chunk = new Chunk(storage.digest(bytes), bytes.length);
     }
-    if (!sizes.containsKey(piece.file()) || !isIntact(piece)) {
-      storage.write(piece.file(), bytes);
-      intact.add(piece.file());
-      sizes.put(piece.file(), piece.bytes());
+    if (!sizes.containsKey(chunk.file()) || !isIntact(chunk)) {
+      storage.write(chunk.file(), bytes);
+      intact.add(chunk.file());
+      sizes.put(chunk.file(), chunk.bytes());
       storedBytes.addAndGet(bytes.length);
     }
-    return piece;
+    return chunk;
   }
 }

@@ -1,7 +1,7 @@
 package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
@@ -20,10 +20,10 @@ import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads pieces: gzip files that are named by the SHA-256 of their bytes. It never changes the
-/// storage; [ChunkWriter] writes and repairs pieces.
+/// Reads chunks: gzip files that are named by the SHA-256 of their bytes. It never changes the
+/// storage; [ChunkWriter] writes and repairs chunks.
 ///
-/// The first piece of a region contains its items, one per line. Each later piece lists the changes
+/// The first chunk of a region contains its items, one per line. Each later chunk lists the changes
 /// since:
 ///
 ///     =120        keep the next 120 lines
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Chunks {
   private static final Pattern KEEP_OR_DROP = Pattern.compile("[=-][0-9]{1,9}");
 
-  /// The largest decompressed piece. Release 0.4.0 ends a region after 16 Mi characters (at most 48
+  /// The largest decompressed chunk. Release 0.4.0 ends a region after 16 Mi characters (at most 48
   /// MiB), plus one item of a few MiB before escaping; a delta is smaller than its region.
   static final int TEXT_BYTES_MAX = 128 << 20;
 
@@ -55,58 +55,58 @@ public final class Chunks {
 
   /// Returns the lines of a region.
   ///
-  /// @throws BackupException if a piece is missing or damaged
+  /// @throws BackupException if a chunk is missing or damaged
   public List<String> lines(Region region) throws IOException {
     return lines(region, TEXT_BYTES_MAX);
   }
 
-  /// Like [#lines(Region)], and also fails if a decompressed piece would exceed a size.
+  /// Like [#lines(Region)], and also fails if a decompressed chunk would exceed a size.
   List<String> lines(Region region, long bytesMax) throws IOException {
     List<String> lines = List.of();
-    for (int i = 0; i < region.pieces().size(); i++) {
-      Piece piece = region.pieces().get(i);
-      List<String> stored = text(piece, bytesMax).lines().toList();
+    for (int i = 0; i < region.chunks().size(); i++) {
+      Chunk chunk = region.chunks().get(i);
+      List<String> stored = text(chunk, bytesMax).lines().toList();
       try {
         lines = i == 0 ? stored : apply(stored, lines);
       } catch (MalformedException e) {
-        throw Backups.damaged(piece.file(), String.valueOf(e.getMessage()));
+        throw Backups.damaged(chunk.file(), String.valueOf(e.getMessage()));
       }
     }
     if (!BackupStorage.sha256(join(lines)).equals(region.content())) {
       throw Backups.damaged(
-          region.pieces().getLast().file(), "the items of its region do not match their checksum");
+          region.chunks().getLast().file(), "the items of its region do not match their checksum");
     }
     return lines;
   }
 
-  /// Returns whether a piece exists and has the right checksum.
-  public boolean isIntact(Piece piece) throws IOException {
-    return matches(piece, read(piece.file(), piece));
+  /// Returns whether a chunk exists and has the right checksum.
+  public boolean isIntact(Chunk chunk) throws IOException {
+    return matches(chunk, read(chunk.file(), chunk));
   }
 
-  String text(Piece piece) throws IOException {
-    return text(piece, TEXT_BYTES_MAX);
+  String text(Chunk chunk) throws IOException {
+    return text(chunk, TEXT_BYTES_MAX);
   }
 
-  private String text(Piece piece, long bytesMax) throws IOException {
-    ChunkCache shared = piece.archived().isEmpty() ? null : cache;
-    byte[] cached = shared == null ? null : shared.get(piece.file());
-    byte[] stored = cached != null ? cached : read(piece.file(), piece);
-    byte[] bytes = stored != null ? stored : read(Layout.quarantined(piece.digest()), piece);
+  private String text(Chunk chunk, long bytesMax) throws IOException {
+    ChunkCache shared = chunk.archived().isEmpty() ? null : cache;
+    byte[] cached = shared == null ? null : shared.get(chunk.file());
+    byte[] stored = cached != null ? cached : read(chunk.file(), chunk);
+    byte[] bytes = stored != null ? stored : read(Layout.quarantined(chunk.digest()), chunk);
     if (bytes == null) {
       throw BackupException.damaged(
-          piece.file(),
-          piece.file() + " is missing from " + storage.location(),
+          chunk.file(),
+          chunk.file() + " is missing from " + storage.location(),
           "Use another backup. Check whether `gamut backup prune` has just deleted this one, or a"
               + " lifecycle rule of the bucket expires old objects.");
     }
-    if (!matches(piece, bytes)) {
-      throw Backups.damaged(piece.file(), "SHA-256 checksum mismatch");
+    if (!matches(chunk, bytes)) {
+      throw Backups.damaged(chunk.file(), "SHA-256 checksum mismatch");
     }
     if (shared != null && cached == null) {
-      shared.put(piece.file(), bytes);
+      shared.put(chunk.file(), bytes);
     }
-    return new String(decompress(piece.file(), bytes, bytesMax), StandardCharsets.UTF_8);
+    return new String(decompress(chunk.file(), bytes, bytesMax), StandardCharsets.UTF_8);
   }
 
   /// Decompresses no more than the size in the gzip trailer (RFC 1952, ISIZE).
@@ -135,16 +135,16 @@ public final class Chunks {
   }
 
   /// Returns null if the file does not exist.
-  private byte @Nullable [] read(String file, Piece piece) throws IOException {
+  private byte @Nullable [] read(String file, Chunk chunk) throws IOException {
     try {
-      return Backups.readChecked(storage, file, bytes -> matches(piece, bytes));
+      return Backups.readChecked(storage, file, bytes -> matches(chunk, bytes));
     } catch (NoSuchFileException _) {
       return null;
     }
   }
 
-  private boolean matches(Piece piece, byte @Nullable [] bytes) {
-    return bytes != null && storage.hasDigest(bytes, piece.digest());
+  private boolean matches(Chunk chunk, byte @Nullable [] bytes) {
+    return bytes != null && storage.hasDigest(bytes, chunk.digest());
   }
 
   static byte[] join(List<String> lines) {

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
-/// Compresses pieces with gzip. Compression is most of the CPU time of a backup.
+/// Compresses chunks with gzip. Compression is most of the CPU time of a backup.
 public final class Compression {
   private static final int SAMPLE_BYTES = 32 << 10;
   private static final int BUFFER_BYTES = 64 << 10;

@@ -30,10 +30,10 @@ import tools.jackson.databind.json.JsonMapper;
 /// only keeps a crashed command from blocking `prune`. Safety does not depend on clocks, because a
 /// process can be paused for any time between checking its lease and acting on it:
 ///
-/// 1. Before deleting pieces, `prune` *condemns* them by listing them in its lease. It then lists
+/// 1. Before deleting chunks, `prune` *condemns* them by listing them in its lease. It then lists
 ///    the manifests, and stops if there is a new one.
 /// 2. A backup does not use a condemned name, even if the lease has expired. After writing its
-///    manifest it reads the leases and then lists the pieces. If one of its pieces is condemned or
+///    manifest it reads the leases and then lists the chunks. If one of its chunks is condemned or
 ///    missing, it withdraws the manifest and fails.
 /// 3. For as long as it may do that, the backup condemns its own manifest. `prune` reads the leases
 ///    after the manifests, and lets no backup replace another if any of its files is condemned.

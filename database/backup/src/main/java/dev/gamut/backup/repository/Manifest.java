@@ -184,12 +184,12 @@ public record Manifest(
     }
 
     private TableBackup outline(
-        Function<List<Region>, List<Piece>> pieces,
+        Function<List<Region>, List<Chunk>> chunks,
         Function<Tracking, List<Tracking.Changes>> changes) {
       List<Region> total =
           regions.isEmpty()
               ? regions
-              : List.of(new Region("", "", items(), bytes(), pieces.apply(regions)));
+              : List.of(new Region("", "", items(), bytes(), chunks.apply(regions)));
       return new TableBackup(
           spec,
           indexes,
@@ -258,11 +258,11 @@ public record Manifest(
   /// @param first the XXH64 of the first key, which identifies the region across backups
   /// @param content the SHA-256 of all lines
   /// @param bytes the length of all lines
-  /// @param pieces a piece with lines, followed by pieces with the changes since
-  public record Region(String first, String content, long items, long bytes, List<Piece> pieces) {
+  /// @param chunks a chunk with lines, followed by chunks with the changes since
+  public record Region(String first, String content, long items, long bytes, List<Chunk> chunks) {
     public Region {
-      Invariant.require(!pieces.isEmpty(), "region %s has no chunks", first);
-      pieces = List.copyOf(pieces);
+      Invariant.require(!chunks.isEmpty(), "region %s has no chunks", first);
+      chunks = List.copyOf(chunks);
     }
   }
 
@@ -271,11 +271,11 @@ public record Manifest(
   /// @param digest the SHA-256 of the file, in hexadecimal
   /// @param bytes the size of the file, or [#UNKNOWN_SIZE]
   /// @param archived for a chunk of a restore point, see [Layout#archived]; otherwise empty
-  public record Piece(String digest, long bytes, String archived) {
+  public record Chunk(String digest, long bytes, String archived) {
     /// Format 1 does not record sizes.
     static final long UNKNOWN_SIZE = -1;
 
-    public Piece {
+    public Chunk {
       Invariant.require(Layout.isDigest(digest), "'%s' is not a valid chunk name", digest);
       Invariant.require(
           archived.isEmpty() || Layout.isOwnFile(Layout.archivedChanges(archived, digest)),
@@ -283,15 +283,15 @@ public record Manifest(
           archived);
     }
 
-    public Piece(String digest, long bytes) {
+    public Chunk(String digest, long bytes) {
       this(digest, bytes, "");
     }
 
     public String file() {
-      return archived.isEmpty() ? Layout.piece(digest) : Layout.archivedChanges(archived, digest);
+      return archived.isEmpty() ? Layout.chunk(digest) : Layout.archivedChanges(archived, digest);
     }
 
-    /// Returns whether a file of the given size can be this piece; null stands for no file.
+    /// Returns whether a file of the given size can be this chunk; null stands for no file.
     boolean matchesSize(@Nullable Long stored) {
       return stored != null && (bytes == UNKNOWN_SIZE ? stored > 0 : stored == bytes);
     }
@@ -300,16 +300,16 @@ public record Manifest(
   /// Returns a small copy for listing and choosing backups. It has the same tables, statuses and
   /// totals, but no fences, flags or users, and its regions and changes cannot be read.
   public Manifest outline() {
-    return outline(regions -> List.of(regions.getFirst().pieces().getFirst()), Tracking::total);
+    return outline(regions -> List.of(regions.getFirst().chunks().getFirst()), Tracking::total);
   }
 
-  /// @param pieces returns the chunks to retain of a table's regions
+  /// @param chunks returns the chunks to retain of a table's regions
   /// @param changes returns the changes to retain
   Manifest outline(
-      Function<List<Region>, List<Piece>> pieces,
+      Function<List<Region>, List<Chunk>> chunks,
       Function<Tracking, List<Tracking.Changes>> changes) {
     List<TableBackup> outlines =
-        tables.stream().map(table -> table.outline(pieces, changes)).toList();
+        tables.stream().map(table -> table.outline(chunks, changes)).toList();
     return new Manifest(
         lineage,
         release,
@@ -366,12 +366,12 @@ public record Manifest(
         .toList();
   }
 
-  /// Returns all pieces that the backup needs.
-  public Set<Piece> pieces() {
-    Set<Piece> pieces = new LinkedHashSet<>();
-    tables.forEach(table -> table.regions().forEach(region -> pieces.addAll(region.pieces())));
-    tables.forEach(table -> table.tracking().changes().forEach(each -> pieces.add(each.piece())));
-    return pieces;
+  /// Returns all chunks that the backup needs.
+  public Set<Chunk> chunks() {
+    Set<Chunk> chunks = new LinkedHashSet<>();
+    tables.forEach(table -> table.regions().forEach(region -> chunks.addAll(region.chunks())));
+    tables.forEach(table -> table.tracking().changes().forEach(each -> chunks.add(each.chunk())));
+    return chunks;
   }
 
   public long items() {

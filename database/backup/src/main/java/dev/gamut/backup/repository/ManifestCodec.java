@@ -3,7 +3,7 @@ package dev.gamut.backup.repository;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.item.ItemFields;
 import dev.gamut.backup.repository.Manifest.Conversion;
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.SavedFlag;
@@ -162,8 +162,8 @@ public final class ManifestCodec {
         "content", region.content(),
         "items", region.items(),
         "bytes", region.bytes(),
-        "pieces", region.pieces().stream().map(Piece::digest).toList(),
-        "sizes", region.pieces().stream().map(Piece::bytes).toList());
+        "pieces", region.chunks().stream().map(Chunk::digest).toList(),
+        "sizes", region.chunks().stream().map(Chunk::bytes).toList());
   }
 
   private static Map<String, Object> flagFields(SavedFlag flag) {
@@ -297,17 +297,17 @@ public final class ManifestCodec {
   }
 
   private static Region region(JsonNode region) {
-    List<Piece> pieces = new ArrayList<>();
+    List<Chunk> chunks = new ArrayList<>();
     for (JsonNode digest : region.path("pieces")) {
-      long bytes = region.path("sizes").path(pieces.size()).asLong(Piece.UNKNOWN_SIZE);
-      pieces.add(new Piece(digest.asString(), bytes));
+      long bytes = region.path("sizes").path(chunks.size()).asLong(Chunk.UNKNOWN_SIZE);
+      chunks.add(new Chunk(digest.asString(), bytes));
     }
     return new Region(
         text(region, "first"),
         text(region, "content"),
         region.path("items").asLong(),
         region.path("bytes").asLong(),
-        pieces);
+        chunks);
   }
 
   private static String text(JsonNode node, String field) {

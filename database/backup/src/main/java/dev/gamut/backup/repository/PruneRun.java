@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups.Saved;
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.BackupStorage.Stored;
 import dev.gamut.backup.storage.Concurrently;
@@ -103,7 +103,7 @@ public final class PruneRun {
             "Nothing was deleted. If that backup is lost, delete this one file and prune again.");
       }
     }
-    List<Stored> files = new ArrayList<>(storage.list(Layout.PIECES));
+    List<Stored> files = new ArrayList<>(storage.list(Layout.CHUNKS));
     Map<String, Long> sizes = new HashMap<>();
     files.forEach(each -> sizes.put(each.name(), each.bytes()));
     sizes.keySet().removeAll(condemnedByOthers);
@@ -121,10 +121,10 @@ public final class PruneRun {
 
     Set<String> needed = new HashSet<>();
     for (Saved backup : decision.kept()) {
-      for (Piece piece : backup.manifest().pieces()) {
-        needed.add(piece.file());
-        if (!sizes.containsKey(piece.file())) {
-          needed.add(Layout.quarantined(piece.digest()));
+      for (Chunk chunk : backup.manifest().chunks()) {
+        needed.add(chunk.file());
+        if (!sizes.containsKey(chunk.file())) {
+          needed.add(Layout.quarantined(chunk.digest()));
         }
       }
     }
@@ -209,7 +209,7 @@ public final class PruneRun {
       lease.requireHeld();
       storage.delete(Layout.manifest(id));
     }
-    // A manifest that came back after a power failure would lack its pieces.
+    // A manifest that came back after a power failure would lack its chunks.
     storage.sync(Layout.MANIFESTS);
     Set<String> kept = new HashSet<>();
     plan.decision().kept().forEach(each -> kept.add(each.id()));

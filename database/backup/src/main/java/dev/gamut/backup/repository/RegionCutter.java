@@ -23,7 +23,7 @@ public final class RegionCutter {
   /// [#BYTES_MAX]. A boundary at that limit moves whenever an item before it changes its size.
   private static final int LATE_FACTOR = 8;
 
-  private final ChunkWriter pieces;
+  private final ChunkWriter chunks;
   private final Map<String, Region> before;
   private final List<Region> regions = new ArrayList<>();
   private List<String> lines = new ArrayList<>();
@@ -32,9 +32,9 @@ public final class RegionCutter {
   /// Of the first key.
   private long first;
 
-  public RegionCutter(ChunkWriter pieces, String table) {
-    this.pieces = pieces;
-    this.before = pieces.earlierRegions(table);
+  public RegionCutter(ChunkWriter chunks, String table) {
+    this.chunks = chunks;
+    this.before = chunks.earlierRegions(table);
   }
 
   public void add(Key key, String line) throws IOException {
@@ -57,7 +57,7 @@ public final class RegionCutter {
   /// Stores what is left.
   public List<Region> finish() throws IOException {
     if (!lines.isEmpty()) {
-      regions.add(pieces.store(HexFormat.of().toHexDigits(first), lines, before));
+      regions.add(chunks.store(HexFormat.of().toHexDigits(first), lines, before));
       lines = new ArrayList<>();
       bytes = 0;
     }

@@ -2,7 +2,7 @@ package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Backups.Saved;
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Status;
 import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.storage.Layout;
@@ -31,7 +31,7 @@ public final class Retention {
   /// An archive with a restore point this long before a backup may still be in use.
   private static final long ARCHIVE_IDLE_MILLIS = 3_600_000;
 
-  private final Chunks pieces;
+  private final Chunks chunks;
   private final Map<String, Long> sizes;
   private final Policy policy;
   private final Map<String, Long> archiveEnds;
@@ -68,11 +68,11 @@ public final class Retention {
   public record Decision(
       List<String> removed, List<Saved> kept, Map<String, String> reasons, List<String> damaged) {}
 
-  /// @param sizes of the pieces that exist, by file name
+  /// @param sizes of the chunks that exist, by file name
   /// @param archiveEnds the time of the last restore point, by archive
-  Retention(Chunks pieces, Map<String, Long> sizes, Map<String, Long> archiveEnds, Policy policy) {
+  Retention(Chunks chunks, Map<String, Long> sizes, Map<String, Long> archiveEnds, Policy policy) {
     this.archiveEnds = archiveEnds;
-    this.pieces = pieces;
+    this.chunks = chunks;
     this.sizes = sizes;
     this.policy = policy;
   }
@@ -223,7 +223,7 @@ public final class Retention {
   private boolean areEnoughRestorable(
       List<Manifest> replacements, Manifest older, Set<String> damaged) throws IOException {
     Set<String> shared = new HashSet<>();
-    older.pieces().forEach(piece -> shared.add(piece.digest()));
+    older.chunks().forEach(chunk -> shared.add(chunk.digest()));
     int restorable = 0;
     for (Manifest each : replacements) {
       if (isRestorable(each, shared, damaged) && ++restorable == policy.keep()) {
@@ -237,21 +237,21 @@ public final class Retention {
   /// keeping the older one would save nothing.
   private boolean isRestorable(Manifest manifest, Set<String> shared, Set<String> damaged)
       throws IOException {
-    for (Piece piece : manifest.pieces()) {
-      if (!piece.matchesSize(sizes.get(piece.file()))
-          || (!shared.contains(piece.digest()) && !isIntact(piece))) {
-        damaged.add(piece.file());
+    for (Chunk chunk : manifest.chunks()) {
+      if (!chunk.matchesSize(sizes.get(chunk.file()))
+          || (!shared.contains(chunk.digest()) && !isIntact(chunk))) {
+        damaged.add(chunk.file());
         return false;
       }
     }
     return true;
   }
 
-  private boolean isIntact(Piece piece) throws IOException {
-    Boolean isIntact = verified.get(piece.digest());
+  private boolean isIntact(Chunk chunk) throws IOException {
+    Boolean isIntact = verified.get(chunk.digest());
     if (isIntact == null) {
-      isIntact = pieces.isIntact(piece);
-      verified.put(piece.digest(), isIntact);
+      isIntact = chunks.isIntact(chunk);
+      verified.put(chunk.digest(), isIntact);
     }
     return isIntact;
   }

@@ -24,7 +24,7 @@ public final class SavedItems implements AutoCloseable {
       new Limit("restore.read-ahead-bytes", 8 << 20, 1, 2_000);
   private static final Limit READ_AHEAD_CHUNKS = new Limit("restore.read-ahead-chunks", 256, 1, 4);
 
-  private final Chunks pieces;
+  private final Chunks chunks;
   private final TableBackup table;
   private final SortedChanges sorted;
   private final ArrayDeque<Line> lines = new ArrayDeque<>();
@@ -43,8 +43,8 @@ public final class SavedItems implements AutoCloseable {
 
   private record Line(ExportedItem item, Bytes key, Bytes text) {}
 
-  private SavedItems(Chunks pieces, TableBackup table, long memoryBytes) {
-    this.pieces = pieces;
+  private SavedItems(Chunks chunks, TableBackup table, long memoryBytes) {
+    this.chunks = chunks;
     this.table = table;
     this.sorted = new SortedChanges(memoryBytes);
   }
@@ -52,14 +52,14 @@ public final class SavedItems implements AutoCloseable {
   /// Reads and sorts the changes of a table.
   ///
   /// @param progress receives the number of changes that have been read
-  public static SavedItems open(Chunks pieces, TableBackup table, LongConsumer progress)
+  public static SavedItems open(Chunks chunks, TableBackup table, LongConsumer progress)
       throws IOException {
-    return open(pieces, table, SORT_MEMORY_BYTES.get(), progress);
+    return open(chunks, table, SORT_MEMORY_BYTES.get(), progress);
   }
 
-  static SavedItems open(Chunks pieces, TableBackup table, long memoryBytes, LongConsumer progress)
+  static SavedItems open(Chunks chunks, TableBackup table, long memoryBytes, LongConsumer progress)
       throws IOException {
-    SavedItems items = new SavedItems(pieces, table, memoryBytes);
+    SavedItems items = new SavedItems(chunks, table, memoryBytes);
     try {
       items.sortChanges(progress);
       return items;
@@ -81,7 +81,7 @@ public final class SavedItems implements AutoCloseable {
         bytes += all.get(end).bytes();
       }
       for (List<SortedChanges.Change> chunk :
-          Concurrently.map(pieces.storage(), all.subList(start, end), this::read)) {
+          Concurrently.map(chunks.storage(), all.subList(start, end), this::read)) {
         for (SortedChanges.Change each : chunk) {
           sorted.add(each);
         }
@@ -97,7 +97,7 @@ public final class SavedItems implements AutoCloseable {
     String prefix = table.tracking().table() + " ";
     List<SortedChanges.Change> found = new ArrayList<>();
     for (String line :
-        pieces.text(chunk.piece()).lines().filter(each -> each.startsWith(prefix)).toList()) {
+        chunks.text(chunk.chunk()).lines().filter(each -> each.startsWith(prefix)).toList()) {
       int end = line.indexOf(' ', prefix.length());
       try {
         byte[] key =
@@ -107,12 +107,12 @@ public final class SavedItems implements AutoCloseable {
             new SortedChanges.Change(
                 Bytes.wrap(key), end < 0 ? Bytes.EMPTY : Bytes.utf8(line.substring(end + 1))));
       } catch (IllegalArgumentException _) {
-        throw Backups.damaged(chunk.piece().file(), "a key is not valid Base64");
+        throw Backups.damaged(chunk.chunk().file(), "a key is not valid Base64");
       }
     }
     if (found.size() != chunk.count()) {
       throw Backups.damaged(
-          chunk.piece().file(), "it has " + found.size() + " of " + chunk.count() + " changes");
+          chunk.chunk().file(), "it has " + found.size() + " of " + chunk.count() + " changes");
     }
     return found;
   }
@@ -142,7 +142,7 @@ public final class SavedItems implements AutoCloseable {
   }
 
   private List<Bytes> nextRegion() throws IOException {
-    return pieces.lines(table.regions().get(regionsRead++)).stream().map(Bytes::utf8).toList();
+    return chunks.lines(table.regions().get(regionsRead++)).stream().map(Bytes::utf8).toList();
   }
 
   /// Skips the first batches.

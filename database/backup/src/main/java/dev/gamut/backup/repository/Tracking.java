@@ -1,6 +1,6 @@
 package dev.gamut.backup.repository;
 
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.JsonFields;
 import java.util.Collections;
@@ -29,7 +29,7 @@ public record Tracking(
   /// The changes of one table in a chunk, which may also contain those of other tables.
   ///
   /// @param bytes the length of their lines
-  public record Changes(Piece piece, long count, long bytes) {}
+  public record Changes(Chunk chunk, long count, long bytes) {}
 
   public long count() {
     return changes.stream().mapToLong(Changes::count).sum();
@@ -54,7 +54,7 @@ public record Tracking(
   List<Changes> total() {
     return changes.isEmpty()
         ? changes
-        : List.of(new Changes(changes.getFirst().piece(), count(), bytes()));
+        : List.of(new Changes(changes.getFirst().chunk(), count(), bytes()));
   }
 
   Map<String, Object> fields() {
@@ -72,14 +72,14 @@ public record Tracking(
   }
 
   private static Map<String, Object> fields(Changes changes) {
-    Piece piece = changes.piece();
+    Chunk chunk = changes.chunk();
     return JsonFields.of(
         "piece",
-        piece.digest(),
+        chunk.digest(),
         "size",
-        piece.bytes(),
+        chunk.bytes(),
         "archived",
-        piece.archived().isEmpty() ? JsonFields.NONE : piece.archived(),
+        chunk.archived().isEmpty() ? JsonFields.NONE : chunk.archived(),
         "count",
         changes.count(),
         "bytes",
@@ -103,11 +103,11 @@ public record Tracking(
   }
 
   private static Changes changes(JsonNode node) {
-    Piece piece =
-        new Piece(
+    Chunk chunk =
+        new Chunk(
             node.path("piece").asString(),
             node.path("size").asLong(),
             node.path("archived").asString(""));
-    return new Changes(piece, node.path("count").asLong(), node.path("bytes").asLong());
+    return new Changes(chunk, node.path("count").asLong(), node.path("bytes").asLong());
   }
 }

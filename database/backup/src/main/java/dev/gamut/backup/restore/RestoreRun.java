@@ -58,7 +58,7 @@ public final class RestoreRun {
   private static final long INDEX_STALL_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final RestoreCalls calls;
-  private final Chunks pieces;
+  private final Chunks chunks;
   private final String backup;
   private final Map<String, TableBackup> targets;
   private final ProgressListener output;
@@ -70,12 +70,12 @@ public final class RestoreRun {
   /// @param targets what to restore, by the name that it will have
   public RestoreRun(
       RestoreCalls calls,
-      Chunks pieces,
+      Chunks chunks,
       String backup,
       Map<String, TableBackup> targets,
       ProgressListener output) {
     this.calls = calls;
-    this.pieces = pieces;
+    this.chunks = chunks;
     this.backup = backup;
     this.targets = targets;
     this.output = output;
@@ -308,7 +308,7 @@ public final class RestoreRun {
   private void load(Table table, TableBackup saved) throws IOException, InterruptedException {
     addIndexes(table, saved, IndexSpec.Scope.LOCAL);
     StagedTable staged = staged(withoutStoppedNodes(table));
-    long loaded = new TableLoader(calls, pieces, saved, staged, output).load();
+    long loaded = new TableLoader(calls, chunks, saved, staged, output).load();
     addIndexes(table, saved, IndexSpec.Scope.GLOBAL);
     items += loaded;
   }

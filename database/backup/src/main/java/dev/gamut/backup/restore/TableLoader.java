@@ -43,7 +43,7 @@ final class TableLoader {
   private static final long SHOWN_NANOS = 500_000_000L;
 
   private final RestoreCalls calls;
-  private final Chunks pieces;
+  private final Chunks chunks;
   private final TableBackup saved;
   private final StagedTable staged;
   private final ProgressListener output;
@@ -74,12 +74,12 @@ final class TableLoader {
 
   TableLoader(
       RestoreCalls calls,
-      Chunks pieces,
+      Chunks chunks,
       TableBackup saved,
       StagedTable staged,
       ProgressListener output) {
     this.calls = calls;
-    this.pieces = pieces;
+    this.chunks = chunks;
     this.saved = saved;
     this.staged = staged;
     this.output = output;
@@ -137,7 +137,7 @@ final class TableLoader {
     long changes = saved.tracking().count();
     try (SavedItems items =
         SavedItems.open(
-            pieces,
+            chunks,
             saved,
             read -> show(Text.format("sorting %,d of %,d changes", read, changes)))) {
       items.skip(first.batches());

@@ -53,7 +53,7 @@ public final class EncryptedStorage implements BackupStorage {
     if (!keyFiles.isEmpty()) {
       return new EncryptedStorage(plain, secret, KeyRing.unlock(plain, secret), keyFiles);
     }
-    if (!plain.list(Layout.MANIFESTS).isEmpty() || !plain.list(Layout.PIECES).isEmpty()) {
+    if (!plain.list(Layout.MANIFESTS).isEmpty() || !plain.list(Layout.CHUNKS).isEmpty()) {
       throw notEncrypted(plain);
     }
     if (!access.creates()) {

@@ -80,7 +80,7 @@ public final class FolderStorage implements BackupStorage {
   private static boolean isRepository(Path directory) {
     Path manifests = directory.resolve(Layout.MANIFESTS);
     return Files.isDirectory(manifests)
-        && (Files.exists(directory.resolve(Layout.PIECES))
+        && (Files.exists(directory.resolve(Layout.CHUNKS))
             || !Files.isDirectory(manifests.resolve(Layout.MANIFESTS)));
   }
 
@@ -92,7 +92,7 @@ public final class FolderStorage implements BackupStorage {
     }
     List<String> nearby =
         Stream.concat(entries.stream(), Stream.ofNullable(root.toAbsolutePath().getParent()))
-            .filter(each -> isRepository(each) && Files.exists(each.resolve(Layout.PIECES)))
+            .filter(each -> isRepository(each) && Files.exists(each.resolve(Layout.CHUNKS)))
             .map(Path::toString)
             .toList();
     return BackupException.refused(

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 /// else: storages do not list it, so no command reads or deletes it.
 public final class Layout {
   public static final String MANIFESTS = "backups/";
-  public static final String PIECES = "pieces/";
+  public static final String CHUNKS = "pieces/";
   public static final String LEASES = "leases/";
 
   public static final String KEYS = "keys/";
   private static final String ARCHIVES = "archive/";
 
-  /// Where release 0.4.0 moved a piece after one failed checksum. The piece may be intact.
+  /// Where release 0.4.0 moved a chunk after one failed checksum. The chunk may be intact.
   public static final String QUARANTINE = "damaged/";
 
   private static final String JSON = ".json";
@@ -60,8 +60,8 @@ public final class Layout {
     return manifest.substring(MANIFESTS.length(), manifest.length() - JSON.length());
   }
 
-  public static String piece(String digest) {
-    return PIECES + digest.substring(0, 2) + "/" + digest + ".jsonl.gz";
+  public static String chunk(String digest) {
+    return CHUNKS + digest.substring(0, 2) + "/" + digest + ".jsonl.gz";
   }
 
   /// Returns a time as it appears in ids and file names, which therefore sort by time.

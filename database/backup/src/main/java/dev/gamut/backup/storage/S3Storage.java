@@ -168,7 +168,7 @@ public final class S3Storage implements BackupStorage {
       }
       token = page.nextContinuationToken();
       if (Boolean.TRUE.equals(page.isTruncated()) && (token == null || token.isEmpty())) {
-        // Taking a partial list of manifests for the whole would let prune delete needed pieces.
+        // Taking a partial list of manifests for the whole would let prune delete needed chunks.
         throw new IOException(location + " truncates listings: it does not support ListObjectsV2");
       }
     } while (token != null && !token.isEmpty());

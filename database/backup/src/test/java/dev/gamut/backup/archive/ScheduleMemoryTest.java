@@ -23,7 +23,7 @@ final class ScheduleMemoryTest {
 
   private void storeChunks(int count) {
     for (int i = 0; i < count; i++) {
-      repository.files.put(Layout.piece(Text.format("%064x", i)), new byte[1]);
+      repository.files.put(Layout.chunk(Text.format("%064x", i)), new byte[1]);
     }
   }
 

@@ -171,7 +171,7 @@ final class ArchiveTest {
   @Test
   void aDamagedChunkOrMissingPointFailsOnlyTheTimesThatNeedIt() throws IOException {
     RestorePoint point = archive.points.get(2);
-    archive.repository.flipBit(point.manifest().pieces().iterator().next().file());
+    archive.repository.flipBit(point.manifest().chunks().iterator().next().file());
     assertRejected(30, "damaged");
     assertEquals(1, faults().size());
 
@@ -437,7 +437,7 @@ final class ArchiveTest {
 
   @Test
   void aPointIsReadFromAnOlderBaseIfTheNewestIsDamaged() throws IOException {
-    archive.repository.flipBit(archive.repository.firstPiece(archive.base(35)));
+    archive.repository.flipBit(archive.repository.firstChunk(archive.base(35)));
     archive.write("d", "4");
     archive.point(40);
     assertEquals(List.of("a", "c", "d"), readKeys(selector().forCluster()));
@@ -459,7 +459,7 @@ final class ArchiveTest {
         new ChunkWriter(archive.backups.storage(), ChunkWriter.Verify.size, Set.of(), List.of());
     List<Manifest.Region> regions =
         List.of(writer.store("0", lines.subList(0, 10), Map.of()), table.regions().getFirst());
-    archive.repository.flipBit(base.pieces().iterator().next().file());
+    archive.repository.flipBit(base.chunks().iterator().next().file());
     Manifest divided =
         point.manifest().with(List.of(table.with(regions, List.of(), table.tracking())));
     assertEquals(
@@ -472,7 +472,7 @@ final class ArchiveTest {
   @Test
   void aPointThatNoBaseReachesIsReportedWithTheLastIntactBackup() throws IOException {
     String base = archive.backups.ids().getLast();
-    archive.repository.flipBit(archive.points.get(2).manifest().pieces().iterator().next().file());
+    archive.repository.flipBit(archive.points.get(2).manifest().chunks().iterator().next().file());
     String remedy =
         assertThrows(BackupException.class, () -> readKeys(selector().forCluster())).remedy();
     assertTrue(remedy.contains("--at") && remedy.contains(base), remedy);

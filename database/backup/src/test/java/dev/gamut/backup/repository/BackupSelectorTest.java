@@ -70,7 +70,7 @@ final class BackupSelectorTest {
   void anOutlineHasOneEntryForAllChangesOfATable() throws IOException {
     Manifest full = repository.backups.read(repository.backUp("stock=1"));
     Manifest.TableBackup table = full.tables().getFirst();
-    var change = new Tracking.Changes(full.pieces().iterator().next(), 2, 30);
+    var change = new Tracking.Changes(full.chunks().iterator().next(), 2, 30);
     Tracking tracking = new Tracking(1, Map.of(), 0, List.of(change, change, change));
     Manifest whole = full.with(List.of(table.with(table.regions(), List.of(), tracking)));
     assertEquals(BackupText.fields("id", whole), BackupText.fields("id", whole.outline()));

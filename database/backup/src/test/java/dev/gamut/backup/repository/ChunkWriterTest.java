@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Layout;
@@ -44,10 +44,10 @@ final class ChunkWriterTest {
   private final TestRepository repository = new TestRepository();
 
   @Test
-  void theNextBackupRepairsADamagedPiece() throws IOException {
+  void theNextBackupRepairsADamagedChunk() throws IOException {
     for (Damage damage : DAMAGES) {
       String before = repository.backUp("stock=1");
-      damage.to(repository, repository.firstPiece(before));
+      damage.to(repository, repository.firstChunk(before));
       assertThrows(BackupException.class, () -> repository.lines(before));
       assertEquals(List.of("1"), repository.lines(repository.backUp("stock=1")));
       assertEquals(List.of("1"), repository.lines(before));
@@ -55,28 +55,28 @@ final class ChunkWriterTest {
   }
 
   @Test
-  void theNextBackupRepairsAPieceOfAnEarlierRelease() throws IOException {
+  void theNextBackupRepairsAChunkOfAnEarlierRelease() throws IOException {
     ByteArrayOutputStream original = new ByteArrayOutputStream();
     byte[] text = Chunks.join(LINES.repeat(50).lines().toList());
     try (GZIPOutputStream out = new GZIPOutputStream(original)) {
       out.write(text);
     }
-    Piece piece = new Piece(BackupStorage.sha256(original.toByteArray()), original.size());
-    Region lost = new Region("0", BackupStorage.sha256(text), 5_000, text.length, List.of(piece));
+    Chunk chunk = new Chunk(BackupStorage.sha256(original.toByteArray()), original.size());
+    Region lost = new Region("0", BackupStorage.sha256(text), 5_000, text.length, List.of(chunk));
     new ChunkWriter(repository.backups.storage(), ChunkWriter.Verify.size, Set.of(), List.of())
         .store("0", LINES.repeat(50).lines().toList(), Map.of("0", lost));
-    assertArrayEquals(original.toByteArray(), repository.files.get(piece.file()));
+    assertArrayEquals(original.toByteArray(), repository.files.get(chunk.file()));
   }
 
   @Test
-  void aLargePieceIsNotDecompressedToExtendARegionThatHasShrunk() throws IOException {
+  void aLargeChunkIsNotDecompressedToExtendARegionThatHasShrunk() throws IOException {
     ChunkWriter writer =
         new ChunkWriter(repository.backups.storage(), ChunkWriter.Verify.size, Set.of(), List.of());
     List<String> small = LINES.lines().toList();
     List<String> large = new ArrayList<>(small);
     large.add("x".repeat((int) RegionCutter.BYTES_MAX));
-    Piece first = writer.write(Compression.fast(Chunks.join(large)));
-    Piece delta = writer.write(Compression.fast(Chunks.join(Chunks.changes(large, small))));
+    Chunk first = writer.write(Compression.fast(Chunks.join(large)));
+    Chunk delta = writer.write(Compression.fast(Chunks.join(Chunks.changes(large, small))));
     byte[] text = Chunks.join(small);
     Region shrunk =
         new Region(
@@ -84,19 +84,19 @@ final class ChunkWriterTest {
 
     Region stored = writer.store("0", small.subList(0, 99), Map.of("0", shrunk));
 
-    assertEquals(1, stored.pieces().size());
+    assertEquals(1, stored.chunks().size());
     assertEquals(List.of(), writer.damaged());
   }
 
-  /// A retry would otherwise pass the check with the pieces of the rejected attempt.
+  /// A retry would otherwise pass the check with the chunks of the rejected attempt.
   @Test
-  void newPiecesAreCountedEvenIfTheyAreAlreadyStored() throws IOException {
+  void newChunksAreCountedEvenIfTheyAreAlreadyStored() throws IOException {
     for (int attempt = 0; attempt < 2; attempt++) {
       ChunkWriter writer =
           new ChunkWriter(
               repository.backups.storage(), ChunkWriter.Verify.size, Set.of(), List.of());
       List<Long> counts = new ArrayList<>();
-      writer.beforeEachNewPiece(counts::add);
+      writer.beforeEachNewChunk(counts::add);
       writer.store("0", List.of("a"), Map.of());
       writer.store("1", List.of("b"), Map.of());
       assertEquals(List.of(1L, 2L), counts);
@@ -114,20 +114,20 @@ final class ChunkWriterTest {
       String text = each.getKey().replace("=", "");
       String id = fresh.backUp("stock=" + text);
       assertEquals(text.lines().toList(), fresh.lines(id));
-      long bytes = fresh.backups.read(id).pieces().iterator().next().bytes();
+      long bytes = fresh.backups.read(id).chunks().iterator().next().bytes();
       assertTrue(bytes < each.getValue() * text.length(), bytes + " of " + text.length());
     }
   }
 
   @Test
-  void noDamagedPieceOfAChainIsInherited() throws IOException {
+  void noDamagedChunkOfAChainIsInherited() throws IOException {
     for (Damage damage : DAMAGES) {
       for (int index = 0; index < 2; index++) {
         for (String next : List.of(LINES + "a", LINES + "b")) {
           TestRepository fresh = new TestRepository();
           fresh.backUp("stock=" + LINES);
           Manifest chained = fresh.backups.read(fresh.backUp("stock=" + LINES + "a"));
-          damage.to(fresh, List.copyOf(chained.pieces()).get(index).file());
+          damage.to(fresh, List.copyOf(chained.chunks()).get(index).file());
           assertEquals(next.lines().toList(), fresh.lines(fresh.backUp("stock=" + next)));
         }
       }
@@ -135,23 +135,23 @@ final class ChunkWriterTest {
   }
 
   @Test
-  void aDamagedPieceThatNoManifestNamesIsNotAdopted() throws IOException {
+  void aDamagedChunkThatNoManifestNamesIsNotAdopted() throws IOException {
     String failed = repository.backUp("stock=1");
-    repository.flipBit(repository.firstPiece(failed));
+    repository.flipBit(repository.firstChunk(failed));
     repository.files.remove(Layout.manifest(failed));
     assertEquals(List.of("1"), repository.lines(repository.backUp("stock=1")));
   }
 
   @Test
-  void anUnreadablePieceIsWrittenAgainAndAnIntactOneIsNot() throws IOException {
-    String unreadable = repository.firstPiece(repository.backUp("stock=1", "orders=2"));
+  void anUnreadableChunkIsWrittenAgainAndAnIntactOneIsNot() throws IOException {
+    String unreadable = repository.firstChunk(repository.backUp("stock=1", "orders=2"));
     List<String> written = new ArrayList<>();
     BackupStorage storage =
         repository.storage(
             (operation, name) -> {
               if (operation.equals("read") && name.equals(unreadable)) {
                 throw new IOException("bad sector");
-              } else if (operation.equals("write") && name.startsWith(Layout.PIECES)) {
+              } else if (operation.equals("write") && name.startsWith(Layout.CHUNKS)) {
                 written.add(name);
               }
             });
@@ -162,7 +162,7 @@ final class ChunkWriterTest {
   @Test
   void verifyingBySizeReadsNothingAndFindsTruncation() throws IOException {
     String id = repository.backUp("stock=1", "orders=2");
-    String truncated = repository.firstPiece(id);
+    String truncated = repository.firstChunk(id);
     repository.files.put(truncated, new byte[3]);
     BackupStorage storage =
         repository.storage((operation, _) -> assertNotEquals("read", operation));
@@ -180,7 +180,7 @@ final class ChunkWriterTest {
     String first = repository.backUp("stock=" + LINES);
     repository.backUpTables("orders=1");
     String second = repository.backUp("stock=" + LINES + "a");
-    assertEquals(repository.firstPiece(first), repository.firstPiece(second));
+    assertEquals(repository.firstChunk(first), repository.firstChunk(second));
   }
 
   @Test
@@ -200,17 +200,17 @@ final class ChunkWriterTest {
   }
 
   @Test
-  void anIntactPieceThatAnEarlierReleaseQuarantinedIsReadAndKept() throws IOException {
+  void anIntactChunkThatAnEarlierReleaseQuarantinedIsReadAndKept() throws IOException {
     String id = repository.backUp("stock=1");
-    Piece piece = repository.backups.read(id).pieces().iterator().next();
-    byte[] bytes = Objects.requireNonNull(repository.files.remove(piece.file()));
-    repository.files.put(Layout.quarantined(piece.digest()), bytes);
+    Chunk chunk = repository.backups.read(id).chunks().iterator().next();
+    byte[] bytes = Objects.requireNonNull(repository.files.remove(chunk.file()));
+    repository.files.put(Layout.quarantined(chunk.digest()), bytes);
     repository.prune(1);
     assertEquals(List.of("1"), repository.lines(id));
   }
 
   @Test
-  void piecesAreDurableBeforeTheManifestIsWritten() throws IOException {
+  void chunksAreDurableBeforeTheManifestIsWritten() throws IOException {
     List<String> steps = new ArrayList<>();
     BackupStorage storage =
         repository.storage(

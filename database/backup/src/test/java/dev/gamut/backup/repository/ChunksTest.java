@@ -53,13 +53,13 @@ final class ChunksTest {
     return bytes;
   }
 
-  private static void assertRejected(byte[] chunk, String reason) {
+  private static void assertRejected(byte[] bytes, String reason) {
     TestRepository repository = new TestRepository();
-    Manifest.Piece piece = new Manifest.Piece(BackupStorage.sha256(chunk), chunk.length);
-    repository.files.put(piece.file(), chunk);
-    Chunks pieces = new Chunks(repository.storage((_, _) -> {}));
-    Manifest.Region region = new Manifest.Region("", "", 1, 1, List.of(piece));
-    BackupException failure = assertThrows(BackupException.class, () -> pieces.lines(region));
+    Manifest.Chunk chunk = new Manifest.Chunk(BackupStorage.sha256(bytes), bytes.length);
+    repository.files.put(chunk.file(), bytes);
+    Chunks chunks = new Chunks(repository.storage((_, _) -> {}));
+    Manifest.Region region = new Manifest.Region("", "", 1, 1, List.of(chunk));
+    BackupException failure = assertThrows(BackupException.class, () -> chunks.lines(region));
     assertTrue(String.valueOf(failure.getMessage()).contains(reason), failure::getMessage);
   }
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Runs backups and `prune --keep 1` concurrently, one storage operation at a time. The backups
-/// need the very pieces that the prunes delete, and every pause outlasts a lease.
+/// need the very chunks that the prunes delete, and every pause outlasts a lease.
 @Tag("randomized")
 final class InterleavingTest {
   private static final Retention.Policy KEEP_ONE = new Retention.Policy(1, Set.of(), Set.of());
@@ -49,7 +49,7 @@ final class InterleavingTest {
     Command second = scene.prune();
     backup.runUntil(at("write", Layout.MANIFESTS));
     second.runUntil(at("list", Layout.MANIFESTS));
-    first.runUntil(at("delete", Layout.PIECES));
+    first.runUntil(at("delete", Layout.CHUNKS));
     backup.runUntil(at("list", Layout.LEASES));
     second.finish();
     first.finish();
@@ -64,7 +64,7 @@ final class InterleavingTest {
     Command second = scene.prune();
     first.runUntil(at("sync", Layout.MANIFESTS));
     second.runUntil(at("delete", Layout.LEASES + "prune-" + scene.onlyLease()));
-    first.runUntil(at("delete", Layout.PIECES));
+    first.runUntil(at("delete", Layout.CHUNKS));
     second.finish();
     backup.finish();
     first.finish();
@@ -160,8 +160,8 @@ final class InterleavingTest {
     }
 
     boolean isGood(String id) throws IOException {
-      return repository.backups.read(id).pieces().stream()
-          .allMatch(piece -> repository.files.containsKey(piece.file()));
+      return repository.backups.read(id).chunks().stream()
+          .allMatch(chunk -> repository.files.containsKey(chunk.file()));
     }
 
     void requireGoodBackup() throws IOException {

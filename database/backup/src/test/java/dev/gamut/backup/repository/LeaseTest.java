@@ -53,13 +53,13 @@ final class LeaseTest {
     BackupStorage pausing =
         repository.storage(
             (operation, name) -> {
-              if (operation.equals("delete") && name.startsWith(Layout.PIECES)) {
+              if (operation.equals("delete") && name.startsWith(Layout.CHUNKS)) {
                 repository.advance(Lease.DURATION);
               }
             });
     assertEquals(
         BackupException.Kind.UNAVAILABLE,
         assertThrows(BackupException.class, () -> repository.prune(pausing, KEEP_ONE)).kind());
-    assertEquals(3, storage.list(Layout.PIECES).size());
+    assertEquals(3, storage.list(Layout.CHUNKS).size());
   }
 }

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.repository.Manifest.Conversion;
-import dev.gamut.backup.repository.Manifest.Piece;
+import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.SavedFlag;
@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class ManifestCodecTest {
-  /// Written by release 0.4.0. Only the pieces of the table `converted` are included.
+  /// Written by release 0.4.0. Only the chunks of the table `converted` are included.
   private static final String FORMAT_1 = "src/test/resources/backup/format-1";
 
   private static final Path FORMAT_2 = Path.of("src/test/resources/backup/format-2.json");
@@ -45,8 +45,8 @@ final class ManifestCodecTest {
   }
 
   private static Manifest sample() {
-    List<Piece> pieces = List.of(new Piece("ab".repeat(32), 120), new Piece("cd".repeat(32), 41));
-    List<Region> regions = List.of(new Region("00ff00ff00ff00ff", "ef".repeat(32), 2, 90, pieces));
+    List<Chunk> chunks = List.of(new Chunk("ab".repeat(32), 120), new Chunk("cd".repeat(32), 41));
+    List<Region> regions = List.of(new Region("00ff00ff00ff00ff", "ef".repeat(32), 2, 90, chunks));
     List<String> down = List.of("n3 is unreachable");
     return new Manifest(
         new Lineage(
@@ -101,7 +101,7 @@ final class ManifestCodecTest {
             7,
             Map.of("p1", Bytes.utf8("position")),
             1_799_000_000_000L,
-            List.of(new Tracking.Changes(new Piece("34".repeat(32), 77), 3, 150)));
+            List.of(new Tracking.Changes(new Chunk("34".repeat(32), 77), 3, 150)));
     Manifest manifest =
         sample()
             .with(List.of(orders.with(orders.regions(), List.of(), tracking)))
@@ -198,7 +198,7 @@ final class ManifestCodecTest {
   }
 
   @Test
-  void aPieceNameCannotLeaveTheRepository() throws IOException {
+  void aChunkNameCannotLeaveTheRepository() throws IOException {
     String json = Files.readString(FORMAT_2).replace("ab".repeat(32), "../../secret");
     assertThrows(BackupException.class, () -> decode(json));
   }

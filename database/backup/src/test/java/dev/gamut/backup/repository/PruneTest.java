@@ -26,8 +26,8 @@ final class PruneTest {
   }
 
   @Test
-  void oldBackupsAreDeletedWithThePiecesThatOnlyTheyNeed() throws IOException {
-    String old = repository.firstPiece(repository.backUp("stock=1", "orders=same"));
+  void oldBackupsAreDeletedWithTheChunksThatOnlyTheyNeed() throws IOException {
+    String old = repository.firstChunk(repository.backUp("stock=1", "orders=same"));
     String second = repository.backUp("stock=2", "orders=same");
     String third = repository.backUp("stock=3", "orders=same");
     assertKeeps(2, second, third);
@@ -106,7 +106,7 @@ final class PruneTest {
     Lineage original = new Lineage("a", "", List.of());
     Lineage successor = repository.restored(repository.backUp(original, "stock=1"), "a");
     String abandoned = repository.backUp(original, "stock=2");
-    String piece = repository.firstPiece(abandoned);
+    String chunk = repository.firstChunk(abandoned);
     String newest = repository.backUp(successor, "stock=3");
     BackupStorage storage = repository.backups.storage();
     Retention.Policy byUuid = new Retention.Policy(1, Set.of(), Set.of("a"));
@@ -117,7 +117,7 @@ final class PruneTest {
 
     storage.delete(Layout.manifest(abandoned));
     assertKeeps(1, newest);
-    assertFalse(repository.files.containsKey(piece));
+    assertFalse(repository.files.containsKey(chunk));
   }
 
   @Test
@@ -170,9 +170,9 @@ final class PruneTest {
   void aDamagedBackupReplacesNone() throws IOException {
     String good = repository.backUp("stock=1");
     String flipped = repository.backUp("stock=2");
-    repository.flipBit(repository.firstPiece(flipped));
+    repository.flipBit(repository.firstChunk(flipped));
     String lacking = repository.backUp("stock=3");
-    repository.files.remove(repository.firstPiece(lacking));
+    repository.files.remove(repository.firstChunk(lacking));
     assertEquals(2, repository.prune(1).decision().damaged().size());
     assertKeeps(1, good, flipped, lacking);
   }
@@ -180,25 +180,25 @@ final class PruneTest {
   @Test
   void aFullRepositoryIsPrunedOnceItsOldManifestsHaveMadeRoomForALease() throws IOException {
     String old = repository.backUp("stock=1");
-    String piece = repository.firstPiece(old);
+    String chunk = repository.firstChunk(old);
     String newest = repository.backUp("stock=2");
     repository.prune(
         fullWhile(() -> repository.files.containsKey(Layout.manifest(old))),
         new Retention.Policy(1, Set.of(), Set.of()));
     assertEquals(List.of(newest), repository.backups.ids());
-    assertFalse(repository.files.containsKey(piece));
+    assertFalse(repository.files.containsKey(chunk));
   }
 
   @Test
   void noChunkIsDeletedWhileTheLeaseCannotBeWritten() throws IOException {
-    String piece = repository.firstPiece(repository.backUp("stock=1"));
+    String chunk = repository.firstChunk(repository.backUp("stock=1"));
     repository.backUp("stock=2");
     Retention.Policy policy = new Retention.Policy(1, Set.of(), Set.of());
     String text =
         assertThrows(BackupException.class, () -> repository.prune(fullWhile(() -> true), policy))
             .text();
     assertTrue(text.contains("No space left"), text);
-    assertTrue(repository.files.containsKey(piece));
+    assertTrue(repository.files.containsKey(chunk));
   }
 
   private BackupStorage fullWhile(BooleanSupplier isFull) {
@@ -221,7 +221,7 @@ final class PruneTest {
   }
 
   @Test
-  void theDeletionOfAManifestIsDurableBeforeItsPiecesAreDeleted() throws IOException {
+  void theDeletionOfAManifestIsDurableBeforeItsChunksAreDeleted() throws IOException {
     repository.backUp("stock=1");
     repository.backUp("stock=2");
     List<String> steps = new ArrayList<>();

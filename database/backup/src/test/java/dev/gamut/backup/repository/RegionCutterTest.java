@@ -54,6 +54,6 @@ final class RegionCutterTest {
     ChunkWriter writer = writer();
     String first = "a".repeat(1_000);
     Region large = writer.store("0", List.of(first, "b".repeat(3 << 20)), Map.of());
-    assertEquals(1, writer.store("0", List.of(first), Map.of("0", large)).pieces().size());
+    assertEquals(1, writer.store("0", List.of(first), Map.of("0", large)).chunks().size());
   }
 }

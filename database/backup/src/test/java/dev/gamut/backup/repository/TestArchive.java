@@ -98,11 +98,11 @@ public final class TestArchive {
     List<Tracking.Changes> chunks = new ArrayList<>();
     if (!changes.isEmpty()) {
       byte[] text = String.join("", changes).getBytes(StandardCharsets.UTF_8);
-      byte[] chunk = Compression.fast(text);
+      byte[] bytes = Compression.fast(text);
       String prefix = Layout.archived(lineage.archive(), millis(seconds) - 1);
-      Manifest.Piece piece = new Manifest.Piece(storage.digest(chunk), chunk.length, prefix);
-      storage.write(piece.file(), chunk);
-      chunks.add(new Tracking.Changes(piece, changes.size(), text.length));
+      Manifest.Chunk chunk = new Manifest.Chunk(storage.digest(bytes), bytes.length, prefix);
+      storage.write(chunk.file(), bytes);
+      chunks.add(new Tracking.Changes(chunk, changes.size(), text.length));
       changes.clear();
     }
     since = since == 0 ? millis(seconds) : since;
@@ -122,8 +122,8 @@ public final class TestArchive {
     try (BackupWriter writer =
         BackupWriter.open(
             backups.storage(), List.of(), ChunkWriter.Verify.checksum, repository.clock)) {
-      ChunkWriter pieces = writer.pieces();
-      Region region = pieces.store("0", List.copyOf(items.values()), pieces.earlierRegions("t"));
+      ChunkWriter chunks = writer.chunks();
+      Region region = chunks.store("0", List.copyOf(items.values()), chunks.earlierRegions("t"));
       Manifest manifest = manifest(seconds, List.of(region), List.of(), List.of());
       List<TableBackup> tables = new ArrayList<>(manifest.tables());
       for (String name : dropped) {

@@ -66,7 +66,7 @@ public final class TestRepository {
         BackupWriter.open(storage, history, ChunkWriter.Verify.checksum, clock)) {
       List<TableBackup> saved = new ArrayList<>();
       for (String table : tables) {
-        saved.add(save(table, writer.pieces()));
+        saved.add(save(table, writer.chunks()));
       }
       Manifest.Numbers numbers = new Manifest.Numbers(1, 1);
       return writer.commit(
@@ -75,13 +75,13 @@ public final class TestRepository {
     }
   }
 
-  private static TableBackup save(String table, ChunkWriter pieces) throws IOException {
+  private static TableBackup save(String table, ChunkWriter chunks) throws IOException {
     String[] parts = table.split("[=~]", -1);
     List<Region> regions =
         parts[1].isEmpty()
             ? List.of()
             : List.of(
-                pieces.store("0", parts[1].lines().toList(), pieces.earlierRegions(parts[0])));
+                chunks.store("0", parts[1].lines().toList(), chunks.earlierRegions(parts[0])));
     List<String> reasons = table.contains("~") ? List.of("n3 is down") : List.of();
     TableSpec spec = TableSpec.consensus(parts[0]).forNodes(1);
     return new TableBackup(spec, List.of(), regions, reasons, null, SavedFences.NONE);
@@ -114,9 +114,9 @@ public final class TestRepository {
     return lines;
   }
 
-  /// Returns the file name of the first piece of a backup.
-  public String firstPiece(String id) throws IOException {
-    return backups.read(id).pieces().iterator().next().file();
+  /// Returns the file name of the first chunk of a backup.
+  public String firstChunk(String id) throws IOException {
+    return backups.read(id).chunks().iterator().next().file();
   }
 
   public void flipBit(String name) throws IOException {

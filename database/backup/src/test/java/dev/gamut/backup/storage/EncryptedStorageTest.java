@@ -25,8 +25,8 @@ final class EncryptedStorageTest {
   private static final Secret OLD = Secret.ofText("the old passphrase", "OLD").withIterations(10);
   private static final Secret NEW = Secret.ofText("the new passphrase", "NEW").withIterations(10);
   private static final byte[] TEXT = "confidential".getBytes(StandardCharsets.UTF_8);
-  private static final String FIRST = Layout.piece("11".repeat(32));
-  private static final String SECOND = Layout.piece("22".repeat(32));
+  private static final String FIRST = Layout.chunk("11".repeat(32));
+  private static final String SECOND = Layout.chunk("22".repeat(32));
 
   private final TestRepository repository = new TestRepository();
   private final BackupStorage plain = repository.backups.storage();
@@ -49,7 +49,7 @@ final class EncryptedStorageTest {
     byte[] sealed = plain.read(FIRST);
     assertFalse(new String(sealed, StandardCharsets.ISO_8859_1).contains("confidential"));
     assertArrayEquals(TEXT, storage.read(FIRST));
-    assertEquals(TEXT.length, storage.list(Layout.PIECES).getFirst().bytes());
+    assertEquals(TEXT.length, storage.list(Layout.CHUNKS).getFirst().bytes());
     assertNotEquals(plain.digest(TEXT), storage.digest(TEXT));
 
     plain.write(SECOND, sealed);

@@ -26,7 +26,7 @@ final class FileLimitsTest {
               KEY,
               Layout.lease("prune", new UUID(1, 1)),
               Layout.manifest(ID),
-              Layout.piece("0".repeat(64)),
+              Layout.chunk("0".repeat(64)),
               Layout.point("0".repeat(16), ID))) {
         storage.write(name, new byte[1]);
         try (RandomAccessFile sparse = new RandomAccessFile(root.resolve(name).toFile(), "rw")) {

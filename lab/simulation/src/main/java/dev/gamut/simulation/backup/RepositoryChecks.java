@@ -275,15 +275,15 @@ final class RepositoryChecks {
     require(
         () -> {
           List<Saved> remaining = stored();
-          Set<String> chunks = files(Layout.PIECES);
+          Set<String> chunks = files(Layout.CHUNKS);
           for (String id : reported.keySet()) {
             if (backups.ids().contains(id)) {
               manifest(id)
-                  .pieces()
+                  .chunks()
                   .forEach(
-                      piece ->
+                      chunk ->
                           Invariant.check(
-                              chunks.contains(piece.file()),
+                              chunks.contains(chunk.file()),
                               "a retained backup has its chunks: %s",
                               id));
             } else {
@@ -361,10 +361,10 @@ final class RepositoryChecks {
   /// @param hasRemovedBase whether it has deleted a base backup, and therefore restore points
   void checkFreed(boolean hasRemovedBase) throws IOException {
     List<Saved> remaining = stored();
-    Set<String> garbage = files(Layout.PIECES);
+    Set<String> garbage = files(Layout.CHUNKS);
     garbage.addAll(files(Layout.LEASES));
     for (Saved each : remaining) {
-      each.manifest().pieces().forEach(piece -> garbage.remove(piece.file()));
+      each.manifest().chunks().forEach(chunk -> garbage.remove(chunk.file()));
       if (each.manifest().link() == null && !each.equals(remaining.getLast())) {
         garbage.add(each.id());
       }

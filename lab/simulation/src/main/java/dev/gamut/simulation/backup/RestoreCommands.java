@@ -53,8 +53,8 @@ final class RestoreCommands {
 
   /// Removes a chunk until a restore reports that it cannot do without.
   void loseChunk(RandomSource random) {
-    List<Manifest.Piece> chunks =
-        List.copyOf(backup.manifest().with(List.copyOf(targets(backup).values())).pieces());
+    List<Manifest.Chunk> chunks =
+        List.copyOf(backup.manifest().with(List.copyOf(targets(backup).values())).chunks());
     if (!chunks.isEmpty()) {
       repair = repository.lose(chunks.get(random.below(chunks.size())).file());
     }

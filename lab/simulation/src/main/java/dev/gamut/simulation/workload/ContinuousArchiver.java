@@ -169,7 +169,7 @@ final class ContinuousArchiver extends LogicalProcess {
             Reply.Views.class);
     long openedMillis = running.millis();
     noteExpiry(views);
-    ChunkWriter pieces = new ChunkWriter(storage, ChunkWriter.Verify.size, Set.of(), List.of());
+    ChunkWriter chunks = new ChunkWriter(storage, ChunkWriter.Verify.size, Set.of(), List.of());
     List<TableBackup> tables = new ArrayList<>();
     Map<Integer, Long> readUntil = new TreeMap<>();
     try {
@@ -178,7 +178,7 @@ final class ContinuousArchiver extends LogicalProcess {
       for (Table table : views.catalog().userTables()) {
         List<Reply.Row> rows = reads.read(table, views);
         if (rows != null) {
-          tables.add(save(table, rows, pieces));
+          tables.add(save(table, rows, chunks));
           readUntil.put(
               table.id().value(),
               table.spec().strategy().ordersWrites() ? openedMillis : running.millis());
@@ -197,9 +197,9 @@ final class ContinuousArchiver extends LogicalProcess {
     pending.removeIf(each -> replay(each) || each.point().millis() < follows.millis());
   }
 
-  private static TableBackup save(Table table, List<Reply.Row> rows, ChunkWriter pieces)
+  private static TableBackup save(Table table, List<Reply.Row> rows, ChunkWriter chunks)
       throws IOException {
-    RegionCutter cutter = new RegionCutter(pieces, table.name());
+    RegionCutter cutter = new RegionCutter(chunks, table.name());
     for (Reply.Row row : rows) {
       cutter.add(row.key(), ItemLines.ofBackup(row, false));
     }

@@ -122,11 +122,11 @@ final class RestoreDuringSnapshotTest {
 
   private static Manifest.TableBackup saveTable(BackupStorage storage) throws IOException {
     byte[] line = "{\"key\":\"k\",\"value\":\"saved\",\"version\":\"1-2-3\"}\n".getBytes(UTF_8);
-    Manifest.Piece piece =
+    Manifest.Chunk chunk =
         new ChunkWriter(storage, ChunkWriter.Verify.size, Set.of(), List.of())
             .write(Compression.fast(line));
     var region =
-        new Manifest.Region("0", BackupStorage.sha256(line), 1, line.length, List.of(piece));
+        new Manifest.Region("0", BackupStorage.sha256(line), 1, line.length, List.of(chunk));
     TableSpec spec = TableSpec.leaderless("t").withPartitions(2).forNodes(3);
     return new Manifest.TableBackup(
         spec, List.of(), List.of(region), List.of(), null, new Manifest.SavedFences(0, Map.of()));

@@ -22,14 +22,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks that the pieces of a backup region are rejected only with [BackupException], and
+/// Checks that the chunks of a backup region are rejected only with [BackupException], and
 /// otherwise yield the lines that a simple model of the delta format predicts.
 ///
-/// Form feeds separate the pieces of an input. The target stores each under its correct digest,
+/// Form feeds separate the chunks of an input. The target stores each under its correct digest,
 /// compressed after the tag `z` and as it is after any other.
 public final class ChunksTarget implements FuzzTarget {
   private static final String SEPARATOR = "\f";
-  private static final int PIECES_MAX = 8;
+  private static final int CHUNKS_MAX = 8;
 
   @Override
   public List<Bytes> seeds(RandomSource random) throws IOException {
@@ -41,11 +41,11 @@ public final class ChunksTarget implements FuzzTarget {
   }
 
   private static Bytes seed(List<String> before, List<String> after) {
-    List<String> pieces =
+    List<String> chunks =
         Stream.of(before, Chunks.changes(before, after), Chunks.changes(after, before))
             .map(lines -> Bytes.wrap(Chunks.join(lines)).toUtf8())
             .toList();
-    return Inputs.tagged('z', Bytes.utf8(String.join(SEPARATOR, pieces)));
+    return Inputs.tagged('z', Bytes.utf8(String.join(SEPARATOR, chunks)));
   }
 
   @Override
@@ -58,7 +58,7 @@ public final class ChunksTarget implements FuzzTarget {
     if (Inputs.tag(input) != 'z') {
       return read(List.of(Inputs.body(input)), List.of("a")) != null;
     }
-    List<String> texts = List.of(Inputs.body(input).toUtf8().split(SEPARATOR, PIECES_MAX));
+    List<String> texts = List.of(Inputs.body(input).toUtf8().split(SEPARATOR, CHUNKS_MAX));
     List<Bytes> files = new ArrayList<>();
     for (String text : texts) {
       files.add(Inputs.gzip(Bytes.utf8(text)));
@@ -109,17 +109,17 @@ public final class ChunksTarget implements FuzzTarget {
   private static @Nullable List<String> read(List<Bytes> files, List<String> content)
       throws IOException {
     MemoryStorage storage = new MemoryStorage();
-    List<Manifest.Piece> pieces = new ArrayList<>();
+    List<Manifest.Chunk> chunks = new ArrayList<>();
     for (Bytes file : files) {
-      pieces.add(new Manifest.Piece(BackupStorage.sha256(file.toByteArray()), file.length()));
-      storage.write(pieces.getLast().file(), file.toByteArray());
+      chunks.add(new Manifest.Chunk(BackupStorage.sha256(file.toByteArray()), file.length()));
+      storage.write(chunks.getLast().file(), file.toByteArray());
     }
     byte[] joined = Chunks.join(content);
     try {
       return new Chunks(storage)
           .lines(
               new Manifest.Region(
-                  "", BackupStorage.sha256(joined), content.size(), joined.length, pieces));
+                  "", BackupStorage.sha256(joined), content.size(), joined.length, chunks));
     } catch (BackupException _) {
       return null;
     }

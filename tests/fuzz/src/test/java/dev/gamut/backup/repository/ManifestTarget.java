@@ -36,7 +36,7 @@ public final class ManifestTarget implements FuzzTarget {
             spec,
             List.of(new Manifest.SavedIndex("i", List.of("a"), random.chance(0.5))),
             List.of(
-                new Manifest.Region("00", digest, 1, 2, List.of(new Manifest.Piece(digest, 3)))),
+                new Manifest.Region("00", digest, 1, 2, List.of(new Manifest.Chunk(digest, 3)))),
             List.of(),
             random.chance(0.5) ? new Manifest.Conversion(ModelSamples.spec(random), 1_000) : null,
             new Manifest.SavedFences(1, Map.of("lock", 2L)));

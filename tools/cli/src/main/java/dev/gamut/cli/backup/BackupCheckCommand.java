@@ -83,7 +83,7 @@ final class BackupCheckCommand extends RepositoryCommand {
   /// The fault of each region that has been read; empty for an intact one.
   private final Map<Region, String> checked = new HashMap<>();
 
-  private final Set<Manifest.Piece> checkedChanges = new HashSet<>();
+  private final Set<Manifest.Chunk> checkedChanges = new HashSet<>();
   private final List<String> faults = new ArrayList<>();
   private final List<String> missing = new ArrayList<>();
   private final Set<String> damaged = new LinkedHashSet<>();
@@ -98,7 +98,7 @@ final class BackupCheckCommand extends RepositoryCommand {
     Selection point =
         at.isGiven() || (id != null && !all && isPoint(backups, id)) ? point(backups) : null;
     List<String> ids = point == null ? ids(backups) : List.of(point.id());
-    Chunks pieces = new Chunks(backups.storage());
+    Chunks chunks = new Chunks(backups.storage());
     for (String each : ids) {
       String prefix = all ? each + ": " : "";
       List<String> found = new ArrayList<>();
@@ -107,10 +107,10 @@ final class BackupCheckCommand extends RepositoryCommand {
         changes += manifest.changeCount();
         manifest.missing().forEach(what -> missing.add(prefix + what));
         for (TableBackup table : manifest.tables()) {
-          items += check(table, pieces, found);
+          items += check(table, chunks, found);
         }
         if ((isTried || trialDirectory != null) && found.isEmpty()) {
-          found.addAll(new TrialRestore(pieces, output, trialDirectory).run(manifest));
+          found.addAll(new TrialRestore(chunks, output, trialDirectory).run(manifest));
         }
       } catch (BackupException failure) {
         found.add(failure.text());
@@ -121,7 +121,7 @@ final class BackupCheckCommand extends RepositoryCommand {
       }
     }
     if (id == null && point == null) {
-      checkRestorable(backups, pieces);
+      checkRestorable(backups, chunks);
     }
     output.endProgress();
     int keyFiles = KeyRing.files(backups.storage()).size();
@@ -152,14 +152,14 @@ final class BackupCheckCommand extends RepositoryCommand {
 
   /// Verifies what a restore would read. The newest backup may be of some tables only, or not be
   /// the one on which the restore points build.
-  private void checkRestorable(Backups backups, Chunks pieces) throws IOException {
+  private void checkRestorable(Backups backups, Chunks chunks) throws IOException {
     List<Selection> states = all ? List.of() : newestStates(backups);
     Set<String> names = new HashSet<>();
     states.forEach(each -> names.add(each.manifest().lineage().archive()));
     List<Archive> archives = Archive.of(backups, backups.outlines().readable());
     for (Archive archive : archives) {
       if (all || names.contains(archive.name()) || archive.equals(archives.getLast())) {
-        checkArchive(archive, pieces);
+        checkArchive(archive, chunks);
       }
     }
     for (Selection state : states) {
@@ -168,7 +168,7 @@ final class BackupCheckCommand extends RepositoryCommand {
         state.skipped().forEach(each -> output.progress("  " + each));
         state.missing().forEach(each -> output.progress("  incomplete: " + each));
       }
-      checkAlso(state.id(), state.manifest(), pieces);
+      checkAlso(state.id(), state.manifest(), chunks);
     }
     isArchiveAffected = !archives.isEmpty() && !faults.isEmpty();
   }
@@ -191,14 +191,14 @@ final class BackupCheckCommand extends RepositoryCommand {
   }
 
   /// Verifies the newest base backup and its restore points, or with `--all` all usable points.
-  private void checkArchive(Archive archive, Chunks pieces) throws IOException {
+  private void checkArchive(Archive archive, Chunks chunks) throws IOException {
     Backups.Saved base = archive.bases().getLast();
     if (all) {
       for (Backups.Saved older : archive.bases().reversed()) {
         base = archive.has(Archive.follows(older)) ? older : base;
       }
     } else {
-      checkAlso(base.id(), archive.backups().read(base.id()), pieces);
+      checkAlso(base.id(), archive.backups().read(base.id()), chunks);
     }
     ArchiveCheck.Result result =
         ArchiveCheck.after(archive, base, count -> show(Text.format("%,d restore points", count)));
@@ -206,10 +206,10 @@ final class BackupCheckCommand extends RepositoryCommand {
     result.faults().forEach(fault -> addUnlessKnown("", fault));
   }
 
-  private void checkAlso(String backup, Manifest manifest, Chunks pieces) throws IOException {
+  private void checkAlso(String backup, Manifest manifest, Chunks chunks) throws IOException {
     List<String> found = new ArrayList<>();
     for (TableBackup table : manifest.tables()) {
-      var _ = check(table, pieces, found);
+      var _ = check(table, chunks, found);
     }
     found.forEach(fault -> addUnlessKnown(backup + ": ", fault));
     if (!found.isEmpty()) {
@@ -243,13 +243,13 @@ final class BackupCheckCommand extends RepositoryCommand {
   }
 
   /// Returns the number of items in the regions that had not been read before.
-  private long check(TableBackup table, Chunks pieces, List<String> found) throws IOException {
+  private long check(TableBackup table, Chunks chunks, List<String> found) throws IOException {
     long before = itemsRead;
     for (Region region : table.regions()) {
       String fault = checked.get(region);
       if (fault == null) {
         try {
-          itemsRead += pieces.lines(region).size();
+          itemsRead += chunks.lines(region).size();
           fault = "";
         } catch (BackupException failure) {
           fault = failure.text();
@@ -261,16 +261,16 @@ final class BackupCheckCommand extends RepositoryCommand {
         found.add("table " + table.name() + ": " + fault);
       }
     }
-    List<Manifest.Piece> chunks =
+    List<Manifest.Chunk> changes =
         table.tracking().changes().stream()
-            .map(Tracking.Changes::piece)
+            .map(Tracking.Changes::chunk)
             .filter(checkedChanges::add)
             .toList();
-    List<Boolean> areIntact = Concurrently.map(pieces.storage(), chunks, pieces::isIntact);
-    for (int i = 0; i < chunks.size(); i++) {
+    List<Boolean> areIntact = Concurrently.map(chunks.storage(), changes, chunks::isIntact);
+    for (int i = 0; i < changes.size(); i++) {
       if (!areIntact.get(i)) {
-        checkedChanges.remove(chunks.get(i));
-        found.add("table " + table.name() + ": " + chunks.get(i).file() + " is missing or damaged");
+        checkedChanges.remove(changes.get(i));
+        found.add("table " + table.name() + ": " + changes.get(i).file() + " is missing or damaged");
       }
     }
     return itemsRead - before;

@@ -182,7 +182,7 @@ public final class RestoreCommand extends DataCommand {
     }
     try (Backups backups = key.open(location, BackupStorage.Access.READ, output::progress);
         ChunkCache cache = new ChunkCache()) {
-      Chunks pieces = new Chunks(backups.storage(), names.size() == 1 ? null : cache);
+      Chunks chunks = new Chunks(backups.storage(), names.size() == 1 ? null : cache);
       Selection backup = select(backups, calls.catalog());
       backup.skipped().forEach(output::progress);
       if (backup.isPoint()) {
@@ -190,7 +190,7 @@ public final class RestoreCommand extends DataCommand {
       }
       ExitCode exit =
           new BaseFallback(backups, output::progress)
-              .run(backup, selected -> restore(calls, selected, pieces));
+              .run(backup, selected -> restore(calls, selected, chunks));
       if (!isDryRun) {
         ScheduleCommand.warnOfGap(client, output, "a restored table");
       }
@@ -255,11 +255,11 @@ public final class RestoreCommand extends DataCommand {
     }
   }
 
-  private ExitCode restore(RestoreCalls calls, Selection backup, Chunks pieces)
+  private ExitCode restore(RestoreCalls calls, Selection backup, Chunks chunks)
       throws IOException, InterruptedException {
     Catalog catalog = calls.catalog();
     Map<String, TableBackup> targets = targets(backup.manifest());
-    RestoreRun run = new RestoreRun(calls, pieces, backup.id(), targets, output);
+    RestoreRun run = new RestoreRun(calls, chunks, backup.id(), targets, output);
     ClusterRestore cluster = new ClusterRestore(calls, run, backup.id(), backup.manifest());
     RestoreConflicts conflicts = new RestoreConflicts(run, backup, at);
     if (isOfCluster) {
@@ -273,7 +273,7 @@ public final class RestoreCommand extends DataCommand {
     NodeReleases.requireSupported(calls.client().members());
     RestoreReport report = new RestoreReport(backup, targets, at, output);
     return isDryRun
-        ? report.preview(calls.client(), pieces, run)
+        ? report.preview(calls.client(), chunks, run)
         : report.restored(run, load(calls, backup, run, cluster));
   }
 

@@ -39,7 +39,7 @@ record RestoreReport(
   }
 
   /// Reads the saved and the current tables to count their items. Changes nothing.
-  ExitCode preview(ClusterClient client, Chunks pieces, RestoreRun run)
+  ExitCode preview(ClusterClient client, Chunks chunks, RestoreRun run)
       throws IOException, InterruptedException {
     Catalog catalog = client.catalog();
     List<String> lines = new ArrayList<>();
@@ -49,7 +49,7 @@ record RestoreReport(
     for (Map.Entry<String, TableBackup> target : targets.entrySet()) {
       String name = target.getKey();
       Table current = catalog.table(name);
-      long then = countSaved(pieces, target.getValue());
+      long then = countSaved(chunks, target.getValue());
       Map<String, Object> count =
           JsonFields.of("table", name, "exists", current != null, "itemsThen", then);
       String now = "no table";
@@ -85,10 +85,10 @@ record RestoreReport(
   }
 
   /// The count in a manifest includes expired items, and excludes the changes since a base backup.
-  private static long countSaved(Chunks pieces, TableBackup table) throws IOException {
+  private static long countSaved(Chunks chunks, TableBackup table) throws IOException {
     long nowMillis = System.currentTimeMillis();
     long count = 0;
-    try (SavedItems items = SavedItems.open(pieces, table, _ -> {})) {
+    try (SavedItems items = SavedItems.open(chunks, table, _ -> {})) {
       for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
         count +=
             batch.items().stream()

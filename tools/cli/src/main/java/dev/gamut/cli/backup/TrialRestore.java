@@ -43,14 +43,14 @@ final class TrialRestore {
   private static final long SOON_MILLIS = 600_000;
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final Chunks pieces;
+  private final Chunks chunks;
   private final OutputOptions output;
   private final @Nullable Path parent;
 
   /// @param parent the directory in which the cluster is created; null for the temporary directory
-  TrialRestore(Chunks pieces, OutputOptions output, @Nullable Path parent) {
+  TrialRestore(Chunks chunks, OutputOptions output, @Nullable Path parent) {
     this.parent = parent;
-    this.pieces = pieces;
+    this.chunks = chunks;
     this.output = output;
   }
 
@@ -69,7 +69,7 @@ final class TrialRestore {
           new RestoreCalls(
               new CommandClient(
                   client, new ConnectionOptions("", List.of(), null, TIMEOUT_NANOS / 1e9)));
-      RestoreRun restore = new RestoreRun(calls, pieces, ID, tables, output);
+      RestoreRun restore = new RestoreRun(calls, chunks, ID, tables, output);
       if (manifest.isOfCluster()) {
         new ClusterRestore(calls, restore, ID, manifest).restore();
       } else {
@@ -80,7 +80,7 @@ final class TrialRestore {
       List<String> faults = new ArrayList<>();
       for (TableBackup table : manifest.tables()) {
         TableFaults ofTable = new TableFaults(table.name());
-        try (SavedItems items = SavedItems.open(pieces, table, _ -> {})) {
+        try (SavedItems items = SavedItems.open(chunks, table, _ -> {})) {
           for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
             compare(client, table, batch.items(), ofTable);
           }

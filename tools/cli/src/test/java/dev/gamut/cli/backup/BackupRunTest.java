@@ -62,7 +62,7 @@ final class BackupRunTest {
     cluster.close();
   }
 
-  /// Runs an action before the first piece is stored, while the backup stands still.
+  /// Runs an action before the first chunk is stored, while the backup stands still.
   private static final class InterruptedStorage implements BackupStorage {
     private Runnable action;
 
@@ -105,15 +105,15 @@ final class BackupRunTest {
   }
 
   private Manifest backup(Runnable meanwhile) throws IOException, InterruptedException {
-    ChunkWriter pieces =
+    ChunkWriter chunks =
         new ChunkWriter(
             new InterruptedStorage(meanwhile), ChunkWriter.Verify.size, Set.of(), List.of());
     try (TcpClient client = connection().open()) {
       BackupRun run =
           new BackupRun(
               new CommandClient(client, connection()),
-              pieces,
-              new IncrementalReads(pieces, List.of(), ChunkWriter.Verify.size),
+              chunks,
+              new IncrementalReads(chunks, List.of(), ChunkWriter.Verify.size),
               () -> 0);
       Manifest manifest = run.run(List.of(), progress::add);
       itemsRead = run.items();

@@ -105,7 +105,7 @@ final class ClusterRestoreTest {
   @Test
   void everythingAppearsTogetherAndARerunChangesNothing() throws IOException {
     var _ = token(on);
-    RestoreFixture.withoutLastPiece(
+    RestoreFixture.withoutLastChunk(
         backups,
         "profiles",
         () -> assertNotEquals(0, on.attempt("restore", backups, "--cluster").exit()));

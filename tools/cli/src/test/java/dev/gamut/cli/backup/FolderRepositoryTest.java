@@ -74,7 +74,7 @@ final class FolderRepositoryTest {
     String old = backUp("stock=1");
     try (Backups backups =
         Backups.open(root.toString(), BackupStorage.Access.READ, null, _ -> {})) {
-      create(backups.read(old).pieces().iterator().next().file(), "damaged");
+      create(backups.read(old).chunks().iterator().next().file(), "damaged");
     }
     backUp("stock=2");
     Files.delete(root.resolve("lock"));
@@ -119,7 +119,7 @@ final class FolderRepositoryTest {
         List.of(
             create("pieces/ab/part-" + new UUID(1, 2), "x"),
             create("backups/part-" + new UUID(1, 2), "x"),
-            create(Layout.piece("ab".repeat(32)), "x"),
+            create(Layout.chunk("ab".repeat(32)), "x"),
             create(Layout.quarantined("ab".repeat(32)), "x"));
     run(0, "prune", "--keep", "1");
     assertEquals(
@@ -198,7 +198,7 @@ final class FolderRepositoryTest {
   /// Copies a repository into the directory, without the first chunk of one backup.
   private void copyDamaged(TestRepository repository, String backup) throws IOException {
     copy(repository);
-    Files.delete(root.resolve(repository.firstPiece(backup)));
+    Files.delete(root.resolve(repository.firstChunk(backup)));
   }
 
   @Test

@@ -68,18 +68,18 @@ final class RestoreFixture implements AutoCloseable {
     return items;
   }
 
-  /// Runs an action while the last piece of a table is missing from the newest backup.
-  static void withoutLastPiece(String location, String table, Runnable action) throws IOException {
-    Path piece;
+  /// Runs an action while the last chunk of a table is missing from the newest backup.
+  static void withoutLastChunk(String location, String table, Runnable action) throws IOException {
+    Path chunk;
     try (Backups backups = Backups.open(location, BackupStorage.Access.READ, null, _ -> {})) {
       Manifest manifest = backups.read(backups.ids().getLast());
       var regions = Objects.requireNonNull(manifest.table(table)).regions();
-      piece = Path.of(location, regions.getLast().pieces().getLast().file());
+      chunk = Path.of(location, regions.getLast().chunks().getLast().file());
     }
-    byte[] bytes = Files.readAllBytes(piece);
-    Files.delete(piece);
+    byte[] bytes = Files.readAllBytes(chunk);
+    Files.delete(chunk);
     action.run();
-    Files.write(piece, bytes);
+    Files.write(chunk, bytes);
   }
 
   @Override

@@ -128,7 +128,7 @@ final class RestoreTest {
     Stream.of("first", "second").forEach(on.client()::dropTable);
     List<String> before = on.tables();
 
-    RestoreFixture.withoutLastPiece(
+    RestoreFixture.withoutLastChunk(
         backups,
         "second",
         () -> assertNotEquals(0, on.attempt("restore", backups, "first", "second").exit()));
@@ -152,12 +152,12 @@ final class RestoreTest {
     on.run("backup", backups, "twice");
     String[] restore = {"restore", backups, "twice", "--as", "again"};
     Runnable fail = () -> assertNotEquals(0, on.attempt(restore).exit());
-    RestoreFixture.withoutLastPiece(backups, "twice", fail);
+    RestoreFixture.withoutLastChunk(backups, "twice", fail);
     on.run("restore", "--abandon", "again");
     assertEquals(List.of(), on.unfinished());
     assertEquals(1, on.attempt("restore", "--abandon", "again").exit());
 
-    RestoreFixture.withoutLastPiece(backups, "twice", fail);
+    RestoreFixture.withoutLastChunk(backups, "twice", fail);
     var _ = table.delete("old");
     var _ = table.put("new", "2");
     String newer = on.run("backup", backups, "twice").out().lines().toList().getLast();
@@ -173,7 +173,7 @@ final class RestoreTest {
     on.run("backup", backups, "damaged");
     var _ = table.delete("k");
     String[] restore = {"restore", backups, "damaged", "--replace"};
-    RestoreFixture.withoutLastPiece(
+    RestoreFixture.withoutLastChunk(
         backups, "damaged", () -> assertNotEquals(0, on.attempt(restore).exit()));
     on.run("backup", backups, "damaged");
 

@@ -192,7 +192,7 @@ final class ScheduleTest {
       fixture.client().openTable(TableSpec.consensus("only-in-new-base")).put("c", "3");
       fixture.run(set);
       assertEquals(1, fixture.attempt("locks", "release", BackupSchedule.LOCK).exit());
-      RestoreFixture.withoutLastPiece(
+      RestoreFixture.withoutLastChunk(
           location,
           "t",
           () -> {
@@ -270,7 +270,7 @@ final class ScheduleTest {
       fixture.run("backup", location);
       Path chunk;
       try (Backups backups = Backups.open(location, BackupStorage.Access.READ, null, _ -> {})) {
-        chunk = Path.of(location, backups.read(old).pieces().iterator().next().file());
+        chunk = Path.of(location, backups.read(old).chunks().iterator().next().file());
       }
       Files.delete(Path.of(location, Layout.manifest(old)));
       assertTrue(Files.exists(chunk));

@@ -54,15 +54,15 @@ final class UnchangedPartitionsTest {
   private Manifest backUp(List<Manifest> earlier) throws IOException, InterruptedException {
     ConnectionOptions connection =
         CommandLine.populateCommand(new ConnectionOptions(), "--server", node.address());
-    ChunkWriter pieces =
+    ChunkWriter chunks =
         new ChunkWriter(
             repository.backups.storage(), ChunkWriter.Verify.checksum, Set.of(), earlier);
     try (TcpClient client = connection.open()) {
       BackupRun run =
           new BackupRun(
               new CommandClient(client, connection),
-              pieces,
-              new IncrementalReads(pieces, List.of(), ChunkWriter.Verify.size),
+              chunks,
+              new IncrementalReads(chunks, List.of(), ChunkWriter.Verify.size),
               () -> 0);
       byte[] encoded = ManifestCodec.encode(run.run(List.of(), _ -> {}));
       itemsRead = run.items();
@@ -116,7 +116,7 @@ final class UnchangedPartitionsTest {
   void aPartitionWithADamagedChunkIsReadAgain() throws Exception {
     fill(TableSpec.local("t").withPartitions(1));
     assertEquals(ITEMS, next());
-    repository.flipBit(history.getFirst().pieces().iterator().next().file());
+    repository.flipBit(history.getFirst().chunks().iterator().next().file());
     assertEquals(ITEMS, next());
     assertEquals(0, next());
   }
