@@ -104,7 +104,7 @@ final class ConvergentSplitPages implements RowPages {
     long bytes = 0;
     for (Reply.Page page = all.next(PAGE_COUNT); page != null; page = all.next(PAGE_COUNT)) {
       for (Reply.Row row : page.rows()) {
-        Bytes key = row.key().place(split.order());
+        Bytes key = row.key().encodedKey(split.order());
         boolean isInPass = key.compareTo(start) >= 0 && (end == null || key.compareTo(end) < 0);
         if (isInPass && split.contains(row.key())) {
           rows.put(key, row);

@@ -72,7 +72,7 @@ public final class SnapshotSplit implements Serializable {
 
   /// Returns whether a key is in the range of this split.
   public boolean contains(Key key) {
-    Bytes encoded = key.place(source.order());
+    Bytes encoded = key.encodedKey(source.order());
     return encoded.compareTo(bounds.from()) >= 0
         && bounds.isBeforeEnd(encoded)
         && key.partitionKey().startsWith(bounds.filter(), 0);
@@ -80,7 +80,7 @@ public final class SnapshotSplit implements Serializable {
 
   /// Returns the part of this split that follows a key, for resuming an interrupted read.
   public SnapshotSplit after(Key key) {
-    Bytes next = new ByteWriter().raw(requireGiven(key, "key").place(source.order())).u8(0).take();
+    Bytes next = new ByteWriter().raw(requireGiven(key, "key").encodedKey(source.order())).u8(0).take();
     return new SnapshotSplit(source, bounds.within(next, null));
   }
 
@@ -96,8 +96,8 @@ public final class SnapshotSplit implements Serializable {
     }
     List<SnapshotSplit> parts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      Bytes from = i == 0 ? Bytes.EMPTY : Key.placeOfToken(first + i * step);
-      Bytes to = i == count - 1 ? null : Key.placeOfToken(first + (i + 1) * step);
+      Bytes from = i == 0 ? Bytes.EMPTY : Key.encodedToken(first + i * step);
+      Bytes to = i == count - 1 ? null : Key.encodedToken(first + (i + 1) * step);
       parts.add(new SnapshotSplit(source, bounds.within(from, to)));
     }
     return List.copyOf(parts);

@@ -46,7 +46,7 @@ final class TableConversion {
     if (conflict != null) {
       throw new GamutException.BadRequestException(conflict);
     }
-    gamut.change(new CatalogChange.CopyTable(CopyRules.plannedFor(before, target, catalog)));
+    gamut.change(new CatalogChange.MigrateTable(CopyRules.plannedFor(before, target, catalog)));
     // Saturates, so that a wait of any length works.
     long waitNanos = TimeUnit.NANOSECONDS.convert(wait);
     while (gamut.scheduler().nanoTime() - startNanos < waitNanos) {

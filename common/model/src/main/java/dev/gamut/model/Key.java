@@ -50,7 +50,7 @@ public record Key(Bytes partitionKey, Bytes sortKey) {
   }
 
   /// Returns the encoded form of this key in a table with the given partitioning scheme.
-  public Bytes place(PartitionBy order) {
+  public Bytes encodedKey(PartitionBy order) {
     ByteWriter out = new ByteWriter(partitionKey.length() + sortKey.length() + TOKEN_SIZE + 4);
     if (order == PartitionBy.HASH) {
       bigEndian(out, Token.of(partitionKey));
@@ -61,7 +61,7 @@ public record Key(Bytes partitionKey, Bytes sortKey) {
 
   /// Returns the lowest encoded key that a partition key greater than or equal to the prefix can
   /// have in a range-partitioned table.
-  public static Bytes placePrefix(Bytes partitionKeyPrefix) {
+  public static Bytes encodedPrefix(Bytes partitionKeyPrefix) {
     ByteWriter out = new ByteWriter(partitionKeyPrefix.length() + 4);
     escape(partitionKeyPrefix, out);
     return out.take();
@@ -70,13 +70,13 @@ public record Key(Bytes partitionKey, Bytes sortKey) {
   /// Returns whether an encoded key of a hash-partitioned table has a partition key that starts
   /// with a prefix. The key is not decoded, because a scan calls this method for every item.
   ///
-  /// @param escapedPrefix the prefix as returned by [#placePrefix]
-  public static boolean isAtHashPlace(Bytes escapedPrefix, Bytes encodedKey) {
+  /// @param escapedPrefix the prefix as returned by [#encodedPrefix]
+  public static boolean hasPartitionKeyPrefix(Bytes escapedPrefix, Bytes encodedKey) {
     return encodedKey.startsWith(escapedPrefix, TOKEN_SIZE);
   }
 
   /// Returns the lower bound, as an encoded key, of a partition that starts at the given token.
-  public static Bytes placeOfToken(long token) {
+  public static Bytes encodedToken(long token) {
     ByteWriter out = new ByteWriter(TOKEN_SIZE);
     bigEndian(out, token);
     return out.take();
@@ -84,9 +84,9 @@ public record Key(Bytes partitionKey, Bytes sortKey) {
 
   /// Decodes an encoded key.
   ///
-  /// @throws MalformedException if [#place] cannot have produced it, including if its token is
+  /// @throws MalformedException if [#encodedKey] cannot have produced it, including if its token is
   ///   wrong
-  public static Key atPlace(PartitionBy order, Bytes encodedKey) throws MalformedException {
+  public static Key fromEncodedKey(PartitionBy order, Bytes encodedKey) throws MalformedException {
     int start = order == PartitionBy.HASH ? TOKEN_SIZE : 0;
     if (encodedKey.length() < start + 2) {
       throw new MalformedException("an encoded key is too short: " + encodedKey.length());
@@ -97,6 +97,51 @@ public record Key(Bytes partitionKey, Bytes sortKey) {
       throw new MalformedException("the token of an encoded key does not match its partition key");
     }
     return new Key(partitionKey, encodedKey.slice(end + 2, encodedKey.length()));
+  }
+
+  /// Delegates to [#encodedKey].
+  ///
+  /// @deprecated use [#encodedKey]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public Bytes place(PartitionBy order) {
+    return encodedKey(order);
+  }
+
+  /// Delegates to [#encodedPrefix].
+  ///
+  /// @deprecated use [#encodedPrefix]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public static Bytes placePrefix(Bytes partitionKeyPrefix) {
+    return encodedPrefix(partitionKeyPrefix);
+  }
+
+  /// Delegates to [#hasPartitionKeyPrefix].
+  ///
+  /// @deprecated use [#hasPartitionKeyPrefix]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public static boolean isAtHashPlace(Bytes escapedPrefix, Bytes encodedKey) {
+    return hasPartitionKeyPrefix(escapedPrefix, encodedKey);
+  }
+
+  /// Delegates to [#encodedToken].
+  ///
+  /// @deprecated use [#encodedToken]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public static Bytes placeOfToken(long token) {
+    return encodedToken(token);
+  }
+
+  /// Delegates to [#fromEncodedKey].
+  ///
+  /// @deprecated use [#fromEncodedKey]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public static Key atPlace(PartitionBy order, Bytes encodedKey) throws MalformedException {
+    return fromEncodedKey(order, encodedKey);
   }
 
   private static int endOfPartitionKey(Bytes encodedKey, int start) throws MalformedException {

@@ -12,7 +12,7 @@ import dev.gamut.base.Version;
 /// `place bytes · version · name · value · winner version`.
 ///
 /// @param winner what it lost to there; elsewhere it may have lost to another
-public record LostValue(Bytes place, Item.Sibling lost, Version winner) {
+public record LostValue(Bytes encodedKey, Item.Sibling lost, Version winner) {
   /// The least that [#write] needs.
   public static final int SIZE_MIN = 2 * Version.SIZE + 3;
 
@@ -58,30 +58,39 @@ public record LostValue(Bytes place, Item.Sibling lost, Version winner) {
 
   /// Returns the record of a value that lost to a concurrent write. Only a later write can remove a
   /// winning value that expires no earlier.
-  public static LostValue of(Bytes place, Item.Sibling lost, Item.Sibling winner) {
+  public static LostValue of(Bytes encodedKey, Item.Sibling lost, Item.Sibling winner) {
     boolean isOutlived =
         !winner.value().isTombstone() && winner.deadlineMillis() >= lost.deadlineMillis();
-    return new LostValue(place, lost, winner.version())
+    return new LostValue(encodedKey, lost, winner.version())
         .with(isOutlived ? Absence.LATER_WRITE : Absence.UNCHANGED);
   }
 
   /// Returns a copy that records what the key's absence implies.
   public LostValue with(Absence absence) {
-    return new LostValue(place, absence.recordIn(lost), winner);
+    return new LostValue(encodedKey, absence.recordIn(lost), winner);
   }
 
   public void write(ByteWriter out) {
-    lost.version().write(out.bytes(place));
+    lost.version().write(out.bytes(encodedKey));
     lost.name().write(out);
     lost.value().write(out);
     winner.write(out);
   }
 
   public static LostValue read(ByteReader in) throws MalformedException {
-    Bytes place = in.bytes();
+    Bytes encodedKey = in.bytes();
     Version version = Version.read(in);
     WriteName name = WriteName.read(in);
     Item.Sibling lost = new Item.Sibling(version, Value.read(in), name);
-    return new LostValue(place, lost, Version.read(in));
+    return new LostValue(encodedKey, lost, Version.read(in));
+  }
+
+  /// Delegates to [#encodedKey].
+  ///
+  /// @deprecated use [#encodedKey]
+  @Deprecated
+  @SuppressWarnings("InlineMeSuggester")
+  public Bytes place() {
+    return encodedKey;
   }
 }

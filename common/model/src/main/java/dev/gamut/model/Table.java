@@ -65,8 +65,8 @@ public record Table(
     List<Bytes> points = hiddenKeys(partitions.size() - 1);
     List<PartitionDescriptor> hidden = new ArrayList<>();
     for (int i = 0; i < partitions.size(); i++) {
-      Bytes from = i == 0 ? Bytes.EMPTY : Key.placePrefix(points.get(i - 1));
-      Bytes to = i == points.size() ? null : Key.placePrefix(points.get(i));
+      Bytes from = i == 0 ? Bytes.EMPTY : Key.encodedPrefix(points.get(i - 1));
+      Bytes to = i == points.size() ? null : Key.encodedPrefix(points.get(i));
       hidden.add(partitions.get(i).hidden(from, to));
     }
     return with(shown.cutAt(points), hidden);

@@ -87,7 +87,7 @@ public record TableIdentity(TableId table, PartitionBy order, long firstOrigin, 
   /// Returns the encoding of a key in another key order. The key must have been validated.
   public static Bytes reencode(Bytes encodedKey, PartitionBy from, PartitionBy to) {
     try {
-      return from == to ? encodedKey : Key.atPlace(from, encodedKey).place(to);
+      return from == to ? encodedKey : Key.fromEncodedKey(from, encodedKey).encodedKey(to);
     } catch (MalformedException e) {
       throw new IllegalStateException("an admitted key cannot be decoded", e);
     }

@@ -23,7 +23,7 @@ final class KeyTest {
       Key b = key(entropy);
       int first = a.partitionKey().compareTo(b.partitionKey());
       int expected = first != 0 ? first : a.sortKey().compareTo(b.sortKey());
-      int found = a.place(PartitionBy.RANGE).compareTo(b.place(PartitionBy.RANGE));
+      int found = a.encodedKey(PartitionBy.RANGE).compareTo(b.encodedKey(PartitionBy.RANGE));
       assertEquals(Integer.signum(expected), Integer.signum(found), () -> a + " and " + b);
     }
   }
@@ -36,7 +36,7 @@ final class KeyTest {
       Key b = key(entropy);
       int byToken = Long.compareUnsigned(Token.of(a.partitionKey()), Token.of(b.partitionKey()));
       int bySort = a.sortKey().compareTo(b.sortKey());
-      int found = a.place(PartitionBy.HASH).compareTo(b.place(PartitionBy.HASH));
+      int found = a.encodedKey(PartitionBy.HASH).compareTo(b.encodedKey(PartitionBy.HASH));
       assertEquals(Integer.signum(byToken != 0 ? byToken : bySort), Integer.signum(found));
     }
   }
@@ -47,7 +47,7 @@ final class KeyTest {
     for (PartitionBy by : PartitionBy.values()) {
       for (int i = 0; i < 20_000; i++) {
         Key key = key(entropy);
-        assertEquals(key, Key.atPlace(by, key.place(by)));
+        assertEquals(key, Key.fromEncodedKey(by, key.encodedKey(by)));
       }
     }
   }
@@ -58,8 +58,8 @@ final class KeyTest {
     for (int i = 0; i < 100_000; i++) {
       Key key = key(entropy);
       Bytes prefix = ModelSamples.bytes(entropy, 3);
-      Bytes encodedKey = key.place(PartitionBy.RANGE);
-      Bytes from = Key.placePrefix(prefix);
+      Bytes encodedKey = key.encodedKey(PartitionBy.RANGE);
+      Bytes from = Key.encodedPrefix(prefix);
       Bytes to = from.prefixEnd();
       boolean isBetween =
           encodedKey.compareTo(from) >= 0 && (to == null || encodedKey.compareTo(to) < 0);
@@ -78,7 +78,7 @@ final class KeyTest {
       matching += expected ? 1 : 0;
       assertEquals(
           expected,
-          Key.isAtHashPlace(Key.placePrefix(prefix), key.place(PartitionBy.HASH)),
+          Key.hasPartitionKeyPrefix(Key.encodedPrefix(prefix), key.encodedKey(PartitionBy.HASH)),
           () -> key + " at " + prefix);
     }
     assertTrue(matching > 1_000, "hardly any key begins with its prefix: " + matching);
@@ -92,7 +92,7 @@ final class KeyTest {
       Bytes bound = ModelSamples.bytes(entropy, 4);
       assertEquals(
           key.partitionKey().compareTo(bound) >= 0,
-          key.place(PartitionBy.RANGE).compareTo(Key.placePrefix(bound)) >= 0,
+          key.encodedKey(PartitionBy.RANGE).compareTo(Key.encodedPrefix(bound)) >= 0,
           () -> key + " at " + bound);
     }
   }
@@ -105,24 +105,24 @@ final class KeyTest {
       Bytes bytes = ModelSamples.bytes(entropy, 14);
       Key key;
       try {
-        key = Key.atPlace(by, bytes);
+        key = Key.fromEncodedKey(by, bytes);
       } catch (MalformedException e) {
         continue;
       }
-      assertEquals(bytes, key.place(by), "two places of one key");
+      assertEquals(bytes, key.encodedKey(by), "two places of one key");
     }
   }
 
   @Test
   void aPlaceWithoutItsEndOrWithAWrongTokenIsRefused() {
-    Bytes encodedKey = Key.of("k").place(PartitionBy.HASH);
+    Bytes encodedKey = Key.of("k").encodedKey(PartitionBy.HASH);
     for (int length = 0; length < encodedKey.length(); length++) {
       Bytes cut = encodedKey.slice(0, length);
-      assertThrows(MalformedException.class, () -> Key.atPlace(PartitionBy.HASH, cut));
+      assertThrows(MalformedException.class, () -> Key.fromEncodedKey(PartitionBy.HASH, cut));
     }
     byte[] wrong = encodedKey.toByteArray();
     wrong[3] ^= 1;
-    assertThrows(MalformedException.class, () -> Key.atPlace(PartitionBy.HASH, Bytes.wrap(wrong)));
+    assertThrows(MalformedException.class, () -> Key.fromEncodedKey(PartitionBy.HASH, Bytes.wrap(wrong)));
   }
 
   @Test
@@ -132,8 +132,8 @@ final class KeyTest {
       Key key = key(entropy);
       long token = entropy.nextLong();
       boolean isBehind = Long.compareUnsigned(Token.of(key.partitionKey()), token) >= 0;
-      assertEquals(isBehind, key.place(PartitionBy.HASH).compareTo(Key.placeOfToken(token)) >= 0);
+      assertEquals(isBehind, key.encodedKey(PartitionBy.HASH).compareTo(Key.encodedToken(token)) >= 0);
     }
-    assertTrue(Key.placeOfToken(-1).compareTo(Key.placeOfToken(1)) > 0, "tokens are unsigned");
+    assertTrue(Key.encodedToken(-1).compareTo(Key.encodedToken(1)) > 0, "tokens are unsigned");
   }
 }

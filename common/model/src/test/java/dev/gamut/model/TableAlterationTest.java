@@ -109,14 +109,14 @@ final class TableAlterationTest {
                     1,
                     1,
                     Bytes.EMPTY,
-                    Key.placePrefix(secret.splitAt().getFirst()),
+                    Key.encodedPrefix(secret.splitAt().getFirst()),
                     all.replicas()),
                 new PartitionDescriptor(
                     new PartitionId(2),
                     new TableId(1),
                     1,
                     2,
-                    Key.placePrefix(secret.splitAt().getFirst()),
+                    Key.encodedPrefix(secret.splitAt().getFirst()),
                     null,
                     all.replicas())));
     Table converted =

@@ -42,7 +42,7 @@ public sealed interface CatalogChange extends Operation
         CatalogChange.CreateIndex,
         CatalogChange.DropIndex,
         CatalogChange.AlterTable,
-        CatalogChange.CopyTable,
+        CatalogChange.MigrateTable,
         CatalogChange.SetFlag,
         CatalogChange.RemoveFlag,
         CatalogChange.SetUser,
@@ -82,7 +82,7 @@ public sealed interface CatalogChange extends Operation
           has(catalog, table, found -> catalog.withGlobalIndexes(found).index(index) == null);
       case AlterTable(String table, TableAlteration change) ->
           has(catalog, table, found -> change.isIn(found.spec()));
-      case CopyTable(TableSpec wanted) ->
+      case MigrateTable(TableSpec wanted) ->
           has(catalog, wanted.name(), found -> isCopiedTo(catalog.copyOf(found), wanted));
       case SetFlag(Flag flag) -> {
         Flag found = catalog.flags().get(flag.name());
@@ -283,17 +283,17 @@ public sealed interface CatalogChange extends Operation
   /// Begins to replace a table by a copy of itself, which the cluster then fills. Answered at once.
   ///
   /// @param wanted the table as it is to be, complete
-  record CopyTable(TableSpec wanted) implements CatalogChange {}
+  record MigrateTable(TableSpec wanted) implements CatalogChange {}
 
   /// A step by which a copy takes the place of its table. In another state than the one that it is
   /// for, nothing happens: whoever took it looks at the catalog.
   ///
   /// @param original the table that is copied
   /// @param attempt for which the partitions are locked; 0 where there is none yet
-  record ProceedCopy(TableId original, CopyStep step, long attempt) implements OfNodes {}
+  record AdvanceMigration(TableId original, MigrationStep step, long attempt) implements OfNodes {}
 
   /// The numbers are part of the wire format.
-  enum CopyStep {
+  enum MigrationStep {
     /// Begins an attempt to switch, whose number is the catalog's version after it.
     SWITCH,
     /// The copy has everything, and takes the place of the table: the attempt has succeeded.

@@ -62,7 +62,7 @@ public record KeyLoad(Key key, long readsPerSecond, long writesPerSecond) {
   private static void add(Table table, String[] parts, long perSecond, Map<Bytes, KeyLoad> found) {
     try {
       Bytes encodedKey = KeyFigure.encodedKey(parts[3]);
-      Key key = Key.atPlace(table.spec().partitionBy(), encodedKey);
+      Key key = Key.fromEncodedKey(table.spec().partitionBy(), encodedKey);
       boolean isRead = parts[1].equals(READ);
       found.merge(
           encodedKey,

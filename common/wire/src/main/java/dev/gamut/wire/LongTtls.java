@@ -25,7 +25,7 @@ public final class LongTtls {
       case Operation.OfTransaction(TransactionRequest.Submitted transaction) ->
           transaction.steps().stream()
               .anyMatch(step -> step.write() instanceof Operation.Put put && areWrittenBy(put));
-      case Operation.OfCopy(MigrationRequest.Adopt adopt) ->
+      case Operation.MigrationOperation(MigrationRequest.Adopt adopt) ->
           adopt.items().stream().anyMatch(each -> areIn(each.item()));
       default -> false;
     };
@@ -85,7 +85,7 @@ public final class LongTtls {
   private static Result.ConflictEntry limit(Result.ConflictEntry entry) {
     LostValue value = entry.value();
     return new Result.ConflictEntry(
-        entry.millis(), new LostValue(value.place(), limit(value.lost()), value.winner()));
+        entry.millis(), new LostValue(value.encodedKey(), limit(value.lost()), value.winner()));
   }
 
   private static ChangeRecord.ItemChange limit(ChangeRecord.ItemChange change) {

@@ -36,13 +36,13 @@ public sealed interface MigrationRequest {
   }
 
   /// Is for a partition of the copy.
-  sealed interface OfCopy extends MigrationRequest {
+  sealed interface ForTarget extends MigrationRequest {
     Copier copier();
   }
 
   /// Locks all keys of a partition that is copied, for an attempt to switch to the copy: nothing is
   /// written behind this entry, and nothing read that could be older than what the copy has then.
-  /// Answered by a [Result.CopyState] with what the partition knows of earlier writes, once no
+  /// Answered by a [Result.MigrationState] with what the partition knows of earlier writes, once no
   /// transaction is prepared there any more, and no write is under way.
   ///
   /// @param attempt its number in the catalog; one that was taken back locks nothing
@@ -51,21 +51,21 @@ public sealed interface MigrationRequest {
   record LockAll(long attempt, int sizeMax, WriteName from) implements MigrationRequest {}
 
   /// Reads a page of the outcomes that an ordered partition remembers, without locking it. Answered
-  /// by a [Result.CopyState] like [LockAll], but without fencing tokens.
+  /// by a [Result.MigrationState] like [LockAll], but without fencing tokens.
   ///
   /// @param afterIndex omits the applied writes that the partition knew at this index of its log; 0
   ///   to read everything
   /// @param from where the page begins; none for the first
   record ReadOutcomes(long afterIndex, int sizeMax, WriteName from) implements MigrationRequest {}
 
-  /// Asks for the partition's [LossSummary], which a [Result.CopyState] carries. It changes
+  /// Asks for the partition's [LossSummary], which a [Result.MigrationState] carries. It changes
   /// nothing, so it also serves to check that a partition or replica responds.
   record ReadLosses() implements MigrationRequest {}
 
   /// Adds fencing tokens to a partition or convergent replica. Requires cluster version 1.
   record MergeFences(FencingTokens tokens) implements MigrationRequest {}
 
-  /// Reads a [FencePage], which a [Result.CopyState] carries. Requires cluster version 1.
+  /// Reads a [FencePage], which a [Result.MigrationState] carries. Requires cluster version 1.
   ///
   /// @param after omits the tokens that have not changed since this entry, unless it is the start
   /// @param sizeMax the approximate size of the records to scan
@@ -108,7 +108,7 @@ public sealed interface MigrationRequest {
   }
 
   /// Has a locked leaderless replica get at once what it lacks of the others. Answered by a
-  /// [Result.CopyState] with the writes that it has seen, as a [Frontier].
+  /// [Result.MigrationState] with the writes that it has seen, as a [Frontier].
   record Converge(long attempt) implements MigrationRequest {}
 
   /// The attempt has failed. Leaderless replicas learn that from the catalog.
@@ -118,7 +118,7 @@ public sealed interface MigrationRequest {
   record DropItems() implements MigrationRequest {}
 
   /// Puts items as they are, with their versions, or removes them.
-  record Adopt(Copier copier, List<Adopted> items) implements OfCopy {
+  record Adopt(Copier copier, List<Adopted> items) implements ForTarget {
     public Adopt {
       items = List.copyOf(items);
     }
@@ -180,8 +180,8 @@ public sealed interface MigrationRequest {
   /// Merges the outcomes, fingerprints and fencing tokens of the original's partitions into a copy
   /// that has a recorded [dev.gamut.model.TableIdentity].
   ///
-  /// @param pages as [Result.CopyState] has them
-  record MergeOutcomes(Copier copier, List<Bytes> pages) implements OfCopy {
+  /// @param pages as [Result.MigrationState] has them
+  record MergeOutcomes(Copier copier, List<Bytes> pages) implements ForTarget {
     public MergeOutcomes {
       pages = List.copyOf(pages);
     }
@@ -190,14 +190,14 @@ public sealed interface MigrationRequest {
   /// The same for a copy that release 0.4.0 began, whose fingerprints depend on the key order.
   ///
   /// @param isReordered whether the copy has another order of keys
-  /// @param state as [Result.CopyState] has it
-  record AdoptState(Copier copier, boolean isReordered, Bytes state) implements OfCopy {}
+  /// @param state as [Result.MigrationState] has it
+  record AdoptState(Copier copier, boolean isReordered, Bytes state) implements ForTarget {}
 
-  /// Notes how far the copy is, for whoever goes on with it. Answered by a [Result.CopyState] with
+  /// Notes how far the copy is, for whoever goes on with it. Answered by a [Result.MigrationState] with
   /// what was noted last.
   ///
   /// @param progress what the next copier needs; empty to ask only
-  record NoteProgress(Copier copier, Figures figures, Bytes progress) implements OfCopy {
+  record NoteProgress(Copier copier, Figures figures, Bytes progress) implements ForTarget {
     public static NoteProgress ask(Copier copier) {
       return new NoteProgress(copier, Figures.NONE, Bytes.EMPTY);
     }
@@ -228,7 +228,7 @@ public sealed interface MigrationRequest {
   /// @param attempt a later one counts anew, an earlier one not at all
   /// @param watchUntilMillis until when the copy serves [FindLatestWrite]; 0 before cluster version
   ///   1
-  record Open(Copier copier, long attempt, long watchUntilMillis) implements OfCopy {
+  record Open(Copier copier, long attempt, long watchUntilMillis) implements ForTarget {
     public Open(Copier copier, long attempt) {
       this(copier, attempt, 0);
     }
@@ -236,7 +236,7 @@ public sealed interface MigrationRequest {
 
   /// Adds the current states of keys to the change feed of an opened copy, because the migration
   /// has removed some of their values. Requires cluster version 1.
-  record Announce(Copier copier, List<Bytes> encodedKeys) implements OfCopy {
+  record Announce(Copier copier, List<Bytes> encodedKeys) implements ForTarget {
     public Announce {
       encodedKeys = List.copyOf(encodedKeys);
     }

@@ -25,7 +25,7 @@ public sealed interface Operation
         Operation.NewestCatalog,
         Operation.OfLocks,
         Operation.OfTransaction,
-        Operation.OfCopy,
+        Operation.MigrationOperation,
         Operation.KeepChanges {
   /// The number of the last operation that this release knows.
   int LAST_NUMBER = 71;
@@ -46,12 +46,12 @@ public sealed interface Operation
       case Query unused -> OperationKind.QUERY;
       case ReadChanges unused -> OperationKind.READ_CHANGES;
       case KeepChanges unused -> OperationKind.KEEP_CHANGES;
-      case OfCut unused -> OperationKind.CUT;
+      case SnapshotOperation unused -> OperationKind.CUT;
       case CloseView unused -> OperationKind.CUT;
       case ReadView unused -> OperationKind.READ_VIEW;
       case ReadViewChanges unused -> OperationKind.READ_VIEW;
-      case OfCopy(MigrationRequest.Adopt unused) -> OperationKind.ADOPT;
-      case OfCopy unused -> OperationKind.SWITCH_TABLE;
+      case MigrationOperation(MigrationRequest.Adopt unused) -> OperationKind.ADOPT;
+      case MigrationOperation unused -> OperationKind.SWITCH_TABLE;
       case GetCatalog unused -> OperationKind.GET_CATALOG;
       case NewestCatalog unused -> OperationKind.GET_CATALOG;
       case FindFormerWrite unused -> OperationKind.GET_STATUS;
@@ -76,8 +76,8 @@ public sealed interface Operation
       case CatalogChange.PrepareNameChange unused -> OperationKind.PREPARE_NAME_CHANGE;
       case CatalogChange.RenameTable unused -> OperationKind.RENAME_TABLE;
       case CatalogChange.OfRestore unused -> OperationKind.RESTORE_TABLE;
-      case CatalogChange.CopyTable unused -> OperationKind.COPY_TABLE;
-      case CatalogChange.ProceedCopy unused -> OperationKind.PROCEED_COPY;
+      case CatalogChange.MigrateTable unused -> OperationKind.COPY_TABLE;
+      case CatalogChange.AdvanceMigration unused -> OperationKind.PROCEED_COPY;
       case CatalogChange.AlterTable unused -> OperationKind.ALTER_TABLE;
       case CatalogChange.SetFlag unused -> OperationKind.SET_FLAG;
       case CatalogChange.RemoveFlag unused -> OperationKind.REMOVE_FLAG;
@@ -108,7 +108,7 @@ public sealed interface Operation
       case CatalogChange unused -> true;
       case OfLocks(LockRequest.Change unused) -> true;
       case OfTransaction unused -> true;
-      case OfCopy unused -> true;
+      case MigrationOperation unused -> true;
       case KeepChanges unused -> true;
       case Read unused -> false;
       case NodeRead unused -> false;
@@ -347,11 +347,11 @@ public sealed interface Operation
   /// @param scope the viewed partitions: only transactions that involve one of them are held back,
   ///   and the caller needs the right to read only them. Empty in the form that release 0.4.0
   ///   knows, which holds back all transactions
-  record OfCut(long cut, SnapshotStep step, List<PartitionId> scope) implements Read {
+  record SnapshotOperation(long cut, SnapshotStep step, List<PartitionId> scope) implements Read {
     /// The number of the form with a scope.
     public static final int SCOPED_NUMBER = 54;
 
-    public OfCut {
+    public SnapshotOperation {
       scope = List.copyOf(scope);
     }
 
@@ -423,7 +423,7 @@ public sealed interface Operation
   }
 
   /// Replaces a table by a copy of itself, or is a step towards that.
-  record OfCopy(MigrationRequest request) implements Operation {
+  record MigrationOperation(MigrationRequest request) implements Operation {
     @Override
     public int size() {
       return request.size();

@@ -54,7 +54,7 @@ final class OperationCodec {
       case ReadViewChanges of -> of.writeFields(out.u8(ReadViewChanges.NUMBER));
       case ReadChangedKeys of -> of.writeFields(out.u8(ReadChangedKeys.NUMBER));
       case BackupChange of -> of.writeFields(out.u8(BackupChange.NUMBER));
-      case Operation.OfCut cut -> ViewCodec.write(cut, out);
+      case Operation.SnapshotOperation cut -> ViewCodec.write(cut, out);
       case Operation.ReadView view -> ViewCodec.write(view, out.u8(47));
       case Operation.ScanReplica scan -> ViewCodec.write(scan, out);
       case Operation.CloseView of -> out.u8(48).varint(of.partition().value()).i64(of.view());
@@ -65,9 +65,9 @@ final class OperationCodec {
       case CatalogChange.CountFrom of -> writeNumbers(of, out.u8(49));
       case CatalogChange.ForgetTable(TableId table) -> out.u8(45).varint(table.value());
       case CatalogChange.AlterTable alter -> writeAlteration(alter, out);
-      case CatalogChange.CopyTable(TableSpec wanted) -> wanted.writeWithSettings(out.u8(50));
-      case CatalogChange.ProceedCopy step -> writeStep(step, out.u8(51));
-      case Operation.OfCopy(MigrationRequest request) -> request.write(out.u8(52));
+      case CatalogChange.MigrateTable(TableSpec wanted) -> wanted.writeWithSettings(out.u8(50));
+      case CatalogChange.AdvanceMigration step -> writeStep(step, out.u8(51));
+      case Operation.MigrationOperation(MigrationRequest request) -> request.write(out.u8(52));
       case Operation.ScanStored scan -> writeStored(scan, out.u8(53));
       case CatalogChange.RenameTable(String from, String to) -> out.u8(56).text(from).text(to);
       case CatalogChange.PrepareNameChange of -> of.writeTo(out);
@@ -140,7 +140,7 @@ final class OperationCodec {
     return new Operation.Put(in.bytes(), Condition.read(in), Value.read(in), expiresAtMillis);
   }
 
-  private static void writeStep(CatalogChange.ProceedCopy of, ByteWriter out) {
+  private static void writeStep(CatalogChange.AdvanceMigration of, ByteWriter out) {
     out.varint(of.original().value()).u8(of.step().ordinal()).varint(of.attempt());
   }
 
@@ -355,13 +355,13 @@ final class OperationCodec {
       }
       case 45 -> new CatalogChange.ForgetTable(new TableId(in.natural()));
       case 49 -> readCountFrom(in);
-      case 50 -> new CatalogChange.CopyTable(TableSpec.readWithSettings(in));
+      case 50 -> new CatalogChange.MigrateTable(TableSpec.readWithSettings(in));
       case 51 ->
-          new CatalogChange.ProceedCopy(
+          new CatalogChange.AdvanceMigration(
               new TableId(in.natural()),
-              in.constant("step of a copy", CatalogChange.CopyStep.values()),
+              in.constant("step of a copy", CatalogChange.MigrationStep.values()),
               in.varint());
-      case 52 -> new Operation.OfCopy(MigrationRequest.read(in));
+      case 52 -> new Operation.MigrationOperation(MigrationRequest.read(in));
       case 53 -> readStored(in);
       case Operation.Put.EXPIRING_NUMBER -> readExpiringPut(in);
       case CatalogChange.PrepareNameChange.NUMBER -> CatalogChange.PrepareNameChange.readFields(in);

@@ -40,11 +40,11 @@ public final class RedisItems {
 
   private static final List<Bytes> COMMIT_PREFIXES =
       Stream.of(PENDING, Key.of("@redis", STAGED))
-          .flatMap(key -> Stream.of(PartitionBy.HASH, PartitionBy.RANGE).map(key::place))
+          .flatMap(key -> Stream.of(PartitionBy.HASH, PartitionBy.RANGE).map(key::encodedKey))
           .toList();
 
-  private static final Bytes HASHED_PREFIX = Key.of("@redis").place(PartitionBy.HASH);
-  private static final Bytes RANGED_PREFIX = Key.of("@redis").place(PartitionBy.RANGE);
+  private static final Bytes HASHED_PREFIX = Key.of("@redis").encodedKey(PartitionBy.HASH);
+  private static final Bytes RANGED_PREFIX = Key.of("@redis").encodedKey(PartitionBy.RANGE);
 
   private static final int HEADER_BYTES_MAX = 1_024;
 
@@ -135,8 +135,8 @@ public final class RedisItems {
   }
 
   private static boolean isPending(Bytes encodedKey) {
-    return encodedKey.equals(PENDING.place(PartitionBy.HASH))
-        || encodedKey.equals(PENDING.place(PartitionBy.RANGE));
+    return encodedKey.equals(PENDING.encodedKey(PartitionBy.HASH))
+        || encodedKey.equals(PENDING.encodedKey(PartitionBy.RANGE));
   }
 
   /// Returns whether the steps of a transaction carry an executor's fencing token.
@@ -161,7 +161,7 @@ public final class RedisItems {
   }
 
   private static boolean startsWith(Bytes encodedKey, Key prefix) {
-    return encodedKey.startsWith(prefix.place(PartitionBy.HASH))
-        || encodedKey.startsWith(prefix.place(PartitionBy.RANGE));
+    return encodedKey.startsWith(prefix.encodedKey(PartitionBy.HASH))
+        || encodedKey.startsWith(prefix.encodedKey(PartitionBy.RANGE));
   }
 }

@@ -43,7 +43,7 @@ public sealed interface Result {
           ChangesResult,
           ViewResult,
           ReplicaPage,
-          CopyState,
+          MigrationState,
           LockResult,
           LocksResult {}
 
@@ -183,9 +183,9 @@ public sealed interface Result {
   ///
   /// @param next where the next page begins; none behind the last
   /// @param at the entry of its log by which it says so
-  record CopyState(Bytes state, WriteName next, Version at) implements Done {
+  record MigrationState(Bytes state, WriteName next, Version at) implements Done {
     /// All on one page.
-    public CopyState(Bytes state, Version at) {
+    public MigrationState(Bytes state, Version at) {
       this(state, WriteName.NONE, at);
     }
   }
@@ -344,7 +344,7 @@ public sealed interface Result {
         writePage(of.page(), out.u8(19).u8(of.state().ordinal()));
         out.bytes(of.position()).bool(of.isSettled());
       }
-      case CopyState(Bytes state, WriteName next, Version at) -> {
+      case MigrationState(Bytes state, WriteName next, Version at) -> {
         next.write(out.u8(16).bytes(state));
         at.write(out);
       }
@@ -410,7 +410,7 @@ public sealed interface Result {
       case 13 -> new LocksResult(LockPage.read(in));
       case 14 -> readChanges(in);
       case 15 -> new ViewResult(readNode(in.varint()), in.i64(), in.i64(), null);
-      case 16 -> new CopyState(in.bytes(), WriteName.read(in), Version.read(in));
+      case 16 -> new MigrationState(in.bytes(), WriteName.read(in), Version.read(in));
       case 17 -> new ViewResult(readNode(in.varint()), in.i64(), in.i64(), ViewDetails.read(in));
       case 18 -> new ReplicaPage(readPage(in), Frontier.read(in), in.bool());
       case 19 ->

@@ -1,6 +1,6 @@
 package dev.gamut.wire;
 
-/// The steps of an [Operation.OfCut]. The ordinals are part of the wire format.
+/// The steps of an [Operation.SnapshotOperation]. The ordinals are part of the wire format.
 public enum SnapshotStep {
   /// Decide no transaction from now on; answered once all that were decided before are finished.
   HOLD,

@@ -23,7 +23,7 @@ final class ViewCodec {
   static Operation read(int kind, ByteReader in) throws MalformedException {
     return switch (kind) {
       case 46 -> readCut(in, false);
-      case Operation.OfCut.SCOPED_NUMBER -> readCut(in, true);
+      case Operation.SnapshotOperation.SCOPED_NUMBER -> readCut(in, true);
       case Operation.ScanReplica.NUMBER -> readScan(in, false);
       case Operation.ScanReplica.KEYED_NUMBER -> readScan(in, true);
       case 47 -> readView(in);
@@ -37,15 +37,15 @@ final class ViewCodec {
     };
   }
 
-  static void write(Operation.OfCut of, ByteWriter out) {
-    out.u8(of.isScoped() ? Operation.OfCut.SCOPED_NUMBER : 46);
+  static void write(Operation.SnapshotOperation of, ByteWriter out) {
+    out.u8(of.isScoped() ? Operation.SnapshotOperation.SCOPED_NUMBER : 46);
     out.i64(of.cut()).u8(of.step().ordinal());
     if (of.isScoped()) {
       out.list(of.scope(), each -> out.varint(each.value()));
     }
   }
 
-  private static Operation.OfCut readCut(ByteReader in, boolean isScoped)
+  private static Operation.SnapshotOperation readCut(ByteReader in, boolean isScoped)
       throws MalformedException {
     long cut = in.i64();
     SnapshotStep step = in.constant("step of a cut", SnapshotStep.values());
@@ -53,7 +53,7 @@ final class ViewCodec {
     if (isScoped && scope.isEmpty()) {
       throw new MalformedException("a cut with an empty scope");
     }
-    return new Operation.OfCut(cut, step, scope);
+    return new Operation.SnapshotOperation(cut, step, scope);
   }
 
   static void write(Operation.ReadView of, ByteWriter out) {

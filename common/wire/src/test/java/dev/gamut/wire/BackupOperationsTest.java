@@ -34,7 +34,7 @@ final class BackupOperationsTest {
 
   private static final List<Operation> OPERATIONS =
       List.of(
-          new Operation.OfCut(0x0102, SnapshotStep.OPEN, PARTITIONS),
+          new Operation.SnapshotOperation(0x0102, SnapshotStep.OPEN, PARTITIONS),
           new Operation.ScanReplica(Bytes.utf8("k"), 1_000, 4_096, true),
           new CatalogChange.RenameTable("old", "new"),
           new CatalogChange.OfRestore(

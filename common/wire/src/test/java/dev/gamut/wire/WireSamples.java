@@ -233,10 +233,10 @@ final class WireSamples {
     if (entropy.chance(0.6)) {
       return RestoreSamples.change(entropy);
     }
-    CatalogChange.CopyStep[] steps = CatalogChange.CopyStep.values();
+    CatalogChange.MigrationStep[] steps = CatalogChange.MigrationStep.values();
     return entropy.chance(0.5)
-        ? new CatalogChange.CopyTable(ModelSamples.spec(entropy))
-        : new CatalogChange.ProceedCopy(
+        ? new CatalogChange.MigrateTable(ModelSamples.spec(entropy))
+        : new CatalogChange.AdvanceMigration(
             new TableId((int) upTo(entropy, 9_000)),
             steps[entropy.below(steps.length)],
             natural(entropy));
@@ -280,10 +280,10 @@ final class WireSamples {
       case 12 ->
           new Operation.ScanReplica(
               encodedKey, positive(entropy), positive(entropy), entropy.chance(0.5));
-      case 10 -> new Operation.OfCopy(copyRequest(entropy));
+      case 10 -> new Operation.MigrationOperation(copyRequest(entropy));
       case 11 -> new Operation.ScanStored(encodedKey, positive(entropy), positive(entropy));
       case 7 ->
-          new Operation.OfCut(
+          new Operation.SnapshotOperation(
               number(entropy),
               SnapshotStep.values()[entropy.below(SnapshotStep.values().length)],
               list(entropy.below(3), () -> new PartitionId(positive(entropy))));
@@ -376,7 +376,7 @@ final class WireSamples {
     return switch (entropy.below(14)) {
       case 12 ->
           entropy.chance(0.5)
-              ? new Result.CopyState(
+              ? new Result.MigrationState(
                   bytes(entropy, 20),
                   new WriteName(positive(entropy), natural(entropy)),
                   ModelSamples.version(entropy))

@@ -46,7 +46,7 @@ record HotPartition(
     List<List<KeyLoad>> keys = new ArrayList<>();
     table.partitions().forEach(_ -> keys.add(new ArrayList<>()));
     for (KeyLoad load : KeyLoad.of(nodes.values(), table)) {
-      keys.get(table.indexOf(load.key().place(table.spec().partitionBy()))).add(load);
+      keys.get(table.indexOf(load.key().encodedKey(table.spec().partitionBy()))).add(load);
     }
     List<HotPartition> busy = new ArrayList<>();
     for (PartitionView view : PartitionView.of(table, facts.known())) {

@@ -113,7 +113,7 @@ public final class SlowRequests {
     try {
       return slow.encodedKey().isEmpty()
           ? null
-          : Key.atPlace(table.partitionBy(), slow.encodedKey());
+          : Key.fromEncodedKey(table.partitionBy(), slow.encodedKey());
     } catch (MalformedException _) {
       // A scan can start at a partition boundary, which need not be a key.
       return null;

@@ -139,7 +139,7 @@ final class BatchRead {
     Table known = table;
     return known == null || !known.isCut()
         ? null
-        : known.locate(all.keys().get(index).place(known.spec().partitionBy())).id();
+        : known.locate(all.keys().get(index).encodedKey(known.spec().partitionBy())).id();
   }
 
   /// @param isLast whether there is no time to ask again

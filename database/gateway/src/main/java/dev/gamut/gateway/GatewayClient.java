@@ -313,7 +313,7 @@ public final class GatewayClient implements AutoCloseable {
   /// Reads the items of a batch, each answered for itself; see [BatchRead].
   ///
   /// @param place of the request, which holds what was read as well
-  public CompletableFuture<Reply> readMany(Call.GetMany all, RequestMemoryLimiter.Place place) {
+  public CompletableFuture<Reply> readMany(Call.GetMany all, RequestMemoryLimiter.Reservation place) {
     Gamut gamut = clients.current();
     String principal = Principal.current();
     var world =

@@ -23,7 +23,7 @@ public final class RequestMemoryLimiter {
   /// others, however slowly they come.
   private static final long SMALL_BODY_BYTES = 64 << 10;
 
-  private static final AttributeKey<Place> PLACE = AttributeKey.valueOf(Place.class, "place");
+  private static final AttributeKey<Reservation> PLACE = AttributeKey.valueOf(Reservation.class, "place");
 
   private final long bytesMax;
   private final long reservedBytes;
@@ -36,9 +36,9 @@ public final class RequestMemoryLimiter {
     this.reservedBytes = hasRedis ? bytesMax / 8 : 0;
   }
 
-  /// Takes a call in; null when there is no room. One that is let in must be [Place#leave]d.
-  public @Nullable Place enter() {
-    return take(CALL_BYTES, bytesMax) ? new Place() : null;
+  /// Takes a call in; null when there is no room. One that is let in must be [Reservation#leave]d.
+  public @Nullable Reservation enter() {
+    return take(CALL_BYTES, bytesMax) ? new Reservation() : null;
   }
 
   private boolean take(long size, long most) {
@@ -62,7 +62,7 @@ public final class RequestMemoryLimiter {
   }
 
   /// The room that the call of a context holds, if that was given.
-  public static Place placeOf(ServiceRequestContext context) {
+  public static Reservation placeOf(ServiceRequestContext context) {
     return Objects.requireNonNull(context.attr(PLACE));
   }
 
@@ -85,12 +85,12 @@ public final class RequestMemoryLimiter {
   }
 
   /// The room that a call holds.
-  public final class Place {
+  public final class Reservation {
     private long held = CALL_BYTES;
     private long body;
     private boolean left;
 
-    private Place() {}
+    private Reservation() {}
 
     /// A part of the body has come.
     ///

@@ -31,7 +31,7 @@ public final class SlowBody {
   public static HttpRequest watched(
       ServiceRequestContext context,
       HttpRequest request,
-      RequestMemoryLimiter.Place place,
+      RequestMemoryLimiter.Reservation place,
       int weight) {
     if (request.isEmpty()) {
       return request;
@@ -45,7 +45,7 @@ public final class SlowBody {
         request.headers(), parts -> counted.subscribe(parts, context.eventLoop().withoutContext()));
   }
 
-  private HttpData count(HttpData data, RequestMemoryLimiter.Place place, int weight) {
+  private HttpData count(HttpData data, RequestMemoryLimiter.Reservation place, int weight) {
     received += data.length();
     place.received(data.length(), weight);
     return data;

@@ -22,7 +22,7 @@ import dev.gamut.node.catalog.ReplacedTables;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
@@ -104,7 +104,7 @@ final class CutoverSupervisor {
         table.partitions().forEach(partition -> unlock(table, partition, unlocking));
       } else if (unlocking != 0 && Set.of().equals(left.get(unlocking))) {
         // The proposal may have been lost.
-        proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.UNLOCKED, unlocking));
+        proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, unlocking));
       }
     }
     for (Table table : latest.tables().values()) {
@@ -176,7 +176,7 @@ final class CutoverSupervisor {
     if ((slackMillis < 0 || slackMillis > LIMIT_SLACK_MILLIS)
         && !cutover.withDefaultLimit(millis).equals(cutover)) {
       proposals.make(
-          new CatalogChange.ProceedCopy(table.id(), CopyStep.DEFAULT_LIMIT, millis / 100 * 100));
+          new CatalogChange.AdvanceMigration(table.id(), MigrationStep.DEFAULT_LIMIT, millis / 100 * 100));
     }
   }
 
@@ -215,7 +215,7 @@ final class CutoverSupervisor {
     }
     for (TableId table : catalog.history().fences().keySet()) {
       if (catalog.history().fence(table).lock() == lock) {
-        proposals.make(new CatalogChange.ProceedCopy(table, CopyStep.UNLOCK_NAME, lock));
+        proposals.make(new CatalogChange.AdvanceMigration(table, MigrationStep.UNLOCK_NAME, lock));
       }
     }
     // A proposal can be lost.
@@ -265,7 +265,7 @@ final class CutoverSupervisor {
                 latest.ownerOf(table),
                 "node",
                 node));
-        proposals.propose(new CatalogChange.ProceedCopy(table.id(), CopyStep.FORGET, 0));
+        proposals.propose(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.FORGET, 0));
       }
     }
   }
@@ -277,7 +277,7 @@ final class CutoverSupervisor {
       table.partitions().forEach(partition -> empty(table.id(), partition));
     }
     if (first.time().wallMillis() >= TableCopy.until(table.spec())) {
-      proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.FORGET, 0));
+      proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.FORGET, 0));
     }
   }
 
@@ -296,7 +296,7 @@ final class CutoverSupervisor {
     Table now = catalog.table(table.id());
     if (now != null && TableCopy.switching(now.spec()) == attempt) {
       DefensiveBranch.ABANDONED_CUTOVER_ABORTED.taken();
-      proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.UNLOCK, attempt));
+      proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCK, attempt));
       // Another node may lead the catalog by now, or the proposal be lost.
       seen.remove(attempt);
     }
@@ -325,7 +325,7 @@ final class CutoverSupervisor {
             true);
     first.route(
         new OwnCall(
-            new Request(envelope, new Operation.OfCopy(request)),
+            new Request(envelope, new Operation.MigrationOperation(request)),
             first.monotonicNanos() + first.time().withRoundTrips(ANSWER_NANOS, 6),
             (result, _) -> first.run(() -> done.accept(result))));
   }
@@ -345,7 +345,7 @@ final class CutoverSupervisor {
     }
     partitions.remove(partition.id());
     if (partitions.isEmpty()) {
-      proposals.make(new CatalogChange.ProceedCopy(table.id(), CopyStep.UNLOCKED, attempt));
+      proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, attempt));
     }
   }
 }

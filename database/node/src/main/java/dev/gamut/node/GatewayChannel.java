@@ -70,7 +70,7 @@ public final class GatewayChannel {
   /// Runs a task if this node leads a table of one partition that has an unfinished Redis commit.
   public void ifCommitIsPending(Table table, Runnable task) {
     PartitionId partition = table.partitions().getFirst().id();
-    Bytes marker = StoreKeys.item(table.id(), RedisItems.PENDING.place(table.spec().partitionBy()));
+    Bytes marker = StoreKeys.item(table.id(), RedisItems.PENDING.encodedKey(table.spec().partitionBy()));
     Shard shard = shards.of(partition);
     shard.run(
         () -> {

@@ -51,7 +51,7 @@ final class ReplicaLimit {
       case CatalogChange.OfRestore(RestoreStep.Stage(TableSpec wanted, _, _))
           when TableRestore.stagedFor(catalog, wanted.name()) == null ->
           check(wanted.name(), PlacementRules.replicas(catalog, wanted), true);
-      case CatalogChange.CopyTable(TableSpec wanted) ->
+      case CatalogChange.MigrateTable(TableSpec wanted) ->
           check(wanted.name(), PlacementRules.replicas(catalog, wanted), true);
       case CatalogChange.CreateIndex(String name, IndexSpec index)
           when index.scope() == IndexSpec.Scope.GLOBAL ->

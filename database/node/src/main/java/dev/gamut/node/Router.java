@@ -291,7 +291,7 @@ final class Router {
     PartitionDescriptor descriptor = replica.descriptor();
     // A caller that may not read a range table does not know its epochs, and a cut names no keys.
     boolean needsEpoch =
-        !(call.request().operation() instanceof Operation.OfCut of && of.isScoped());
+        !(call.request().operation() instanceof Operation.SnapshotOperation of && of.isScoped());
     if (needsEpoch
         && NameGeneration.partitionEpoch(envelope.epoch()) != descriptor.epoch()
         && !LaterEpochs.admits(call.request(), descriptor, shard)) {
@@ -352,17 +352,17 @@ final class Router {
       case Operation.ScanReplica _, ReadChangedKeys _ ->
           descriptor.isLeaderless() ? null : notHere();
       case Operation.PagedRead _ -> forCatalog ? notHere() : null;
-      case Operation.OfCut _ ->
+      case Operation.SnapshotOperation _ ->
           forCatalog || replica.holdsLocks() || descriptor.isLeaderless() ? notHere() : null;
       case Operation.ReadChanges _ -> table == null ? notHere() : null;
-      case Operation.OfCopy(var step) ->
+      case Operation.MigrationOperation(var step) ->
           forCatalog || replica.holdsLocks()
               ? notHere()
               : RestoreCheck.checkVersion(step, shard.clusterVersion());
       // Leaders ask it of themselves.
       case Operation.KeepChanges _ -> notHere();
-      case Operation.Get(Bytes place) ->
-          forCatalog ? notHere() : checkKey(place, descriptor, shard);
+      case Operation.Get(Bytes encodedKey) ->
+          forCatalog ? notHere() : checkKey(encodedKey, descriptor, shard);
       case Operation.Write write -> forCatalog ? notHere() : checkWrite(write, descriptor, shard);
       case Operation.OfLocks _ -> replica.holdsLocks() ? null : notHere();
       case Operation.OfTransaction(TransactionRequest request) ->
@@ -378,7 +378,7 @@ final class Router {
     Operation operation = call.request().operation();
     return (operation instanceof Operation.ReadChanges && !operation.equals(FeedEnd.REQUEST))
         || (operation instanceof Operation.Write && descriptor.isLeaderless())
-        || operation instanceof Operation.OfCopy
+        || operation instanceof Operation.MigrationOperation
         || operation instanceof Operation.NodeRead
         || operation.kind() == OperationKind.END_TRANSACTION;
   }
@@ -469,12 +469,12 @@ final class Router {
   }
 
   private Result.@Nullable Refused checkKey(
-      Bytes place, PartitionDescriptor descriptor, Shard shard) {
-    if (!descriptor.holds(place)) {
+      Bytes encodedKey, PartitionDescriptor descriptor, Shard shard) {
+    if (!descriptor.holds(encodedKey)) {
       return Result.Refused.of(Result.Reason.STALE_EPOCH, "the key is not in " + descriptor.id());
     }
     TableSpec table = shard.specOf(descriptor.table());
-    String fault = table == null ? null : WriteCheck.keyFault(place, table);
+    String fault = table == null ? null : WriteCheck.keyFault(encodedKey, table);
     return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 }

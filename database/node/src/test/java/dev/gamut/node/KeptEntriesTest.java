@@ -40,11 +40,11 @@ final class KeptEntriesTest {
         lone.table(
             new TableSpec("t", StrategyKind.CONSENSUS, PartitionBy.RANGE, partitions, 1, splits));
     PartitionId id = all.getFirst().id();
-    Bytes place = Key.of("a").place(PartitionBy.RANGE);
+    Bytes encodedKey = Key.of("a").encodedKey(PartitionBy.RANGE);
     for (int i = 0; i < 60; i++) {
       Requests request = Requests.to(id).at(all.getFirst().epoch()).named(lone.nextName());
       assertInstanceOf(
-          Result.Written.class, lone.ask(request, Requests.put(place, "x".repeat(VALUE_SIZE))));
+          Result.Written.class, lone.ask(request, Requests.put(encodedKey, "x".repeat(VALUE_SIZE))));
     }
     return Objects.requireNonNull(lone.node.shards().of(id).hosts().get(id)).entriesKeptMax();
   }

@@ -50,8 +50,8 @@ final class LeaderlessRequestsTest {
     return Requests.to(partition.id()).at(partition.epoch());
   }
 
-  private static Bytes place(String key) {
-    return Key.of(key).place(PartitionBy.RANGE);
+  private static Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(PartitionBy.RANGE);
   }
 
   private static void assertRefused(Result.Reason reason, Result result) {
@@ -68,15 +68,15 @@ final class LeaderlessRequestsTest {
   void anotherWriteWithAUsedIdIsRefusedAndARepetitionIsNot() {
     PartitionDescriptor carts = table("carts", StrategyKind.LEADERLESS);
     Requests write = to(carts).named(lone.nextName());
-    Result first = lone.askAt(write, Requests.put(place("a"), "1"), Level.OF_TABLE, 1);
+    Result first = lone.askAt(write, Requests.put(encodedKey("a"), "1"), Level.OF_TABLE, 1);
     assertApplied(first);
-    Operation delete = new Operation.Delete(place("a"), new Condition.Always());
+    Operation delete = new Operation.Delete(encodedKey("a"), new Condition.Always());
     Operation swap =
-        new Operation.Put(place("a"), new Condition.Present(), Value.bytes(Bytes.utf8("2")));
-    for (Operation other : List.of(Requests.put(place("a"), "2"), delete, swap)) {
+        new Operation.Put(encodedKey("a"), new Condition.Present(), Value.bytes(Bytes.utf8("2")));
+    for (Operation other : List.of(Requests.put(encodedKey("a"), "2"), delete, swap)) {
       assertRefused(Result.Reason.OPERATION_ID_REUSED, lone.askAt(write, other, Level.OF_TABLE, 0));
     }
-    assertEquals(first, lone.askAt(write, Requests.put(place("a"), "1"), Level.OF_TABLE, 1));
+    assertEquals(first, lone.askAt(write, Requests.put(encodedKey("a"), "1"), Level.OF_TABLE, 1));
   }
 
   /// Callers over HTTP do not say that they repeat it.
@@ -85,18 +85,18 @@ final class LeaderlessRequestsTest {
     PartitionDescriptor carts = table("carts", StrategyKind.LEADERLESS);
     Requests write = to(carts).named(lone.nextName());
     Operation create =
-        new Operation.Put(place("a"), new Condition.Absent(), Value.bytes(Bytes.utf8("1")));
+        new Operation.Put(encodedKey("a"), new Condition.Absent(), Value.bytes(Bytes.utf8("1")));
     Result first = lone.askAt(write, create, Level.OF_TABLE, 0);
     assertApplied(first);
-    Operation delete = new Operation.Delete(place("a"), new Condition.Present());
+    Operation delete = new Operation.Delete(encodedKey("a"), new Condition.Present());
     assertApplied(lone.askAt(to(carts).named(lone.nextName()), delete, Level.OF_TABLE, 0));
     assertEquals(first, lone.askAt(write, create, Level.OF_TABLE, 0));
   }
 
   @Test
   void aQuorumIsForLeaderlessTablesAndWithinTheirReplicas() {
-    Operation get = new Operation.Get(place("a"));
-    Operation put = Requests.put(place("a"), "1");
+    Operation get = new Operation.Get(encodedKey("a"));
+    Operation put = Requests.put(encodedKey("a"), "1");
     PartitionDescriptor ordered = table("t", StrategyKind.CONSENSUS);
     assertRefused(Result.Reason.BAD_REQUEST, lone.askAt(to(ordered), get, Level.OF_TABLE, 1));
     PartitionDescriptor carts = table("carts", StrategyKind.LEADERLESS);
@@ -114,11 +114,11 @@ final class LeaderlessRequestsTest {
   @Test
   void aDecisionTakesNoQuorumOfItsOwn() {
     Requests carts = to(table("carts", StrategyKind.LEADERLESS));
-    Operation get = new Operation.Get(place("a"));
+    Operation get = new Operation.Get(encodedKey("a"));
     assertRefused(Result.Reason.BAD_REQUEST, lone.askAt(carts, get, Level.linearizable(), 1));
     assertInstanceOf(Result.Missing.class, lone.askAt(carts, get, Level.linearizable()));
     Operation absent =
-        new Operation.Put(place("a"), new Condition.Absent(), Value.bytes(Bytes.utf8("1")));
+        new Operation.Put(encodedKey("a"), new Condition.Absent(), Value.bytes(Bytes.utf8("1")));
     assertApplied(lone.askAt(carts.named(lone.nextName()), absent, Level.OF_TABLE));
     Result again = lone.askAt(carts.named(lone.nextName()), absent, Level.OF_TABLE);
     assertInstanceOf(
@@ -133,7 +133,7 @@ final class LeaderlessRequestsTest {
     PaxosCodec.write(
         out,
         new PaxosMessage.Accept(
-            1, place("a"), new Ballot(9, 9), new Ballot(9, 9), Bytes.utf8("nonsense")));
+            1, encodedKey("a"), new Ballot(9, 9), new Ballot(9, 9), Bytes.utf8("nonsense")));
     // The node itself accepts replica messages only from peers that it has admitted.
     lone.loop.post(
         () ->
@@ -143,7 +143,7 @@ final class LeaderlessRequestsTest {
                 .receive(new NodeId(2), carts.id(), carts.epoch(), out.take()));
     assertInstanceOf(
         Result.Missing.class,
-        lone.askAt(to(carts), new Operation.Get(place("a")), Level.linearizable()));
+        lone.askAt(to(carts), new Operation.Get(encodedKey("a")), Level.linearizable()));
     assertEquals(List.of(), lone.fatal);
     assertTrue(
         lone.events.stream().anyMatch(event -> event.contains("message-dropped")),
@@ -154,7 +154,7 @@ final class LeaderlessRequestsTest {
   void aScanOfALeaderlessTablePromisesWhatOneReplicaCan() {
     Requests carts = to(table("carts", StrategyKind.LEADERLESS));
     assertApplied(
-        lone.askAt(carts.named(lone.nextName()), Requests.put(place("a"), "1"), Level.OF_TABLE));
+        lone.askAt(carts.named(lone.nextName()), Requests.put(encodedKey("a"), "1"), Level.OF_TABLE));
     Operation scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 10, 1_000);
     assertRefused(Result.Reason.LEVEL_NOT_OFFERED, lone.askAt(carts, scan, Level.regular()));
     assertRefused(Result.Reason.LEVEL_NOT_OFFERED, lone.askAt(carts, scan, Level.atomic()));
@@ -163,7 +163,7 @@ final class LeaderlessRequestsTest {
     assertRefused(Result.Reason.LEVEL_NOT_OFFERED, lone.askAt(carts, scan, Level.linearizable()));
     Result given = lone.askAt(carts, scan, Level.OF_TABLE);
     assertEquals(1, assertInstanceOf(Result.Page.class, given).items().size());
-    Operation delete = new Operation.Delete(place("a"), new Condition.Always());
+    Operation delete = new Operation.Delete(encodedKey("a"), new Condition.Always());
     assertApplied(lone.askAt(carts.named(lone.nextName()), delete, Level.OF_TABLE));
     given = lone.askAt(carts, scan, Level.eventual());
     assertEquals(List.of(), assertInstanceOf(Result.Page.class, given).items());
@@ -171,7 +171,7 @@ final class LeaderlessRequestsTest {
 
   @Test
   void onlyStrictQuorumsOfLeaderlessTablesReadAtomically() {
-    Operation get = new Operation.Get(place("a"));
+    Operation get = new Operation.Get(encodedKey("a"));
     Requests carts = to(table("carts", StrategyKind.LEADERLESS));
     assertInstanceOf(Result.Missing.class, lone.askAt(carts, get, Level.atomic()));
     Requests accounts = to(table("accounts", StrategyKind.CONSENSUS));
@@ -194,19 +194,19 @@ final class LeaderlessRequestsTest {
         new TableSpec(
             "stock", StrategyKind.LEADERLESS, PartitionBy.RANGE, 1, 1, List.of(), quorums);
     Requests stock = to(lone.table(spec).getFirst());
-    Operation get = new Operation.Get(place("a"));
+    Operation get = new Operation.Get(encodedKey("a"));
     Value value = Value.bytes(Bytes.utf8("1"));
     Context seen = new Context(Frontier.EMPTY, HybridTime.ZERO);
     for (Operation plain :
         List.of(
-            Requests.put(place("a"), "1"),
-            new Operation.Put(place("a"), new Condition.Seen(seen), value),
-            new Operation.Delete(place("a"), new Condition.Always()))) {
+            Requests.put(encodedKey("a"), "1"),
+            new Operation.Put(encodedKey("a"), new Condition.Seen(seen), value),
+            new Operation.Delete(encodedKey("a"), new Condition.Always()))) {
       Result refused = lone.askAt(stock.named(lone.nextName()), plain, Level.OF_TABLE);
       assertRefused(Result.Reason.CONDITION_REQUIRED, refused);
     }
     assertInstanceOf(Result.Missing.class, lone.askAt(stock, get, Level.OF_TABLE));
-    Operation absent = new Operation.Put(place("a"), new Condition.Absent(), value);
+    Operation absent = new Operation.Put(encodedKey("a"), new Condition.Absent(), value);
     assertApplied(lone.askAt(stock.named(lone.nextName()), absent, Level.OF_TABLE));
     for (Level level : List.of(Level.OF_TABLE, Level.linearizable(), Level.eventual())) {
       assertInstanceOf(Result.Found.class, lone.askAt(stock, get, level));
@@ -215,7 +215,7 @@ final class LeaderlessRequestsTest {
       assertRefused(Result.Reason.LEVEL_NOT_OFFERED, lone.askAt(stock, get, level));
     }
     assertRefused(Result.Reason.BAD_REQUEST, lone.askAt(stock, get, Level.OF_TABLE, 1));
-    Operation delete = new Operation.Delete(place("a"), new Condition.Present());
+    Operation delete = new Operation.Delete(encodedKey("a"), new Condition.Present());
     assertApplied(lone.askAt(stock.named(lone.nextName()), delete, Level.OF_TABLE));
   }
 
@@ -247,13 +247,13 @@ final class LeaderlessRequestsTest {
     assertRefused(Result.Reason.OPERATION_ID_REUSED, lone.askAt(first, add(3), Level.OF_TABLE, 0));
     Requests second = likes.named(lone.nextName());
     assertEquals(List.of("5"), numbers(lone.askAt(second, add(3), Level.OF_TABLE, 0)));
-    Result found = lone.askAt(likes, new Operation.Get(place("a")), Level.OF_TABLE, 0);
+    Result found = lone.askAt(likes, new Operation.Get(encodedKey("a")), Level.OF_TABLE, 0);
     assertEquals(
         Value.document("5"), assertInstanceOf(Result.Found.class, found).item().single().value());
   }
 
   private static Operation add(long amount) {
-    return new Operation.Update(place("a"), new Condition.Always(), Change.add(amount), 100);
+    return new Operation.Update(encodedKey("a"), new Condition.Always(), Change.add(amount), 100);
   }
 
   private static List<String> numbers(Result result) {

@@ -55,7 +55,7 @@ final class LongTtlTest {
     Value value = Value.text("v").withTtl(TTL_SECONDS * 1_000L);
     lone.askAt(
         Requests.to(partition.id()).at(partition.epoch()).named(lone.nextName()),
-        new Operation.Put(Key.of(key).place(PartitionBy.RANGE), new Condition.Always(), value),
+        new Operation.Put(Key.of(key).encodedKey(PartitionBy.RANGE), new Condition.Always(), value),
         Level.OF_TABLE);
   }
 

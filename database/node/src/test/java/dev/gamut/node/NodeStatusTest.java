@@ -49,18 +49,18 @@ final class NodeStatusTest {
   @Test
   void aNodeCountsTheRequestsAboutTablesThatItAnsweredAndNotTheQuestionsAboutItself() {
     long before = answered();
-    var place = Key.of("a").place(PartitionBy.HASH);
-    ask(Requests.put(place, "1"));
-    ask(new Operation.Get(place));
+    var encodedKey = Key.of("a").encodedKey(PartitionBy.HASH);
+    ask(Requests.put(encodedKey, "1"));
+    ask(new Operation.Get(encodedKey));
     assertEquals(before + 2, answered());
   }
 
   @Test
   void aNodeTellsTheLoadOfTheLastSecondAndNothingOfAnIdleTable() {
     lone.loop.pass(SECOND - lone.loop.monotonicNanos() % SECOND);
-    var place = Key.of("a").place(PartitionBy.HASH);
-    ask(Requests.put(place, "1"));
-    ask(new Operation.Get(place));
+    var encodedKey = Key.of("a").encodedKey(PartitionBy.HASH);
+    ask(Requests.put(encodedKey, "1"));
+    ask(new Operation.Get(encodedKey));
     ask(Requests.put(Bytes.EMPTY, "not a key"));
     lone.loop.pass(SECOND);
     NodeStatus busy = status();

@@ -50,8 +50,8 @@ final class NodeTest {
     right = partitions.getLast();
   }
 
-  private static Bytes place(String key) {
-    return Key.of(key).place(PartitionBy.RANGE);
+  private static Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(PartitionBy.RANGE);
   }
 
   private Requests to(PartitionDescriptor partition) {
@@ -59,7 +59,7 @@ final class NodeTest {
   }
 
   private Result put(String key, String value) {
-    return lone.ask(to(left).named(lone.nextName()), Requests.put(place(key), value));
+    return lone.ask(to(left).named(lone.nextName()), Requests.put(encodedKey(key), value));
   }
 
   private static void assertRefused(Result.Reason reason, Result result) {
@@ -73,7 +73,7 @@ final class NodeTest {
   }
 
   private void assertMissing(String key) {
-    assertInstanceOf(Result.Missing.class, lone.ask(to(left), new Operation.Get(place(key))));
+    assertInstanceOf(Result.Missing.class, lone.ask(to(left), new Operation.Get(encodedKey(key))));
   }
 
   @Test
@@ -91,11 +91,11 @@ final class NodeTest {
   @Test
   void whatIsPutIsReadAndWhatIsDeletedIsNot() {
     assertApplied(put("a", "1"));
-    Result found = lone.ask(to(left), new Operation.Get(place("a")));
+    Result found = lone.ask(to(left), new Operation.Get(encodedKey("a")));
     assertEquals(
         Bytes.utf8("1"),
         assertInstanceOf(Result.Found.class, found).item().single().value().bytes());
-    Operation delete = new Operation.Delete(place("a"), new Condition.Always());
+    Operation delete = new Operation.Delete(encodedKey("a"), new Condition.Always());
     assertApplied(lone.ask(to(left).named(lone.nextName()), delete));
     assertMissing("a");
   }
@@ -105,7 +105,7 @@ final class NodeTest {
     OperationId name = Requests.name(5, 1, 1);
     Operation ifAbsent =
         new Operation.Put(
-            place("a"), new Condition.Absent(), Requests.put(place("a"), "1").value());
+            encodedKey("a"), new Condition.Absent(), Requests.put(encodedKey("a"), "1").value());
     Result first = lone.ask(to(left).named(name), ifAbsent);
     assertApplied(first);
     assertEquals(first, lone.ask(to(left).named(name), ifAbsent));
@@ -118,17 +118,17 @@ final class NodeTest {
   void aRequestWhoseTimeIsUpIsDroppedBeforeItIsProposed() {
     assertRefused(
         Result.Reason.TOO_LATE,
-        lone.ask(to(left).named(lone.nextName()).within(0), Requests.put(place("a"), "late")));
+        lone.ask(to(left).named(lone.nextName()).within(0), Requests.put(encodedKey("a"), "late")));
     assertMissing("a");
   }
 
   @Test
   void aStaleEpochIsRefusedForReadsAndWritesAndChangesNothing() {
     Requests stale = to(left).at(left.epoch() + 1);
-    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(stale, new Operation.Get(place("a"))));
+    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(stale, new Operation.Get(encodedKey("a"))));
     assertRefused(
         Result.Reason.STALE_EPOCH,
-        lone.ask(stale.named(lone.nextName()), Requests.put(place("a"), "1")));
+        lone.ask(stale.named(lone.nextName()), Requests.put(encodedKey("a"), "1")));
     assertMissing("a");
   }
 
@@ -136,21 +136,21 @@ final class NodeTest {
   void aKeyOfAnotherPartitionIsRefused() {
     assertRefused(
         Result.Reason.STALE_EPOCH,
-        lone.ask(to(left).named(lone.nextName()), Requests.put(place("z"), "1")));
-    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(to(right), new Operation.Get(place("a"))));
+        lone.ask(to(left).named(lone.nextName()), Requests.put(encodedKey("z"), "1")));
+    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(to(right), new Operation.Get(encodedKey("a"))));
   }
 
   @Test
   void aPartitionThatIsNotHereIsRefusedAsOne() {
     Requests nowhere = Requests.to(new PartitionId(999));
-    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(nowhere, new Operation.Get(place("a"))));
+    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(nowhere, new Operation.Get(encodedKey("a"))));
   }
 
   @Test
   void itemsAreNotInTheCatalogAndTablesNotInAPartition() {
     Requests catalog = Requests.to(PartitionId.CATALOG).at(0).named(lone.nextName());
-    assertRefused(Result.Reason.BAD_REQUEST, lone.ask(catalog, Requests.put(place("a"), "1")));
-    assertRefused(Result.Reason.BAD_REQUEST, lone.ask(catalog, new Operation.Get(place("a"))));
+    assertRefused(Result.Reason.BAD_REQUEST, lone.ask(catalog, Requests.put(encodedKey("a"), "1")));
+    assertRefused(Result.Reason.BAD_REQUEST, lone.ask(catalog, new Operation.Get(encodedKey("a"))));
     assertRefused(
         Result.Reason.BAD_REQUEST,
         lone.ask(to(left).named(lone.nextName()), new CatalogChange.DropTable("t")));
@@ -163,7 +163,7 @@ final class NodeTest {
   @Test
   void aLevelThatTheStrategyDoesNotOfferIsAnErrorThatNamesThoseItDoes() {
     lone.loop.settle();
-    Result refused = lone.askAt(to(left), new Operation.Get(place("a")), Level.atomic());
+    Result refused = lone.askAt(to(left), new Operation.Get(encodedKey("a")), Level.atomic());
     assertRefused(Result.Reason.LEVEL_NOT_OFFERED, refused);
     assertTrue(((Result.Refused) refused).message().contains("no read quorums"));
   }
@@ -189,7 +189,7 @@ final class NodeTest {
     lone.loop.settle();
     assertEquals("read-only, disk full", lone.node.mode());
     assertRefused(Result.Reason.READ_ONLY, put("b", "2"));
-    assertInstanceOf(Result.Found.class, lone.ask(to(left), new Operation.Get(place("a"))));
+    assertInstanceOf(Result.Found.class, lone.ask(to(left), new Operation.Get(encodedKey("a"))));
     lone.store.become(new Store.Condition.Healthy());
     lone.loop.settle();
     assertEquals("serving", lone.node.mode());
@@ -207,7 +207,7 @@ final class NodeTest {
 
   @Test
   void aWriteThatWaitsForAFullStoreIsAnsweredOnceThereIsRoom() {
-    long waiting = lone.send(to(left).named(lone.nextName()), Requests.put(place("a"), "1"));
+    long waiting = lone.send(to(left).named(lone.nextName()), Requests.put(encodedKey("a"), "1"));
     lone.store.stall(true);
     lone.loop.pass(SECOND);
     lone.store.stall(false);
@@ -225,7 +225,7 @@ final class NodeTest {
     }
     assertRefused(Result.Reason.READ_ONLY, last);
     assertEquals("read-only, disk full", lone.node.mode());
-    Operation delete = new Operation.Delete(place("a"), new Condition.Always());
+    Operation delete = new Operation.Delete(encodedKey("a"), new Condition.Always());
     assertApplied(lone.ask(to(left).named(lone.nextName()), delete));
     assertMissing("a");
     lone.disk.setCapacity(Long.MAX_VALUE);
@@ -275,7 +275,7 @@ final class NodeTest {
   void aNodeThatDrainsRefusesButTellsHowItIsAndAFullDiskDoesNotChangeThat() {
     lone.node.drain();
     assertRefused(Result.Reason.DRAINING, put("a", "1"));
-    assertRefused(Result.Reason.DRAINING, lone.ask(to(left), new Operation.Get(place("a"))));
+    assertRefused(Result.Reason.DRAINING, lone.ask(to(left), new Operation.Get(encodedKey("a"))));
     assertInstanceOf(Result.StatusResult.class, lone.ask(to(left), new Operation.GetStatus()));
     lone.store.become(new Store.Condition.Full("no room"));
     lone.loop.settle();
@@ -304,12 +304,12 @@ final class NodeTest {
     put("a", "1");
     assertInstanceOf(Result.Changed.class, lone.change(new CatalogChange.DropTable("t")));
     lone.loop.settle();
-    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(to(left), new Operation.Get(place("a"))));
+    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(to(left), new Operation.Get(encodedKey("a"))));
     PartitionDescriptor again =
         lone.table(new TableSpec("t", StrategyKind.LOCAL, PartitionBy.RANGE, 1, 1, List.of()))
             .getFirst();
     assertFalse(again.id().equals(left.id()));
-    assertInstanceOf(Result.Missing.class, lone.ask(to(again), new Operation.Get(place("a"))));
+    assertInstanceOf(Result.Missing.class, lone.ask(to(again), new Operation.Get(encodedKey("a"))));
   }
 
   /// As after the catalog's replica here was damaged, and a leader that had not applied its log yet
@@ -322,9 +322,9 @@ final class NodeTest {
         other
             .table(new TableSpec("t", StrategyKind.CONSENSUS, PartitionBy.RANGE, 1, 1, List.of()))
             .getFirst();
-    assertApplied(other.ask(to(only).named(other.nextName()), Requests.put(place("a"), "1")));
+    assertApplied(other.ask(to(only).named(other.nextName()), Requests.put(encodedKey("a"), "1")));
     other.loop.post(() -> other.node.registry().follow(before));
     other.loop.settle();
-    assertInstanceOf(Result.Found.class, other.ask(to(only), new Operation.Get(place("a"))));
+    assertInstanceOf(Result.Found.class, other.ask(to(only), new Operation.Get(encodedKey("a"))));
   }
 }

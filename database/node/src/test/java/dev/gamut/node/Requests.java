@@ -92,7 +92,7 @@ public record Requests(
     return new OperationId(client, sequence, lowestUnfinished, NEVER);
   }
 
-  public static Operation.Put put(Bytes place, String value) {
-    return new Operation.Put(place, new Condition.Always(), Value.bytes(Bytes.utf8(value)));
+  public static Operation.Put put(Bytes encodedKey, String value) {
+    return new Operation.Put(encodedKey, new Condition.Always(), Value.bytes(Bytes.utf8(value)));
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /// The tombstones of a leaderless table go, whatever its node has to go through.
 final class TombstonesTest {
   private static final long SECOND = 1_000_000_000L;
-  private static final Bytes DELETED = Key.of("deleted").place(PartitionBy.RANGE);
+  private static final Bytes DELETED = Key.of("deleted").encodedKey(PartitionBy.RANGE);
 
   private final LoneNode lone = LoneNode.started();
   private final PartitionDescriptor partition =
@@ -41,8 +41,8 @@ final class TombstonesTest {
   }
 
   private long put(int number, int size) {
-    Bytes place = Key.of("k" + number).place(PartitionBy.RANGE);
-    return send(Requests.put(place, "v".repeat(size)));
+    Bytes encodedKey = Key.of("k" + number).encodedKey(PartitionBy.RANGE);
+    return send(Requests.put(encodedKey, "v".repeat(size)));
   }
 
   private boolean isHeld() {

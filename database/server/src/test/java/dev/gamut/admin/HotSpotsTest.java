@@ -49,7 +49,7 @@ final class HotSpotsTest {
   }
 
   private void key(Key key, long reads, long writes) {
-    KeyLoad.put(FIRST, key.place(EVENTS.byRange().partitionBy()), reads, writes, figures);
+    KeyLoad.put(FIRST, key.encodedKey(EVENTS.byRange().partitionBy()), reads, writes, figures);
   }
 
   private HotSpots hot(TableSpec spec) {
@@ -69,8 +69,8 @@ final class HotSpotsTest {
     List<Bytes> cuts = spec.splitAt();
     for (int i = 0; i <= cuts.size(); i++) {
       PartitionId id = new PartitionId(catalog.partitions().size() + i + 1);
-      Bytes from = i == 0 ? Bytes.EMPTY : Key.placePrefix(cuts.get(i - 1));
-      Bytes to = i == cuts.size() ? null : Key.placePrefix(cuts.get(i));
+      Bytes from = i == 0 ? Bytes.EMPTY : Key.encodedPrefix(cuts.get(i - 1));
+      Bytes to = i == cuts.size() ? null : Key.encodedPrefix(cuts.get(i));
       partitions.add(new PartitionDescriptor(id, table, 1, 1, from, to, NODES));
     }
     return catalog.with(1, new Table(table, spec, partitions), catalog.counters());

@@ -44,7 +44,7 @@ final class BatchReadTest {
   private long latencyNanos;
 
   private static Table table() {
-    Bytes middle = Key.placePrefix(Bytes.utf8("m"));
+    Bytes middle = Key.encodedPrefix(Bytes.utf8("m"));
     TableSpec spec =
         new TableSpec("t", StrategyKind.LOCAL, PartitionBy.RANGE, 2, 1, List.of(Bytes.utf8("m")));
     return new Table(

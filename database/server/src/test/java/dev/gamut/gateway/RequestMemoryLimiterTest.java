@@ -11,7 +11,7 @@ final class RequestMemoryLimiterTest {
   private static final long MEBIBYTE = 1 << 20;
 
   private final RequestMemoryLimiter memory = new RequestMemoryLimiter(64 * MEBIBYTE, true);
-  private final RequestMemoryLimiter.Place request = requireNonNull(memory.enter());
+  private final RequestMemoryLimiter.Reservation request = requireNonNull(memory.enter());
 
   @Test
   void whatRedisHoldsIsNotAvailableToHttp() {

@@ -29,7 +29,7 @@ final class SlowBodyTest {
   SlowBodyTest() {
     channel.freezeTime();
     var context = ServiceRequestContext.builder(body).eventLoop(channel.eventLoop()).build();
-    RequestMemoryLimiter.Place place =
+    RequestMemoryLimiter.Reservation place =
         Objects.requireNonNull(new RequestMemoryLimiter(1 << 20, false).enter());
     whole = SlowBody.watched(context, body, place, 3).aggregate(channel.eventLoop());
     pass(0);

@@ -67,7 +67,7 @@ final class PartitionReader {
     }
 
     Bytes encode(Key key) {
-      return key.place(table.spec().partitionBy());
+      return key.encodedKey(table.spec().partitionBy());
     }
   }
 
@@ -185,7 +185,7 @@ final class PartitionReader {
       split =
           cursor.isEmpty()
               ? split
-              : split.after(Key.atPlace(partition.table().spec().partitionBy(), cursor));
+              : split.after(Key.fromEncodedKey(partition.table().spec().partitionBy(), cursor));
     } catch (MalformedException e) {
       throw new ConnectException("the offset has an invalid cursor: " + offset, e);
     }

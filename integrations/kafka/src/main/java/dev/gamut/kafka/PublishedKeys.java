@@ -25,7 +25,7 @@ final class PublishedKeys {
   /// @param ends the exclusive end of each range by its start; empty if it is unbounded
   private record Ranges(PartitionBy order, TreeMap<Bytes, Bytes> ends) {
     boolean contains(Key key) {
-      Bytes encoded = key.place(order);
+      Bytes encoded = key.encodedKey(order);
       Map.Entry<Bytes, Bytes> range = ends.floorEntry(encoded);
       return range != null
           && (range.getValue().isEmpty() || encoded.compareTo(range.getValue()) < 0);

@@ -466,7 +466,7 @@ final class SourceTest {
             Offset.Start.SNAPSHOT,
             Offset.Phase.SNAPSHOT,
             "start",
-            Key.of("a").place(PartitionBy.RANGE)),
+            Key.of("a").encodedKey(PartitionBy.RANGE)),
         Offset.of(stored));
   }
 }

@@ -13,14 +13,14 @@ public sealed interface MigrationCall extends Call.OfNodes {
   /// Asks a partition for a step by which a table is replaced by its copy.
   ///
   /// @param replica of a leaderless partition; null for the leader of any other
-  record AskOfCopy(
+  record SendRequest(
       String table,
       PartitionId partition,
       @Nullable NodeId replica,
       MigrationRequest request,
       long timeoutNanos)
       implements MigrationCall {
-    public AskOfCopy {
+    public SendRequest {
       requireGiven(table, "table");
       requireGiven(partition, "partition");
       requireGiven(request, "request");

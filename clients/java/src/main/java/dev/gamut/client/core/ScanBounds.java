@@ -17,16 +17,16 @@ public record ScanBounds(Bytes from, @Nullable Bytes to, Bytes filter) {
       case ScanRange.All() -> startingWith(Bytes.EMPTY);
       case ScanRange.Prefix(Bytes prefix) when order == PartitionBy.HASH ->
           new ScanBounds(Bytes.EMPTY, null, prefix);
-      case ScanRange.Prefix(Bytes prefix) -> startingWith(Key.placePrefix(prefix));
+      case ScanRange.Prefix(Bytes prefix) -> startingWith(Key.encodedPrefix(prefix));
       case ScanRange.Between(Bytes from, Bytes to) ->
           new ScanBounds(
-              Key.placePrefix(from), to == null ? null : Key.placePrefix(to), Bytes.EMPTY);
+              Key.encodedPrefix(from), to == null ? null : Key.encodedPrefix(to), Bytes.EMPTY);
       case ScanRange.Within(Bytes key, Bytes sortKeyPrefix) ->
-          startingWith(new Key(key, sortKeyPrefix).place(order));
+          startingWith(new Key(key, sortKeyPrefix).encodedKey(order));
       case ScanRange.Sorted(Bytes key, Bytes from, Bytes to) ->
           new ScanBounds(
-              new Key(key, from).place(order),
-              to == null ? Key.of(key).place(order).prefixEnd() : new Key(key, to).place(order),
+              new Key(key, from).encodedKey(order),
+              to == null ? Key.of(key).encodedKey(order).prefixEnd() : new Key(key, to).encodedKey(order),
               Bytes.EMPTY);
     };
   }

@@ -224,7 +224,7 @@ final class ReplicaCapture implements PartitionCapture {
     merged
         .page()
         .rows()
-        .forEach(row -> items.put(row.key().place(table.spec().partitionBy()), row.item()));
+        .forEach(row -> items.put(row.key().encodedKey(table.spec().partitionBy()), row.item()));
     Bytes end = merged.page().resume();
     for (Bytes key : askedKeys) {
       if (end != null && key.compareTo(end) >= 0) {

@@ -85,7 +85,7 @@ public final class Snapshots {
         reasons,
         before == null
             ? null
-            : new Manifest.Conversion(before, TableCopy.switchedMillis(table.spec())),
+            : new Manifest.Migration(before, TableCopy.switchedMillis(table.spec())),
         new Manifest.SavedFences(fences.floor(), fences.tokens()));
   }
 

@@ -41,7 +41,7 @@ public final class TableFences {
     Call call(MigrationRequest request, Calls calls) {
       return new TableBoundCall(
           table.id(),
-          new MigrationCall.AskOfCopy(
+          new MigrationCall.SendRequest(
               table.name(), partition.id(), replica, request, calls.timeoutNanos()));
     }
   }
@@ -117,7 +117,7 @@ public final class TableFences {
     SortedMap<String, Long> tokens = new TreeMap<>();
     long floor = 0;
     Reply reply = first;
-    while (reply instanceof Reply.Part(Result.CopyState found)) {
+    while (reply instanceof Reply.Part(Result.MigrationState found)) {
       FencePage page = FencePage.decode(found.state());
       tokens.putAll(page.tokens().tokens());
       floor = Math.max(floor, page.tokens().floor());

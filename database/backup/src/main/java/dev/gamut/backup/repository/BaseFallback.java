@@ -55,12 +55,12 @@ public final class BaseFallback {
     ExportedItem last = null;
     for (Selection selection = first; ; ) {
       TableBackup table = requireNonNull(selection.manifest().table(name), name);
-      Bytes read = last == null ? null : last.key().place(table.spec().partitionBy());
+      Bytes read = last == null ? null : last.key().encodedKey(table.spec().partitionBy());
       try (SavedItems items = SavedItems.open(new Chunks(backups.storage()), table, _ -> {})) {
         for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
           for (int i = 0; i < batch.items().size(); i++) {
             ExportedItem item = batch.items().get(i);
-            if (read == null || item.key().place(table.spec().partitionBy()).compareTo(read) > 0) {
+            if (read == null || item.key().encodedKey(table.spec().partitionBy()).compareTo(read) > 0) {
               reader.take(item, batch.lines().get(i));
               last = item;
             }

@@ -69,7 +69,7 @@ public final class ChangeWriter {
 
   private static Key key(Table table, Bytes encodedKey) throws IOException {
     try {
-      return Key.atPlace(table.spec().partitionBy(), encodedKey);
+      return Key.fromEncodedKey(table.spec().partitionBy(), encodedKey);
     } catch (MalformedException e) {
       throw new IOException("a node sent an invalid key: " + e.getMessage(), e);
     }

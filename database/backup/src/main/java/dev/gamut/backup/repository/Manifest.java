@@ -124,7 +124,7 @@ public record Manifest(
       List<Region> regions,
       List<SavedPartition> partitions,
       List<String> reasons,
-      @Nullable Conversion conversion,
+      @Nullable Migration conversion,
       SavedFences fences,
       Tracking tracking) {
     public TableBackup {
@@ -145,7 +145,7 @@ public record Manifest(
         List<SavedIndex> indexes,
         List<Region> regions,
         List<String> reasons,
-        @Nullable Conversion conversion,
+        @Nullable Migration conversion,
         SavedFences fences) {
       this(spec, indexes, regions, List.of(), reasons, conversion, fences, Tracking.NONE);
     }
@@ -232,7 +232,7 @@ public record Manifest(
   ///
   /// @param from the earlier strategy, replicas and partitions: what [TableSpec#write] stores
   /// @param millis the time of the cutover, in milliseconds since 1970
-  public record Conversion(TableSpec from, long millis) {}
+  public record Migration(TableSpec from, long millis) {}
 
   /// The fencing tokens that the partitions of a table have seen.
   ///

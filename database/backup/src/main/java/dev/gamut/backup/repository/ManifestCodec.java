@@ -2,7 +2,7 @@ package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.item.ItemFields;
-import dev.gamut.backup.repository.Manifest.Conversion;
+import dev.gamut.backup.repository.Manifest.Migration;
 import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
@@ -101,7 +101,7 @@ public final class ManifestCodec {
   private static Map<String, Object> tableFields(TableBackup table) {
     ByteWriter create = new ByteWriter();
     new CatalogChange.CreateTable(table.spec()).write(create);
-    Conversion conversion = table.conversion();
+    Migration conversion = table.conversion();
     SavedFences fences = table.fences();
     return JsonFields.of(
         "name",
@@ -144,7 +144,7 @@ public final class ManifestCodec {
         "end", partition.end());
   }
 
-  private static Map<String, Object> conversionFields(Conversion conversion) {
+  private static Map<String, Object> conversionFields(Migration conversion) {
     ByteWriter from = new ByteWriter();
     conversion.from().write(from);
     return JsonFields.of(
@@ -284,9 +284,9 @@ public final class ManifestCodec {
         index.path("global").asBoolean());
   }
 
-  private static @Nullable Conversion conversion(JsonNode converted) throws MalformedException {
+  private static @Nullable Migration conversion(JsonNode converted) throws MalformedException {
     return converted.isObject()
-        ? new Conversion(TableSpec.read(hex(converted, "from")), millis(converted, "time"))
+        ? new Migration(TableSpec.read(hex(converted, "from")), millis(converted, "time"))
         : null;
   }
 

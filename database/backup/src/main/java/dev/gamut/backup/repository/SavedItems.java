@@ -188,7 +188,7 @@ public final class SavedItems implements AutoCloseable {
     while (lines.isEmpty() && regionsRead < table.regions().size()) {
       for (Bytes line : nextRegion()) {
         ExportedItem item = parse(line);
-        Bytes key = item.key().place(table.spec().partitionBy());
+        Bytes key = item.key().encodedKey(table.spec().partitionBy());
         if (key.compareTo(lastKey) <= 0) {
           throw invalid("items that are not in key order");
         }

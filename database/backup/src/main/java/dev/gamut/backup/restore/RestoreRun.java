@@ -248,7 +248,7 @@ public final class RestoreRun {
   /// Returns the conversion history. An adapted table counts as converted, so that applications
   /// that specify its original options can open it.
   private static @Nullable TableSpec before(TableBackup saved, TableSpec spec, TableSpec fitted) {
-    Manifest.Conversion conversion = saved.conversion();
+    Manifest.Migration conversion = saved.conversion();
     if (conversion != null && fitted.strategy() == spec.strategy()) {
       return conversion.from();
     }

@@ -219,7 +219,7 @@ final class TableLoader {
   }
 
   private static Bytes state(Reply reply) {
-    if (reply instanceof Reply.Part(Result.CopyState state)) {
+    if (reply instanceof Reply.Part(Result.MigrationState state)) {
       return state.state();
     }
     throw BackupException.of(reply);

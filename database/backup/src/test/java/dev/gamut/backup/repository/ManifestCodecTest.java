@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.BackupException;
-import dev.gamut.backup.repository.Manifest.Conversion;
+import dev.gamut.backup.repository.Manifest.Migration;
 import dev.gamut.backup.repository.Manifest.Chunk;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
@@ -67,7 +67,7 @@ final class ManifestCodecTest {
                 regions,
                 List.of(new SavedPartition(new Validity("7-1f", 1_800, Long.MAX_VALUE), 0, 1)),
                 List.of(),
-                new Conversion(TableSpec.local("orders").forNodes(3), 1_750_000_000_000L),
+                new Migration(TableSpec.local("orders").forNodes(3), 1_750_000_000_000L),
                 new SavedFences(5, Map.of("mailer", Long.MAX_VALUE, "billing", 17L)),
                 Tracking.NONE),
             new TableBackup(spec("stock"), List.of(), regions, down, null, SavedFences.NONE),

@@ -76,13 +76,13 @@ public final class TestArchive {
 
   /// @param value null to delete the item
   public void write(String key, @Nullable String value) {
-    Bytes place = Key.of(key).place(spec.partitionBy());
+    Bytes encodedKey = Key.of(key).encodedKey(spec.partitionBy());
     String line =
         value == null
             ? null
             : Json.write(JsonFields.of("key", key, "value", value, "version", "1-2-3"));
-    items.compute(place, (_, _) -> line);
-    String encoded = Base64.getEncoder().encodeToString(place.toByteArray());
+    items.compute(encodedKey, (_, _) -> line);
+    String encoded = Base64.getEncoder().encodeToString(encodedKey.toByteArray());
     changes.add(TABLE + " " + encoded + (line == null ? "" : " " + line) + "\n");
   }
 

@@ -28,7 +28,7 @@ final class ChangeStream {
   private final ServiceRequestContext context = ServiceRequestContext.current();
   private final EventLoop loop = context.eventLoop().withoutContext();
   private final ChangePages pages;
-  private final RequestMemoryLimiter.Place place = RequestMemoryLimiter.placeOf(context);
+  private final RequestMemoryLimiter.Reservation place = RequestMemoryLimiter.placeOf(context);
 
   /// What the page holds that is being sent.
   private long held;

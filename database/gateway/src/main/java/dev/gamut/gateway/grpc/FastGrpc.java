@@ -71,7 +71,7 @@ public final class FastGrpc {
   ///
   /// @return the response; null if nothing was started and Armeria has to serve the call
   public @Nullable CompletableFuture<FastResponse> start(
-      GatewayRequest request, byte[] body, RequestMemoryLimiter.Place place) {
+      GatewayRequest request, byte[] body, RequestMemoryLimiter.Reservation place) {
     if (!isPlainProtobuf(request.headers()) || !isOneSmallMessage(body)) {
       return null;
     }
@@ -92,7 +92,7 @@ public final class FastGrpc {
       ItemMethod<Q, A> method,
       Q message,
       GatewayRequest request,
-      RequestMemoryLimiter.Place place) {
+      RequestMemoryLimiter.Reservation place) {
     String deadline = request.headers().get(TIMEOUT);
     long timeoutNanos =
         deadline == null
@@ -166,7 +166,7 @@ public final class FastGrpc {
   private static FastResponse response(
       ItemMethod<?, ? extends Message> method,
       CompletableFuture<Reply> reply,
-      RequestMemoryLimiter.Place place) {
+      RequestMemoryLimiter.Reservation place) {
     try {
       Message message = method.response().apply(GamutGrpcService.requireDone(reply.join(), place));
       return new FastResponse(HEADERS, HttpData.wrap(framed(message)), OK);

@@ -150,7 +150,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
   private static <A, T> void answer(
       StreamObserver<T> observer, Supplier<CompletableFuture<A>> ask, Function<A, T> done) {
     ServiceRequestContext context = ServiceRequestContext.current();
-    RequestMemoryLimiter.Place place = RequestMemoryLimiter.placeOf(context);
+    RequestMemoryLimiter.Reservation place = RequestMemoryLimiter.placeOf(context);
     CompletableFuture<A> asked = Revocation.verify(context).thenCompose(_ -> ask.get());
     var _ =
         asked.whenCompleteAsync(
@@ -168,7 +168,7 @@ public final class GamutGrpcService extends GamutGrpc.GamutImplBase {
             context.eventLoop());
   }
 
-  static <A> A requireDone(A answer, RequestMemoryLimiter.Place place) {
+  static <A> A requireDone(A answer, RequestMemoryLimiter.Reservation place) {
     if (answer instanceof Reply reply) {
       place.answers(reply);
       ApiError error = ApiError.of(reply);

@@ -36,7 +36,7 @@ record Exchange(
     @Nullable ServiceRequestContext armeriaContext,
     Map<String, String> pathParameters,
     HttpData content,
-    RequestMemoryLimiter.Place place,
+    RequestMemoryLimiter.Reservation place,
     Target target,
     Endpoint endpoint,
     long roundTripNanos) {
@@ -61,7 +61,7 @@ record Exchange(
   Exchange(
       ServiceRequestContext context,
       AggregatedHttpRequest request,
-      RequestMemoryLimiter.Place place,
+      RequestMemoryLimiter.Reservation place,
       Endpoint endpoint,
       long roundTripNanos) {
     this(

@@ -164,7 +164,7 @@ final class FastPath {
         signIn == null
             ? null
             : signIn.principal(headers, connection.channel(), connection.sslSession());
-    RequestMemoryLimiter.Place place = signIn != null && principal == null ? null : memory.enter();
+    RequestMemoryLimiter.Reservation place = signIn != null && principal == null ? null : memory.enter();
     if (place == null) {
       return null;
     }
@@ -190,7 +190,7 @@ final class FastPath {
 
   /// @throws ApiException only if nothing was started
   private @Nullable CompletableFuture<FastResponse> startItem(
-      FastRequest request, byte[] body, RequestMemoryLimiter.Place place) {
+      FastRequest request, byte[] body, RequestMemoryLimiter.Reservation place) {
     String path = request.headers().path();
     Endpoint endpoint = Objects.requireNonNull(endpoints.get(request.headers().method()));
     String table = path.substring(TABLES.length(), path.indexOf('/', TABLES.length()));

@@ -41,7 +41,7 @@ final class FastRequest extends GatewayRequest {
   private final Channel channel;
   private final RequestHeaders headers;
   private final @Nullable String principal;
-  private final RequestMemoryLimiter.Place place;
+  private final RequestMemoryLimiter.Reservation place;
   private final CompletableFuture<Void> gone = new CompletableFuture<>();
   private volatile @Nullable String sessionToken;
   private volatile String receipt = "";
@@ -61,7 +61,7 @@ final class FastRequest extends GatewayRequest {
       Channel channel,
       RequestHeaders headers,
       @Nullable String principal,
-      RequestMemoryLimiter.Place place) {
+      RequestMemoryLimiter.Reservation place) {
     this.channel = channel;
     this.headers = headers;
     this.principal = principal;

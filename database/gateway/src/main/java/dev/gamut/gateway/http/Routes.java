@@ -126,7 +126,7 @@ final class Routes {
           request.abort();
           return GrpcErrors.refusal(IdempotencyKey.unsupported());
         }
-        RequestMemoryLimiter.Place place = gate.enter();
+        RequestMemoryLimiter.Reservation place = gate.enter();
         if (place == null) {
           request.abort();
           return GrpcErrors.refusal(gate.full());
@@ -141,7 +141,7 @@ final class Routes {
 
   private HttpResponse serve(
       ServiceRequestContext context, HttpRequest request, Endpoint endpoint) {
-    RequestMemoryLimiter.Place place = gate.enter();
+    RequestMemoryLimiter.Reservation place = gate.enter();
     if (place == null) {
       request.abort();
       return endpoint.failure().apply(context, gate.full());
@@ -187,7 +187,7 @@ final class Routes {
   }
 
   /// Gives the place free when the answer is sent or broken off.
-  private static HttpResponse leaving(HttpResponse response, RequestMemoryLimiter.Place place) {
+  private static HttpResponse leaving(HttpResponse response, RequestMemoryLimiter.Reservation place) {
     var _ =
         response
             .whenComplete()

@@ -122,7 +122,7 @@ final class TableCommands {
     PageRequest page = PageRequest.first(count);
     return table == null || hash == 0 || table.spec().partitionBy() != PartitionBy.HASH
         ? page
-        : page.after(ScanPlan.tokenAt(table.id(), Key.placeOfToken(hash)));
+        : page.after(ScanPlan.tokenAt(table.id(), Key.encodedToken(hash)));
   }
 
   private static long cursor(Reply.Row row) {

@@ -91,7 +91,7 @@ final class IndexBuild implements Backfill.Target {
     }
     awaitingClear = new ArrayList<>();
     end = ChangePosition.NOW;
-    long build = turn.surroundings().entropy().nextLong() & Long.MAX_VALUE;
+    long build = turn.context().entropy().nextLong() & Long.MAX_VALUE;
     List<Call> unseal = IndexRows.seals(turn.worker.rows).stream().map(turn::delete).toList();
     Runnable done = IndexJob.afterBoth(() -> clear(null));
     turn.note(IndexState.building(build), done);
@@ -154,9 +154,9 @@ final class IndexBuild implements Backfill.Target {
     List<Call> puts = new ArrayList<>();
     PartitionBy order = turn.worker.table.spec().partitionBy();
     for (Reply.Row row : page) {
-      Bytes place = row.key().place(order);
+      Bytes encodedKey = row.key().encodedKey(order);
       for (Bytes entry : IndexOverflow.storedEntries(turn.worker.index, row.item())) {
-        puts.add(turn.put(IndexRows.row(entry, place), IndexRows.value(place)));
+        puts.add(turn.put(IndexRows.row(entry, encodedKey), IndexRows.value(encodedKey)));
       }
     }
     if (isLastPage) {

@@ -98,8 +98,8 @@ final class IndexJob {
         .orElse(terms);
   }
 
-  JobContext surroundings() {
-    return turn.surroundings();
+  JobContext context() {
+    return turn.context();
   }
 
   void begin() {
@@ -147,7 +147,7 @@ final class IndexJob {
   }
 
   void note(IndexState state, Runnable then) {
-    notedNanos = surroundings().nowNanos();
+    notedNanos = context().nowNanos();
     askRows(put(IndexRows.STATE, state.encode()), _ -> then.run());
   }
 
@@ -209,7 +209,7 @@ final class IndexJob {
   }
 
   private void follow() {
-    long askedMillis = surroundings().nowMillis();
+    long askedMillis = context().nowMillis();
     reader.next(
         WAIT_NANOS,
         changes -> {
@@ -221,7 +221,7 @@ final class IndexJob {
           // A session may wait for a position to which nothing has changed.
           boolean isDue =
               !changes.position().equals(noted)
-                  || QUIET_NANOS.isReachedBy(surroundings().nowNanos() - notedNanos);
+                  || QUIET_NANOS.isReachedBy(context().nowNanos() - notedNanos);
           IndexState state = new IndexState(changes.position(), knownMillis);
           if (Defect.NOTE_INDEX_BEFORE_WRITTEN.isPlanted()) {
             note(state, () -> write(writes, this::follow));
@@ -245,9 +245,9 @@ final class IndexJob {
   Collection<Call> writes(List<TableChange> changes) {
     Map<Key, Call> writes = new LinkedHashMap<>();
     for (TableChange change : changes) {
-      Bytes place = change.key().place(worker.table.spec().partitionBy());
-      Set<Key> before = rows(change.before(), place);
-      Set<Key> after = rows(change.after(), place);
+      Bytes encodedKey = change.key().encodedKey(worker.table.spec().partitionBy());
+      Set<Key> before = rows(change.before(), encodedKey);
+      Set<Key> after = rows(change.after(), encodedKey);
       for (Key row : before) {
         if (!after.contains(row)) {
           writes.put(row, delete(row));
@@ -255,7 +255,7 @@ final class IndexJob {
       }
       for (Key row : after) {
         if (!before.contains(row)) {
-          writes.put(row, put(row, IndexRows.value(place)));
+          writes.put(row, put(row, IndexRows.value(encodedKey)));
         }
       }
     }
@@ -263,11 +263,11 @@ final class IndexJob {
   }
 
   /// Long entries of a document may share one.
-  private Set<Key> rows(@Nullable Item item, Bytes place) {
+  private Set<Key> rows(@Nullable Item item, Bytes encodedKey) {
     Set<Key> rows = new LinkedHashSet<>();
     if (item != null) {
       IndexOverflow.storedEntries(worker.index, item)
-          .forEach(entry -> rows.add(IndexRows.row(entry, place)));
+          .forEach(entry -> rows.add(IndexRows.row(entry, encodedKey)));
     }
     return rows;
   }

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 ///
 /// See `docs/internals/decisions/0047-global-indexes.md`.
 public final class IndexWorker {
-  final JobContext surroundings;
+  final JobContext context;
 
   /// What is indexed.
   final Table table;
@@ -36,14 +36,14 @@ public final class IndexWorker {
   final IndexSpec index;
   private final LeasedJob work;
 
-  public IndexWorker(JobContext surroundings, Table table, Table rows, IndexSpec index) {
-    this.surroundings = surroundings;
+  public IndexWorker(JobContext context, Table table, Table rows, IndexSpec index) {
+    this.context = context;
     this.table = table;
     this.rows = rows;
     this.index = index;
     this.work =
         new LeasedJob(
-            surroundings,
+            context,
             GlobalIndex.lockOf(rows.name()),
             turn -> new IndexJob(this, turn).begin());
   }
@@ -60,7 +60,7 @@ public final class IndexWorker {
 
   private BiConsumer<Call, Consumer<Reply>> only(Table of) {
     return (call, done) ->
-        surroundings
+        context
             .client()
             .accept(
                 call instanceof Call.OfTable one ? new TableBoundCall(of.id(), one) : call, done);

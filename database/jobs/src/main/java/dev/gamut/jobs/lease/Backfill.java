@@ -68,7 +68,7 @@ public final class Backfill {
 
   /// Finds out where the changes are now, which come behind what is read of the table.
   private void open(long build) {
-    long askedMillis = turn.surroundings().nowMillis();
+    long askedMillis = turn.context().nowMillis();
     reader.next(
         0,
         changes -> {
@@ -110,7 +110,7 @@ public final class Backfill {
 
   /// Writes what has changed meanwhile, and notes how far it is.
   private void follow(BuildProgress progress, int pages) {
-    long askedMillis = turn.surroundings().nowMillis();
+    long askedMillis = turn.context().nowMillis();
     reader.next(
         0,
         found -> {

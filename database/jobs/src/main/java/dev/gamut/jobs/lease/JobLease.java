@@ -25,7 +25,7 @@ public final class JobLease {
   private static final RarePath LOST_LEASE = new RarePath("jobs.lost-lease");
 
   private final LeasedJob work;
-  private final JobContext surroundings;
+  private final JobContext context;
   private final ClaimId claim;
   private final long token;
   private final long leaseNanos;
@@ -34,18 +34,18 @@ public final class JobLease {
   private boolean isOver;
 
   /// @param askedNanos when the lock was asked for
-  JobLease(LeasedJob work, JobContext surroundings, ClaimId claim, long token, long askedNanos) {
+  JobLease(LeasedJob work, JobContext context, ClaimId claim, long token, long askedNanos) {
     this.work = work;
-    this.surroundings = surroundings;
+    this.context = context;
     this.claim = claim;
     this.token = token;
-    this.leaseNanos = surroundings.leaseMillis() * MILLI;
+    this.leaseNanos = context.leaseMillis() * MILLI;
     this.leaseEndNanos = askedNanos + leaseNanos;
     renewLater();
   }
 
-  public JobContext surroundings() {
-    return surroundings;
+  public JobContext context() {
+    return context;
   }
 
   public String lock() {
@@ -74,19 +74,19 @@ public final class JobLease {
   }
 
   private void renewLater() {
-    surroundings.later(leaseNanos / 3, this::renew);
+    context.later(leaseNanos / 3, this::renew);
   }
 
   private void renew() {
     if (isOver) {
       return;
     }
-    if (surroundings.nowNanos() >= leaseEndNanos) {
+    if (context.nowNanos() >= leaseEndNanos) {
       DefensiveBranch.WORKER_LEASE_EXPIRED.taken();
       end();
       return;
     }
-    surroundings
+    context
         .client()
         .accept(
             new LockCall.Renew(claim, leaseNanos / 3),
@@ -125,7 +125,7 @@ public final class JobLease {
 
   /// Goes on in a moment.
   public void pause(Runnable again) {
-    surroundings.later(PAUSE_NANOS, again);
+    context.later(PAUSE_NANOS, again);
   }
 
   private void fail(Failure failure, Runnable again) {

@@ -18,7 +18,7 @@ public final class LeasedJob {
   private static final long ANSWER_NANOS = 5_000_000_000L;
   private static final long PAUSE_NANOS = 500_000_000L;
 
-  private final JobContext surroundings;
+  private final JobContext context;
   private final String lock;
   private final Consumer<JobLease> task;
   private ClaimId claim;
@@ -28,15 +28,15 @@ public final class LeasedJob {
   private @Nullable Runnable whenReleased;
 
   /// @param task does the work in a turn, and ends that when it cannot go on
-  public LeasedJob(JobContext surroundings, String lock, Consumer<JobLease> task) {
-    this.surroundings = surroundings;
+  public LeasedJob(JobContext context, String lock, Consumer<JobLease> task) {
+    this.context = context;
     this.lock = lock;
     this.task = task;
     this.claim = newClaim();
   }
 
   private ClaimId newClaim() {
-    RandomSource entropy = surroundings.entropy();
+    RandomSource entropy = context.entropy();
     return new ClaimId(entropy.nextLong(), entropy.nextLong());
   }
 
@@ -51,12 +51,12 @@ public final class LeasedJob {
     long leaseMillis =
         Defect.KEEP_LOCK_OF_DEAD_WORKER.isPlanted()
             ? Limits.LEASE_MILLIS_MAX
-            : surroundings.leaseMillis();
-    surroundings
+            : context.leaseMillis();
+    context
         .client()
         .accept(
             new LockCall.Acquire(
-                new Claim(claim, lock, surroundings.owner(), 1, leaseMillis),
+                new Claim(claim, lock, context.owner(), 1, leaseMillis),
                 WAIT_NANOS,
                 WAIT_NANOS + ANSWER_NANOS),
             this::answered);
@@ -65,7 +65,7 @@ public final class LeasedJob {
   private void answered(Reply reply) {
     if (reply instanceof Reply.LockIs(LockAnswer answer, long askedNanos)) {
       if (answer.state() == LockAnswer.State.HELD && whenReleased == null) {
-        JobLease next = new JobLease(this, surroundings, claim, answer.token(), askedNanos);
+        JobLease next = new JobLease(this, context, claim, answer.token(), askedNanos);
         turn = next;
         task.accept(next);
         return;
@@ -73,19 +73,19 @@ public final class LeasedJob {
       release();
     }
     // Without an answer the claim may stand, and is asked for again.
-    surroundings.later(PAUSE_NANOS, this::start);
+    context.later(PAUSE_NANOS, this::start);
   }
 
   /// The turn is over; another node may do better.
   void ended() {
     turn = null;
     release();
-    surroundings.later(PAUSE_NANOS, this::start);
+    context.later(PAUSE_NANOS, this::start);
   }
 
   private void release() {
     Runnable then = whenReleased;
-    surroundings
+    context
         .client()
         .accept(
             new LockCall.Release(claim, ANSWER_NANOS),

@@ -43,7 +43,7 @@ public final class TablePages {
               int permille =
                   rows.isEmpty()
                       ? from.permille()
-                      : permille(table, rows.getLast().key().place(table.spec().partitionBy()));
+                      : permille(table, rows.getLast().key().encodedKey(table.spec().partitionBy()));
               done.accept(rows, from.with(rows.size(), permille, page.resume(), List.of()));
             });
   }
@@ -104,16 +104,16 @@ public final class TablePages {
 
   /// Returns the share of the hashes, or of the partitions, before an encoded key.
   ///
-  /// @param place null for the end of the table
-  private static int permille(Table table, @Nullable Bytes place) {
-    if (place == null) {
+  /// @param encodedKey null for the end of the table
+  private static int permille(Table table, @Nullable Bytes encodedKey) {
+    if (encodedKey == null) {
       return 1_000;
     }
     if (table.spec().partitionBy() == PartitionBy.RANGE) {
-      return table.indexOf(place) * 1_000 / table.partitions().size();
+      return table.indexOf(encodedKey) * 1_000 / table.partitions().size();
     }
-    return place.length() < 2
+    return encodedKey.length() < 2
         ? 0
-        : ((((place.get(0) & 0xff) << 8) | (place.get(1) & 0xff)) * 1_000) >> 16;
+        : ((((encodedKey.get(0) & 0xff) << 8) | (encodedKey.get(1) & 0xff)) * 1_000) >> 16;
   }
 }

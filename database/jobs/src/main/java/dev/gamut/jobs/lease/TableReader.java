@@ -51,7 +51,7 @@ public final class TableReader {
   }
 
   private ChangeReader changes(ChangePosition from) {
-    JobContext of = turn.surroundings();
+    JobContext of = turn.context();
     // A job follows the table under any name, so it misses nothing when a restore is undone.
     ChangePosition valid = UndoMark.marked(from, UndoMark.millis(table.spec()));
     ChangeReader reader = new ChangeReader(client, of.loop(), of.clock(), table.name(), valid, -1);

@@ -47,7 +47,7 @@ final class ChangeBacklog {
   /// Runs one of the two continuations after a page of changes has been copied.
   void check(Reply.Changes page, Runnable close, Runnable behind) {
     ChangePosition target = end;
-    long roundNanos = turn.surroundings().nowNanos() - beganNanos;
+    long roundNanos = turn.context().nowNanos() - beganNanos;
     if (page.isCaughtUp()) {
       finish(close);
     } else if (target == null) {
@@ -73,7 +73,7 @@ final class ChangeBacklog {
     reader.findEnd(
         found -> {
           end = found;
-          beganNanos = turn.surroundings().nowNanos();
+          beganNanos = turn.context().nowNanos();
           if (reader.hasRead(found)) {
             finish(close);
           } else {

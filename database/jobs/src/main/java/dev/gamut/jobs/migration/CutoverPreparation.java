@@ -6,7 +6,7 @@ import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Table;
-import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.MigrationRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ final class CutoverPreparation {
       Consumer<Map<PartitionId, Long>> done,
       Runnable notReady) {
     this.copying = copying;
-    this.surroundings = copying.turn.surroundings();
+    this.surroundings = copying.turn.context();
     this.original = original;
     this.cutover = cutover;
     this.done = done;
@@ -69,7 +69,7 @@ final class CutoverPreparation {
     if (cutover.withBudgetAtLeast(neededMillis).equals(cutover)) {
       transfer();
     } else {
-      copying.change(CopyStep.EXTEND_BUDGET, neededMillis, this::transfer);
+      copying.change(MigrationStep.EXTEND_BUDGET, neededMillis, this::transfer);
     }
   }
 

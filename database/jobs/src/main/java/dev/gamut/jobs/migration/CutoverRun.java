@@ -17,7 +17,7 @@ import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
-import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Result;
 import java.util.Collections;
@@ -76,7 +76,7 @@ final class CutoverRun {
 
   CutoverRun(MigrationJob copying, Map<PartitionId, Long> transferred) {
     this.copying = copying;
-    this.surroundings = copying.turn.surroundings();
+    this.surroundings = copying.turn.context();
     this.original = copying.worker.original;
     this.copy = copying.worker.copy;
     this.transferred = transferred;
@@ -86,7 +86,7 @@ final class CutoverRun {
   }
 
   void begin() {
-    copying.change(CopyStep.SWITCH, 0, () -> copying.look((_, table) -> begun(table)));
+    copying.change(MigrationStep.SWITCH, 0, () -> copying.look((_, table) -> begun(table)));
   }
 
   private void begun(Table table) {
@@ -109,7 +109,7 @@ final class CutoverRun {
   }
 
   private void unlock() {
-    copying.change(CopyStep.UNLOCK, attempt, this::reportFailure);
+    copying.change(MigrationStep.UNLOCK, attempt, this::reportFailure);
   }
 
   private void reportFailure() {
@@ -119,9 +119,9 @@ final class CutoverRun {
       return;
     }
     copying.change(
-        CopyStep.REPORT_FAILURE,
+        MigrationStep.REPORT_FAILURE,
         step.ordinal(),
-        () -> copying.change(CopyStep.EXTEND_BUDGET, 2 * failed.budgetMillis(), copying::failed));
+        () -> copying.change(MigrationStep.EXTEND_BUDGET, 2 * failed.budgetMillis(), copying::failed));
   }
 
   /// Goes on in a moment, if there is time.
@@ -165,7 +165,7 @@ final class CutoverRun {
     then.run();
   }
 
-  private void stamped(Result.CopyState state) {
+  private void stamped(Result.MigrationState state) {
     latest = state.at().time().compareTo(latest) > 0 ? state.at().time() : latest;
   }
 
@@ -331,7 +331,7 @@ final class CutoverRun {
       return;
     }
     copying.change(
-        copying.hasLeftOver() ? CopyStep.REPLACE_AND_KEEP : CopyStep.REPLACE,
+        copying.hasLeftOver() ? MigrationStep.REPLACE_AND_KEEP : MigrationStep.REPLACE,
         attempt,
         () -> copying.look((_, _) -> requests.abort()));
   }

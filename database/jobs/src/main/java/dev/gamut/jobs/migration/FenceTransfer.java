@@ -113,7 +113,7 @@ final class FenceTransfer {
     /// @param first the position of the first page; null until it is read
     void read(Bytes from, @Nullable Position first) {
       Position after = transferred.getOrDefault(source, Position.START);
-      int sizeMax = copying.turn.surroundings().entryBytes();
+      int sizeMax = copying.turn.context().entryBytes();
       requests.ask(
           List.of(part),
           _ -> new MigrationRequest.ReadFences(after, sizeMax, from),

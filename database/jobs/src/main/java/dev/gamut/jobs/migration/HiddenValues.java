@@ -47,7 +47,7 @@ record HiddenValues(JobLease turn, TableReader reader, TableSpec table) {
     int count = Math.min(WIDTH, keys.size());
     int[] waiting = {count};
     for (Key key : keys.subList(0, count)) {
-      Bytes from = key.place(table.partitionBy());
+      Bytes from = key.encodedKey(table.partitionBy());
       reader.storedPage(
           1,
           Limits.PAGE_SIZE_MAX,

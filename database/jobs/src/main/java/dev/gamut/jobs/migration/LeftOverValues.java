@@ -61,7 +61,7 @@ final class LeftOverValues {
         new MigrationCall.ScanStored(
             of.name(), from, 0, PAGE_COUNT.getInt(), PAGE_SIZE, JobLease.TIMEOUT_NANOS);
     turn.ask(
-        turn.surroundings().client(),
+        turn.context().client(),
         new TableBoundCall(of.id(), scan),
         turn.inPage(
             page -> {

@@ -29,7 +29,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.MigrationRequest.LossSummary;
 import dev.gamut.wire.RedisItems;
@@ -121,7 +121,7 @@ final class MigrationJob implements Backfill.Target {
     this.writer = new MigrationWriter(turn);
     this.leftOver = new LeftOverValues(turn, writer, worker.leftOver);
     this.conversion = new ItemConversion(worker.original.spec(), worker.copy.spec());
-    this.notBeforeNanos = turn.surroundings().nowNanos();
+    this.notBeforeNanos = turn.context().nowNanos();
     this.notedNanos = notBeforeNanos - NOTE_NANOS.production();
   }
 
@@ -135,7 +135,7 @@ final class MigrationJob implements Backfill.Target {
   /// Answers with the catalog and the table in it, as long as this is its copy.
   void look(BiConsumer<Catalog, Table> done) {
     turn.ask(
-        turn.surroundings().client(),
+        turn.context().client(),
         new Call.GetCatalog(JobLease.TIMEOUT_NANOS),
         reply -> {
           Catalog catalog = reply instanceof Reply.CatalogIs(Catalog found) ? found : null;
@@ -175,7 +175,7 @@ final class MigrationJob implements Backfill.Target {
     Backfill backfill = new Backfill(turn, reader, pages(), this);
     if (noted.isEmpty()) {
       // Its number says when it began.
-      backfill.begin(turn.surroundings().nowMillis());
+      backfill.begin(turn.context().nowMillis());
       return;
     }
     try {
@@ -212,13 +212,13 @@ final class MigrationJob implements Backfill.Target {
 
   /// What the copy has cannot be trusted: another one begins.
   void restart() {
-    change(CopyStep.RESTART, worker.copy.id().value(), turn::end);
+    change(MigrationStep.RESTART, worker.copy.id().value(), turn::end);
   }
 
-  void change(CopyStep step, long attempt, Runnable then) {
-    CatalogChange change = new CatalogChange.ProceedCopy(worker.original.id(), step, attempt);
+  void change(MigrationStep step, long attempt, Runnable then) {
+    CatalogChange change = new CatalogChange.AdvanceMigration(worker.original.id(), step, attempt);
     turn.ask(
-        turn.surroundings().client(), new Call.Change(change, JobLease.TIMEOUT_NANOS), _ -> then.run());
+        turn.context().client(), new Call.Change(change, JobLease.TIMEOUT_NANOS), _ -> then.run());
   }
 
   @Override
@@ -267,7 +267,7 @@ final class MigrationJob implements Backfill.Target {
   private void adopt(Map<Key, @Nullable Item> shown, Runnable then) {
     Map<Key, @Nullable Item> items = new LinkedHashMap<>();
     Map<Key, List<Item.Sibling>> others = new LinkedHashMap<>();
-    long millis = turn.surroundings().nowMillis();
+    long millis = turn.context().nowMillis();
     shown.forEach(
         (key, item) -> {
           ItemConversion.Converted converted = conversion.of(item, millis);
@@ -284,7 +284,7 @@ final class MigrationJob implements Backfill.Target {
 
   /// Converts the items again in which a value has expired. Called while the source is locked.
   void applyExpirations(Runnable then) {
-    long millis = turn.surroundings().nowMillis();
+    long millis = turn.context().nowMillis();
     Map<Key, @Nullable Item> due = new LinkedHashMap<>(expiring);
     due.values().removeIf(item -> item == null || item.at(millis).equals(item));
     adopt(due, then);
@@ -293,7 +293,7 @@ final class MigrationJob implements Backfill.Target {
   @Override
   public void note(BuildProgress next, Runnable then) {
     progress = next;
-    if (!NOTE_NANOS.isReachedBy(turn.surroundings().nowNanos() - notedNanos)) {
+    if (!NOTE_NANOS.isReachedBy(turn.context().nowNanos() - notedNanos)) {
       then.run();
     } else {
       noteNow(then);
@@ -301,10 +301,10 @@ final class MigrationJob implements Backfill.Target {
   }
 
   private void noteNow(Runnable then) {
-    notedNanos = turn.surroundings().nowNanos();
+    notedNanos = turn.context().nowNanos();
     checkpoint = progress.position();
     int permille = progress.permille();
-    long seconds = Math.max(0, turn.surroundings().nowMillis() - progress.build()) / 1_000;
+    long seconds = Math.max(0, turn.context().nowMillis() - progress.build()) / 1_000;
     long left = permille == 0 ? 0 : seconds * (WHOLE_PERMILLE - permille) / permille;
     var figures =
         new MigrationRequest.Figures(progress.documents(), permille, leftOver.keyCount(), left);
@@ -363,7 +363,7 @@ final class MigrationJob implements Backfill.Target {
                   progress = progress.at(found.position(), progress.knownMillis());
                   boolean mayBeClose =
                       found.changes().size() < CLOSE_COUNT
-                          && turn.surroundings().nowNanos() >= notBeforeNanos;
+                          && turn.context().nowNanos() >= notBeforeNanos;
                   Runnable behind = () -> note(progress, this::follow);
                   if (mayBeClose) {
                     backlog.check(found, () -> look(this::switchIfReady), behind);
@@ -420,7 +420,7 @@ final class MigrationJob implements Backfill.Target {
     if (isAwaited && !cutover.acceptsLoss()) {
       otherwise.run();
     } else if (keepMillis > cutover.keepReportsMillis()) {
-      change(CopyStep.KEEP_REPORTS, keepMillis, then);
+      change(MigrationStep.KEEP_REPORTS, keepMillis, then);
     } else {
       then.run();
     }
@@ -459,13 +459,13 @@ final class MigrationJob implements Backfill.Target {
 
   private void later(long pauseNanos) {
     transferred = null;
-    notBeforeNanos = turn.surroundings().nowNanos() + pauseNanos;
+    notBeforeNanos = turn.context().nowNanos() + pauseNanos;
     note(progress, this::follow);
   }
 
   /// An attempt to switch has failed: the table has its place still.
   void failed() {
-    notBeforeNanos = turn.surroundings().nowNanos() + retryNanos;
+    notBeforeNanos = turn.context().nowNanos() + retryNanos;
     retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
     whenInPlace(this::follow);
   }

@@ -42,6 +42,6 @@ record MigrationPart(Table table, PartitionDescriptor partition, @Nullable NodeI
   Call ask(MigrationRequest request, long timeoutNanos) {
     return new TableBoundCall(
         table.id(),
-        new MigrationCall.AskOfCopy(table.name(), partition.id(), replica, request, timeoutNanos));
+        new MigrationCall.SendRequest(table.name(), partition.id(), replica, request, timeoutNanos));
   }
 }

@@ -55,11 +55,11 @@ final class MigrationWriter {
     MigrationRequest note = new MigrationRequest.NoteProgress(nextStep(), figures, progress);
     MigrationPart first = MigrationPart.of(table, table.partitions().getFirst()).getFirst();
     turn.ask(
-        turn.surroundings().client(),
+        turn.context().client(),
         first.ask(note, JobLease.TIMEOUT_NANOS),
         reply ->
             done.accept(
-                reply instanceof Reply.Part(Result.CopyState state) ? state.state() : Bytes.EMPTY));
+                reply instanceof Reply.Part(Result.MigrationState state) ? state.state() : Bytes.EMPTY));
   }
 
   /// Has a table hold these from now on; null for nothing.
@@ -68,7 +68,7 @@ final class MigrationWriter {
     List<Adopted> additions = new ArrayList<>();
     items.forEach(
         (key, item) -> {
-          List<Adopted> parts = new Adopted(key.place(table.spec().partitionBy()), item).split();
+          List<Adopted> parts = new Adopted(key.encodedKey(table.spec().partitionBy()), item).split();
           replacements.add(new Adopted(parts.getFirst().encodedKey(), parts.getFirst().item()));
           additions.addAll(parts.subList(1, parts.size()));
         });
@@ -82,11 +82,11 @@ final class MigrationWriter {
 
   /// Adds the states of keys to the change feed of an opened table.
   void announce(Table table, List<Key> keys, Runnable then) {
-    List<Bytes> places = keys.stream().map(key -> key.place(table.spec().partitionBy())).toList();
-    int sizeMin = turn.surroundings().entryBytes() / ANNOUNCED_COUNT_MAX;
+    List<Bytes> encodedKeys = keys.stream().map(key -> key.encodedKey(table.spec().partitionBy())).toList();
+    int sizeMin = turn.context().entryBytes() / ANNOUNCED_COUNT_MAX;
     send(
         table,
-        places,
+        encodedKeys,
         key -> key,
         key -> Math.max(sizeMin, key.length()),
         MigrationRequest.Announce::new,
@@ -117,7 +117,7 @@ final class MigrationWriter {
             }
           }
         });
-    turn.askAll(turn.surroundings().client(), calls, then);
+    turn.askAll(turn.context().client(), calls, then);
   }
 
   /// So many together as one entry of a log takes.
@@ -126,7 +126,7 @@ final class MigrationWriter {
     long size = 0;
     for (T each : all) {
       size += sizeOf.applyAsInt(each);
-      if (entries.isEmpty() || size > turn.surroundings().entryBytes() || SHORT_ENTRY.isTaken()) {
+      if (entries.isEmpty() || size > turn.context().entryBytes() || SHORT_ENTRY.isTaken()) {
         entries.add(new ArrayList<>());
         size = sizeOf.applyAsInt(each);
       }

@@ -56,7 +56,7 @@ final class OutcomeTransfer {
       }
     }
     pages.clear();
-    copying.turn.askAll(copying.turn.surroundings().client(), calls, then);
+    copying.turn.askAll(copying.turn.context().client(), calls, then);
   }
 
   private List<Bytes> pagesFor(PartitionDescriptor target) {

@@ -29,7 +29,7 @@ final class PartRequests {
   private boolean isAborted;
 
   /// The response of one part.
-  record Answer(MigrationPart part, Result.CopyState state) {
+  record Answer(MigrationPart part, Result.MigrationState state) {
     PartitionId partition() {
       return part.partition().id();
     }
@@ -80,12 +80,12 @@ final class PartRequests {
       if (isOver()) {
         return;
       }
-      turn.surroundings()
+      turn.context()
           .client()
           .accept(
               part.ask(request.apply(part), Math.max(1, timeoutNanos.getAsLong())),
               reply -> {
-                if (!(reply instanceof Reply.Part(Result.CopyState state))) {
+                if (!(reply instanceof Reply.Part(Result.MigrationState state))) {
                   abort();
                   return;
                 }

@@ -60,10 +60,10 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
     Map<Integer, List<Adopted>> byPartition = new TreeMap<>();
     items.forEach(
         (key, item) -> {
-          Bytes place = key.place(table.spec().partitionBy());
+          Bytes encodedKey = key.encodedKey(table.spec().partitionBy());
           byPartition
-              .computeIfAbsent(table.indexOf(place), _ -> new ArrayList<>())
-              .addAll(new Adopted(place, item).split());
+              .computeIfAbsent(table.indexOf(encodedKey), _ -> new ArrayList<>())
+              .addAll(new Adopted(encodedKey, item).split());
         });
     List<Call> calls = new ArrayList<>();
     byPartition.forEach(

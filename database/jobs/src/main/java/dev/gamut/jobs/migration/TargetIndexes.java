@@ -52,7 +52,7 @@ final class TargetIndexes {
       indexes.forEach(this::startWorker);
     }
     boolean isSampleRecent =
-        !required.isEmpty() && turn.surroundings().nowNanos() - sampledNanos < LAG_NANOS_MAX;
+        !required.isEmpty() && turn.context().nowNanos() - sampledNanos < LAG_NANOS_MAX;
     if (indexes.isEmpty() || isSampleRecent) {
       compare(indexes, ready, behind);
       return;
@@ -70,13 +70,13 @@ final class TargetIndexes {
 
   private void startWorker(Table rows) {
     GlobalIndex index = Objects.requireNonNull(GlobalIndex.of(rows.spec()));
-    IndexWorker started = new IndexWorker(turn.surroundings(), worker.copy, rows, index.index());
+    IndexWorker started = new IndexWorker(turn.context(), worker.copy, rows, index.index());
     turn.whenOver(() -> started.close(() -> {}));
     started.start();
   }
 
   private void require(ChangePosition end) {
-    sampledNanos = turn.surroundings().nowNanos();
+    sampledNanos = turn.context().nowNanos();
     try {
       for (Map.Entry<PartitionId, Bytes> each : end.partitions().entrySet()) {
         required.put(each.getKey(), PartitionPosition.read(each.getValue()).index());

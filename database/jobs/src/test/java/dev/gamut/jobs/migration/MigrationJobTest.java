@@ -65,9 +65,9 @@ final class MigrationJobTest {
   }
 
   private void respond(Call call, Consumer<Reply> done) {
-    if (call instanceof TableBoundCall(_, MigrationCall.AskOfCopy asked)) {
+    if (call instanceof TableBoundCall(_, MigrationCall.SendRequest asked)) {
       requests.add(asked.request());
-      done.accept(new Reply.Part(new Result.CopyState(Bytes.EMPTY, Version.NONE)));
+      done.accept(new Reply.Part(new Result.MigrationState(Bytes.EMPTY, Version.NONE)));
     } else if (call instanceof TableBoundCall(_, MigrationCall.ScanStored _)) {
       done.accept(new Reply.Page(List.of(), Bytes.utf8("next")));
     }

@@ -190,7 +190,7 @@ public final class Backpressure {
 
   private static boolean writesItems(Operation operation) {
     return switch (operation) {
-      case Operation.Write _, Operation.OfCopy(MigrationRequest.Adopt _) -> true;
+      case Operation.Write _, Operation.MigrationOperation(MigrationRequest.Adopt _) -> true;
       case Operation.OfTransaction(TransactionRequest.Submitted all) -> writesAny(all.steps());
       case Operation.OfTransaction(TransactionRequest.Prepare prepare) ->
           writesAny(prepare.steps());

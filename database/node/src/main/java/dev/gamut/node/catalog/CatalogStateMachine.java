@@ -150,7 +150,7 @@ public final class CatalogStateMachine implements StateMachine {
   private @Nullable Table dropped(CatalogChange change, Command command) {
     Table table = change instanceof CatalogChange.DropTable(var name) ? catalog.table(name) : null;
     return table != null
-            && command.isPresent()
+            && command.hasRevisedRules()
             && table.isCut()
             && TransactionTables.fault(table.spec()) == null
         ? table

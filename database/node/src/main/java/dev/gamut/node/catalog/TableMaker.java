@@ -98,12 +98,12 @@ final class TableMaker {
     }
     starts.add(Bytes.EMPTY);
     if (spec.partitionBy() == PartitionBy.RANGE) {
-      spec.splitAt().forEach(point -> starts.add(Key.placePrefix(point)));
+      spec.splitAt().forEach(point -> starts.add(Key.encodedPrefix(point)));
       return starts;
     }
     for (int i = 1; i < spec.partitionCount(); i++) {
       long token = Long.divideUnsigned(-1L, spec.partitionCount()) * i;
-      starts.add(Key.placeOfToken(token));
+      starts.add(Key.encodedToken(token));
     }
     return starts;
   }

@@ -112,7 +112,7 @@ final class TableMigrations {
   }
 
   /// Takes a step, if the table is in the state for it.
-  static Catalog proceed(Catalog catalog, LogEntry entry, CatalogChange.ProceedCopy change) {
+  static Catalog proceed(Catalog catalog, LogEntry entry, CatalogChange.AdvanceMigration change) {
     long version = entry.index();
     Table table = catalog.table(change.original());
     if (table == null) {
@@ -223,7 +223,7 @@ final class TableMigrations {
 
   /// The table of the values that are left over becomes one like any other, or goes.
   private static Catalog settleLeftOver(
-      Catalog catalog, long version, Table table, CatalogChange.CopyStep step) {
+      Catalog catalog, long version, Table table, CatalogChange.MigrationStep step) {
     Table copy = catalog.copyOf(table);
     TableId id = copy == null ? null : TableCopy.leftOverIn(copy.spec());
     Table leftOver = id == null ? null : catalog.table(id);
@@ -231,7 +231,7 @@ final class TableMigrations {
       return catalog;
     }
     Catalog left = catalog.without(version, leftOver.name());
-    return step == CatalogChange.CopyStep.REPLACE
+    return step == CatalogChange.MigrationStep.REPLACE
         ? with(left, version, copy, TableCopy.leavingOverIn(copy.spec(), null))
         : with(
             left,

@@ -112,7 +112,7 @@ final class CatalogIndex {
         table.spec().partitionBy(),
         scan.from(),
         page.next() == null ? scan.to() : page.next(),
-        Key.placePrefix(scan.prefix()));
+        Key.encodedPrefix(scan.prefix()));
   }
 
   private List<Scope> scopesOf(Request request, Predicate<TransactionRequest.Step> filter) {
@@ -124,7 +124,7 @@ final class CatalogIndex {
           scopesOf(all.steps(), filter);
       case Operation.OfTransaction(TransactionRequest.Prepare part) ->
           scopesOf(part.steps(), filter);
-      case Operation.PagedRead _, Operation.ReadChanges _, Operation.OfCopy _ ->
+      case Operation.PagedRead _, Operation.ReadChanges _, Operation.MigrationOperation _ ->
           List.of(scope(table, Bytes.EMPTY));
       default -> List.of();
     };
@@ -148,7 +148,7 @@ final class CatalogIndex {
     Scope all = new Scope(TableIdentity.of(owner).table().value(), Bytes.EMPTY);
     try {
       return owner.id().equals(id) && !encodedKey.isEmpty()
-          ? Scope.of(all.table(), Key.atPlace(owner.spec().partitionBy(), encodedKey))
+          ? Scope.of(all.table(), Key.fromEncodedKey(owner.spec().partitionBy(), encodedKey))
           : all;
     } catch (MalformedException _) {
       // The router rejects the request.

@@ -121,7 +121,7 @@ public final class CausalRequests {
         first.run(() -> prepare(call));
       } else if (isPrepare(request)) {
         router.accept(new Tracked(call, withReceipt(request), CausalPast.EMPTY), from);
-      } else if (request.operation() instanceof Operation.OfCopy(MigrationRequest.LockAll _)) {
+      } else if (request.operation() instanceof Operation.MigrationOperation(MigrationRequest.LockAll _)) {
         router.accept(new Locking(call), from);
       } else {
         router.accept(call, from);
@@ -355,7 +355,7 @@ public final class CausalRequests {
 
     @Override
     public void answer(Result result, @Nullable Receipt receipt) {
-      if (result instanceof Result.CopyState && hasDependencies()) {
+      if (result instanceof Result.MigrationState && hasDependencies()) {
         first.run(
             () -> {
               confirmations.poll(registry.current().sampleDots());

@@ -35,7 +35,7 @@ record Dependency(Scope scope, Dot dot, State state, long attempt, WriteName wri
     static final int PREFIX_BYTES = 64;
 
     static Scope of(int table, Key key) {
-      Bytes encoded = key.place(PartitionBy.HASH);
+      Bytes encoded = key.encodedKey(PartitionBy.HASH);
       int length = TOKEN_BYTES + PREFIX_BYTES;
       if (encoded.length() > length) {
         encoded =

@@ -36,6 +36,6 @@ record ScannedRange(int table, PartitionBy order, Bytes from, @Nullable Bytes to
   }
 
   boolean matchesPrefix(Scope scope) {
-    return !scope.key().isEmpty() && Key.isAtHashPlace(prefix, scope.key());
+    return !scope.key().isEmpty() && Key.hasPartitionKeyPrefix(prefix, scope.key());
   }
 }

@@ -160,8 +160,8 @@ final class Audit {
       case BackupChange.TrackChanges(boolean isOn) -> isOn ? "tracking on" : "tracking off";
       case CatalogChange.RenameTable(String from, String to) -> from + " to " + to;
       case CatalogChange.OfRestore(RestoreStep step) -> nameOf(step);
-      case CatalogChange.CopyTable(var wanted) -> wanted.name();
-      case CatalogChange.ProceedCopy(var table, CatalogChange.CopyStep step, _)
+      case CatalogChange.MigrateTable(var wanted) -> wanted.name();
+      case CatalogChange.AdvanceMigration(var table, CatalogChange.MigrationStep step, _)
           when step.isOfOperator() ->
           table.toString();
       case CatalogChange.PreSplitTable _,

@@ -116,7 +116,7 @@ public final class ForwardedCall implements NodeCall {
         && refused.reason() == Result.Reason.FORBIDDEN
         && !request().envelope().principal().isEmpty()
         && !request().envelope().partition().equals(PartitionId.CATALOG)
-        && !(request().operation() instanceof Operation.OfCut);
+        && !(request().operation() instanceof Operation.SnapshotOperation);
   }
 
   boolean isHeld() {

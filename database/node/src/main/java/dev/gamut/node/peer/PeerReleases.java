@@ -55,7 +55,7 @@ public final class PeerReleases {
         TableCopy.OPTIONS_SINCE_IDENTITY.forEach(names::remove);
         yield names;
       }
-      case CatalogChange.CopyTable(var wanted) ->
+      case CatalogChange.MigrateTable(var wanted) ->
           TableCopy.forNew(wanted).settings().more().keySet();
       case CatalogChange.OfRestore(RestoreStep.Stage(var wanted, _, _)) ->
           TableCopy.forNew(wanted).settings().more().keySet();

@@ -240,7 +240,7 @@ public final class Access {
         request.envelope().mayBeForwardedToReplica()
             || request.operation() instanceof Operation.GetCatalog
             || request.operation() instanceof Operation.NewestCatalog
-            || (request.operation() instanceof Operation.OfCut of
+            || (request.operation() instanceof Operation.SnapshotOperation of
                 && of.step() == SnapshotStep.OPEN_FOR_BACKUP);
     return dependsOnUser && caller instanceof Caller.User(Bytes digest)
         ? new Request(request.envelope().inNameOf(nameOf(digest)), request.operation())
@@ -266,13 +266,13 @@ public final class Access {
       case Operation.Get _, Operation.Scan _, Operation.Query _, Operation.ReadChanges _ ->
           of(user, Right.READ, partition);
       case Operation.ScanReplica _, ReadChangedKeys _ -> of(user, Right.READ, partition);
-      case Operation.OfCut step -> ofCut(user, partition, step);
+      case Operation.SnapshotOperation step -> ofCut(user, partition, step);
       case Operation.ReadView of -> of(user, Right.READ, of.partition());
       case FindFormerWrite of -> of(user, Right.READ, of.name());
       case FindLatestWrite of -> of(user, Right.READ, of.partition());
       case ReadViewChanges of -> of(user, Right.READ, of.partition());
       case Operation.CloseView of -> of(user, Right.READ, of.partition());
-      case Operation.OfCopy(MigrationRequest step) -> ofLoad(user, partition, step);
+      case Operation.MigrationOperation(MigrationRequest step) -> ofLoad(user, partition, step);
       case Operation.Write write -> of(user, RedisItems.rightFor(write), partition);
       case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
       case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
@@ -280,8 +280,8 @@ public final class Access {
       case Operation.OfTransaction of -> ofTransaction(user, partition, of);
       case Operation.KeepChanges _, Operation.ScanStored _ -> NODES_ONLY;
       case CatalogChange.CreateTable(var spec) -> of(user, toCreate(spec), spec.name());
-      case CatalogChange.CopyTable(var wanted) -> of(user, Right.ADMINISTER, wanted.name());
-      case CatalogChange.ProceedCopy(TableId table, CatalogChange.CopyStep step, _) ->
+      case CatalogChange.MigrateTable(var wanted) -> of(user, Right.ADMINISTER, wanted.name());
+      case CatalogChange.AdvanceMigration(TableId table, CatalogChange.MigrationStep step, _) ->
           step.isOfOperator() ? of(user, Right.ADMINISTER, table) : NODES_ONLY;
       case CatalogChange.RenameTable(String from, String to) -> ofRename(user, from, to);
       case CatalogChange.PrepareNameChange(var change, _) -> check(user, request.with(change));
@@ -356,7 +356,7 @@ public final class Access {
 
   /// A hold with a scope reveals nothing of the partition that it is sent to, and delays only
   /// transactions that involve the scope.
-  private Result.@Nullable Refused ofCut(User user, PartitionId partition, Operation.OfCut step) {
+  private Result.@Nullable Refused ofCut(User user, PartitionId partition, Operation.SnapshotOperation step) {
     if (!step.isScoped() || step.step().opensView()) {
       return of(user, Right.READ, partition);
     }

@@ -150,7 +150,7 @@ public final class RequestChain {
     if (operation instanceof Operation.Write
         || operation instanceof Operation.Get
         || operation instanceof Operation.OfTransaction
-        || operation instanceof Operation.OfCopy) {
+        || operation instanceof Operation.MigrationOperation) {
       return weigh(request);
     }
     ByteWriter encoded = new ByteWriter();
@@ -259,9 +259,9 @@ public final class RequestChain {
       case CatalogChange.AlterTable(_, TableAlteration altered) -> bad(altered.fault());
       case Operation.PagedRead _,
           Operation.ReadChanges _,
-          Operation.OfCut _,
+          Operation.SnapshotOperation _,
           Operation.KeepChanges _,
-          Operation.OfCopy _,
+          Operation.MigrationOperation _,
           CatalogChange _,
           Operation.NodeRead _,
           Operation.NewestCatalog _,

@@ -45,7 +45,7 @@ public final class RestoreCheck {
       PartitionDescriptor partition,
       Function<TableId, @Nullable TableSpec> tables) {
     TableSpec table = tables.apply(partition.table());
-    if (request.operation() instanceof Operation.OfCopy(MigrationRequest load)
+    if (request.operation() instanceof Operation.MigrationOperation(MigrationRequest load)
         && table != null
         && TableRestore.restoredMillis(table) != 0) {
       String fault = fault(load, partition, table);
@@ -105,7 +105,7 @@ public final class RestoreCheck {
   /// Returns whether a request is one that a restore sends to a staged table. It comes from a user,
   /// unlike the same request in a conversion, so replicas must not receive it unchecked.
   static boolean isLoad(MigrationRequest request) {
-    return request instanceof MigrationRequest.OfCopy && !(request instanceof MigrationRequest.Announce);
+    return request instanceof MigrationRequest.ForTarget && !(request instanceof MigrationRequest.Announce);
   }
 
   /// Returns the privilege with which a user may send a request, or null if only nodes may.
@@ -145,7 +145,7 @@ public final class RestoreCheck {
   private static void checkItem(
       MigrationRequest.Adopted adopted, PartitionDescriptor partition, TableSpec table)
       throws MalformedException {
-    Key key = Key.atPlace(table.partitionBy(), adopted.encodedKey());
+    Key key = Key.fromEncodedKey(table.partitionBy(), adopted.encodedKey());
     Item item = adopted.item();
     require(partition.holds(adopted.encodedKey()), key, "it belongs to another partition");
     if (item == null || item.siblings().isEmpty() || !item.context().isEmpty()) {

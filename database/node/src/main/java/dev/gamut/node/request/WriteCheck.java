@@ -200,7 +200,7 @@ public final class WriteCheck {
   /// The fault of a key, in words; null when nothing is.
   public static @Nullable String keyFault(Bytes encodedKey, TableSpec table) {
     try {
-      return Limit.fault(Key.atPlace(table.partitionBy(), encodedKey));
+      return Limit.fault(Key.fromEncodedKey(table.partitionBy(), encodedKey));
     } catch (MalformedException e) {
       return e.getMessage() + "";
     }

@@ -46,7 +46,7 @@ public record Command(
   private static final int FORMAT_REPEATED = 3;
 
   /// The last format that release 0.4.0 knows.
-  public static final int FORMAT_PRESENT = 6;
+  public static final int FORMAT_REVISED_RULES = 6;
 
   /// See [dev.gamut.model.TableIdentity].
   public static final int FORMAT_IDENTITY = 7;
@@ -72,10 +72,10 @@ public record Command(
   }
 
   private static int format(Operation operation) {
-    if (operation instanceof Operation.OfCut) {
+    if (operation instanceof Operation.SnapshotOperation) {
       return FORMAT_VIEW;
     }
-    if (operation instanceof CatalogChange.CopyTable) {
+    if (operation instanceof CatalogChange.MigrateTable) {
       return FORMAT_IDENTITY;
     }
     if (operation instanceof Operation.OfTransaction(TransactionRequest.Prepare _)) {
@@ -84,7 +84,7 @@ public record Command(
     return operation instanceof Operation.Update
             || operation instanceof Operation.OfTransaction
             || operation instanceof CatalogChange.DropTable
-        ? FORMAT_PRESENT
+        ? FORMAT_REVISED_RULES
         : earlierFormat(operation);
   }
 
@@ -153,7 +153,7 @@ public record Command(
 
   /// Whether an expected document is compared as JSON, and not by its bytes.
   public boolean comparesJson() {
-    return format == FORMAT_COMPARING_JSON || isPresent();
+    return format == FORMAT_COMPARING_JSON || hasRevisedRules();
   }
 
   /// Whether an earlier leader may have had the write, too.
@@ -167,8 +167,8 @@ public record Command(
   }
 
   /// Whether earlier releases do not know the format.
-  public boolean isPresent() {
-    return format == FORMAT_PRESENT || format >= FORMAT_UNTIMED_PREPARE;
+  public boolean hasRevisedRules() {
+    return format == FORMAT_REVISED_RULES || format >= FORMAT_UNTIMED_PREPARE;
   }
 
   /// Returns whether an entry starts a conversion whose copy records the table's identity.
@@ -191,7 +191,7 @@ public record Command(
 
   /// Whether it is of a transaction that is judged by the log and the items alone.
   boolean isJudgedAlike() {
-    return isPresent() && operation instanceof Operation.OfTransaction;
+    return hasRevisedRules() && operation instanceof Operation.OfTransaction;
   }
 
   public Bytes encode() {
@@ -224,7 +224,7 @@ public record Command(
     int format = first & ~RETAINS_FENCES;
     if (format < FORMAT
         || format > LAST_FORMAT
-        || (format > FORMAT_REPEATED && format < FORMAT_PRESENT)) {
+        || (format > FORMAT_REPEATED && format < FORMAT_REVISED_RULES)) {
       throw new MalformedException("command format " + first + " is not known here");
     }
     Command command =

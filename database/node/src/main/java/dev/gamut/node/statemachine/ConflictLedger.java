@@ -409,7 +409,7 @@ public final class ConflictLedger {
         below = StoreKeys.conflictNumber(entry.key()) + 1;
         break;
       }
-      if (asked.encodedKey() == null || noted.value().place().equals(asked.encodedKey())) {
+      if (asked.encodedKey() == null || noted.value().encodedKey().equals(asked.encodedKey())) {
         found.add(noted);
       }
     }
@@ -423,7 +423,7 @@ public final class ConflictLedger {
         page.conflicts().stream()
             .map(Result.ConflictEntry::value)
             .filter(ConflictWatches::isNeededBy)
-            .map(LostValue::place)
+            .map(LostValue::encodedKey)
             .distinct()
             .toList();
     if (keys.isEmpty()) {
@@ -457,9 +457,9 @@ public final class ConflictLedger {
     List<Result.ConflictEntry> entries = new ArrayList<>();
     for (Result.ConflictEntry entry : page.conflicts()) {
       LostValue value = entry.value();
-      Version write = latest.getOrDefault(value.place(), Version.NONE);
+      Version write = latest.getOrDefault(value.encodedKey(), Version.NONE);
       if (isReplicated() && write.time().compareTo(value.lost().version().time()) >= 0) {
-        value = new LostValue(value.place(), value.lost(), write);
+        value = new LostValue(value.encodedKey(), value.lost(), write);
       } else if (!isReplicated() && write.compareTo(value.winner()) > 0) {
         value = value.with(LostValue.Absence.LATER_WRITE);
       }

@@ -64,7 +64,7 @@ final class ConflictWatches {
 
   void add(long number, LostValue value) {
     if (isNeededBy(value)) {
-      useCurrent().keys().add(value.place());
+      useCurrent().keys().add(value.encodedKey());
     }
     nextEntry = Math.max(nextEntry, number + 1);
     isChanged = true;

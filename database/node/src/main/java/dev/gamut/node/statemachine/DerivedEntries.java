@@ -108,8 +108,8 @@ public final class DerivedEntries {
   }
 
   /// @param place where there are more items; null for the end
-  void builtTo(@Nullable Bytes place, long items) {
-    builtTo = place;
+  void builtTo(@Nullable Bytes encodedKey, long items) {
+    builtTo = encodedKey;
     itemCount = items;
     generation++;
     hasUnwrittenPage = false;
@@ -194,12 +194,12 @@ public final class DerivedEntries {
   }
 
   void putProgress(PartitionDescriptor partition, Store.Batch batch) {
-    Bytes place = builtTo;
-    ByteWriter out = new ByteWriter(32).u8(FORMAT).bool(place == null).varint(itemCount);
-    if (place == null && spec != null && unmarkedFrom == null) {
+    Bytes encodedKey = builtTo;
+    ByteWriter out = new ByteWriter(32).u8(FORMAT).bool(encodedKey == null).varint(itemCount);
+    if (encodedKey == null && spec != null && unmarkedFrom == null) {
       out.bool(true);
     }
-    batch.put(StoreKeys.progress(partition, id()), (place == null ? out : out.raw(place)).take());
+    batch.put(StoreKeys.progress(partition, id()), (encodedKey == null ? out : out.raw(encodedKey)).take());
   }
 
   void load(Bytes progress) {

@@ -85,10 +85,10 @@ public final class Fences {
           write.condition() instanceof Condition.Fenced fenced ? List.of(fenced.lock()) : List.of();
       case Operation.OfTransaction(TransactionRequest.Prepare it) -> locksOf(it.steps());
       case Operation.OfTransaction(TransactionRequest.Decide it) -> locksOf(it.steps());
-      case Operation.OfCopy(MigrationRequest.MergeFences it) ->
+      case Operation.MigrationOperation(MigrationRequest.MergeFences it) ->
           List.copyOf(it.tokens().tokens().keySet());
-      case Operation.OfCopy(MigrationRequest.AdoptState it) -> locksOfPages(List.of(it.state()));
-      case Operation.OfCopy(MigrationRequest.MergeOutcomes it) -> locksOfPages(it.pages());
+      case Operation.MigrationOperation(MigrationRequest.AdoptState it) -> locksOfPages(List.of(it.state()));
+      case Operation.MigrationOperation(MigrationRequest.MergeOutcomes it) -> locksOfPages(it.pages());
       default -> List.of();
     };
   }
@@ -150,7 +150,7 @@ public final class Fences {
   void fetch(Command command, LogEntry entry, Store.Batch batch, Runnable done) {
     // After a read, every change must have a position.
     if (command.retainsFences()
-        || command.operation() instanceof Operation.OfCopy(MigrationRequest.ReadFences _)) {
+        || command.operation() instanceof Operation.MigrationOperation(MigrationRequest.ReadFences _)) {
       retainAll(batch);
     }
     fetch(locksOf(command.operation()), new Position(entry.term(), entry.index()), done);

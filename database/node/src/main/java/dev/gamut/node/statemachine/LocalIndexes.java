@@ -238,12 +238,12 @@ public final class LocalIndexes {
     if (building == null) {
       return null;
     }
-    Bytes place = building.isBuilt() ? building.unmarkedFrom() : building.builtTo();
-    if (place == null) {
+    Bytes encodedKey = building.isBuilt() ? building.unmarkedFrom() : building.builtTo();
+    if (encodedKey == null) {
       return null;
     }
     Bytes from = StoreKeys.itemsFrom(partition);
-    Bytes key = StoreKeys.item(partition.table(), place);
+    Bytes key = StoreKeys.item(partition.table(), encodedKey);
     return key.compareTo(from) > 0 ? key : from;
   }
 
@@ -266,8 +266,8 @@ public final class LocalIndexes {
       DerivedEntries.Entries entries = index.entriesOf(ItemWriter.decode(entry.value()));
       index.put(partition, entries, DerivedEntries.Entries.NONE, encodedKey, batch);
     }
-    Bytes place = next == null ? null : StoreKeys.encodedKeyOf(next);
-    index.builtTo(place, index.itemCount() + items.size());
+    Bytes encodedKey = next == null ? null : StoreKeys.encodedKeyOf(next);
+    index.builtTo(encodedKey, index.itemCount() + items.size());
     index.setHasUnwrittenPage(true);
     index.putProgress(partition, batch);
   }

@@ -112,7 +112,7 @@ public final class MigrationMarks {
   }
 
   /// Why a request is not carried out; null when it is, and then no earlier one will be.
-  public Result.@Nullable Refused admit(MigrationRequest.OfCopy request) {
+  public Result.@Nullable Refused admit(MigrationRequest.ForTarget request) {
     MigrationRequest.Copier copier = request.copier();
     boolean isStale = copier.token() < token || (copier.token() == token && copier.step() < step);
     if (isStale && !Defect.ACCEPT_STALE_COPY_STEP.isPlanted()) {

@@ -133,7 +133,7 @@ public final class MigrationSteps {
   }
 
   void apply(MigrationRequest request, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
-    Result.Refused refused = request instanceof MigrationRequest.OfCopy of ? marks.admit(of) : null;
+    Result.Refused refused = request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
     if (refused != null) {
       done.result(refused);
       return;
@@ -169,25 +169,25 @@ public final class MigrationSteps {
               batch,
               new ArrayList<@Nullable Bytes>(keys),
               (place, item) -> writer.announce(keys.get(place), item),
-              () -> done.result(new Result.CopyState(Bytes.EMPTY, version)));
+              () -> done.result(new Result.MigrationState(Bytes.EMPTY, version)));
       case MigrationRequest.ReadOutcomes asked -> done.result(read(asked, version));
       case MigrationRequest.MergeFences merge -> {
         fences.adopt(merge.tokens(), batch);
-        done.result(new Result.CopyState(Bytes.EMPTY, version));
+        done.result(new Result.MigrationState(Bytes.EMPTY, version));
       }
       case MigrationRequest.ReadFences asked ->
           fences.read(
               asked,
               new Position(entry.term(), entry.index()),
-              page -> done.result(new Result.CopyState(page.encode(), version)));
+              page -> done.result(new Result.MigrationState(page.encode(), version)));
       case MigrationRequest.ReadLosses() ->
-          done.result(new Result.CopyState(losses.apply(entry.time()).encode(), version));
+          done.result(new Result.MigrationState(losses.apply(entry.time()).encode(), version));
       case MigrationRequest.NoteProgress noted ->
-          done.result(new Result.CopyState(marks.note(noted), version));
+          done.result(new Result.MigrationState(marks.note(noted), version));
       case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
         writer.watch().recordUntil(watchUntilMillis, batch);
         marks.open(attempt, entry.index());
-        done.result(new Result.CopyState(Bytes.EMPTY, version));
+        done.result(new Result.MigrationState(Bytes.EMPTY, version));
       }
     }
   }
@@ -208,7 +208,7 @@ public final class MigrationSteps {
     ByteWriter out = new ByteWriter().bytes(asked.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
     InheritedWrites.writeEvictions(outcomes, version.time(), out);
     WriteName next = outcomes.writeFrom(asked.from(), asked.sizeMax(), _ -> true, out);
-    return new Result.CopyState(out.take(), next, version);
+    return new Result.MigrationState(out.take(), next, version);
   }
 
   /// Omits the prepares that can still be released, because the copy would keep their outcomes. The
@@ -232,7 +232,7 @@ public final class MigrationSteps {
             each -> mayBeAfter(asked.afterIndex(), each) && !omitted.contains(each),
             out);
     Version complete = new Version(version.time(), new Dot(descriptor.origin(), index));
-    return new Result.CopyState(out.take(), next, complete);
+    return new Result.MigrationState(out.take(), next, complete);
   }
 
   /// Whether an outcome may have been stored after an entry. Only an applied write has the index of

@@ -28,8 +28,8 @@ public final class RedisLocks {
   public static final Result.Refused LOCKED =
       Result.Refused.forNow(Result.Reason.RECOVERING, "a large Redis command is writing the key");
 
-  private static final Bytes HASHED_MARKER = RedisItems.PENDING.place(PartitionBy.HASH);
-  private static final Bytes RANGED_MARKER = RedisItems.PENDING.place(PartitionBy.RANGE);
+  private static final Bytes HASHED_MARKER = RedisItems.PENDING.encodedKey(PartitionBy.HASH);
+  private static final Bytes RANGED_MARKER = RedisItems.PENDING.encodedKey(PartitionBy.RANGE);
 
   private final boolean isOnlyPartition;
   private final AppliedItems items;
@@ -79,12 +79,12 @@ public final class RedisLocks {
   private void find(
       List<Key> keys, PartitionBy order, Store.Batch batch, Consumer<@Nullable Lock> done) {
     readExisting(
-        keys.stream().map(key -> RedisItems.lockOf(key).place(order)).distinct().toList(),
+        keys.stream().map(key -> RedisItems.lockOf(key).encodedKey(order)).distinct().toList(),
         batch,
         locks -> {
           Key locked =
               keys.stream()
-                  .filter(key -> lists(locks.get(RedisItems.lockOf(key).place(order)), key))
+                  .filter(key -> lists(locks.get(RedisItems.lockOf(key).encodedKey(order)), key))
                   .findFirst()
                   .orElse(null);
           if (locked == null) {
@@ -92,7 +92,7 @@ public final class RedisLocks {
             return;
           }
           List<Bytes> skips =
-              List.of(RedisItems.HAS_SKIPS.place(order), RedisItems.skipOf(locked).place(order));
+              List.of(RedisItems.HAS_SKIPS.encodedKey(order), RedisItems.skipOf(locked).encodedKey(order));
           readExisting(
               skips,
               batch,
@@ -116,7 +116,7 @@ public final class RedisLocks {
     List<Key> keys = new ArrayList<>();
     for (Bytes encodedKey : encodedKeys) {
       try {
-        Key key = Key.atPlace(order, encodedKey);
+        Key key = Key.fromEncodedKey(order, encodedKey);
         if (key.sortKey().isEmpty()) {
           keys.add(key);
         }

@@ -51,7 +51,7 @@ public final class RetryMatcher {
           : request.fingerprints().getFirst();
     }
     Operation translated = translate(operation);
-    if (command.isPresent()) {
+    if (command.hasRevisedRules()) {
       return RequestFingerprints.of(RequestFingerprints.asAsked(translated));
     }
     // Most writes end here, and need not be encoded again.

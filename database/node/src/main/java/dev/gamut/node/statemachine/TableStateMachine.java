@@ -110,7 +110,7 @@ public final class TableStateMachine implements StateMachine {
       transactions.apply(command, entry, batch, done);
       return;
     }
-    if (command.operation() instanceof Operation.OfCopy(MigrationRequest request)) {
+    if (command.operation() instanceof Operation.MigrationOperation(MigrationRequest request)) {
       copying.apply(request, entry, batch, done);
       return;
     }
@@ -247,7 +247,7 @@ public final class TableStateMachine implements StateMachine {
               case Operation.Write write when readsItem(write) -> List.of(write.encodedKey());
               case Operation.OfTransaction(var request) ->
                   transactions.itemsToRead(request, command);
-              case Operation.OfCopy(MigrationRequest.Adopt adopt) -> copying.itemsToRead(adopt.items());
+              case Operation.MigrationOperation(MigrationRequest.Adopt adopt) -> copying.itemsToRead(adopt.items());
               default -> List.of();
             });
     List<Bytes> tokens = fences.keysToRead(Fences.locksOf(command.operation()));

@@ -228,7 +228,7 @@ public final class TransactionLocks {
     }
     Set<TransactionId> found = new TreeSet<>();
     boolean isOfItems =
-        !(operation instanceof Operation.ReadChanges || operation instanceof Operation.OfCut);
+        !(operation instanceof Operation.ReadChanges || operation instanceof Operation.SnapshotOperation);
     if (ofAll != null && (isOfItems || operation.equals(FeedEnd.REQUEST))) {
       found.add(ofAll);
     }
@@ -240,7 +240,7 @@ public final class TransactionLocks {
       case Operation.ReadChanges changes
           when !changes.after().equals(Operation.ReadChanges.FROM_NOW) -> {}
       // A view reports the homes of prepared transactions instead of waiting for them.
-      case Operation.OfCut _ -> {}
+      case Operation.SnapshotOperation _ -> {}
       case Operation.ReadChanges _,
           Operation.Query _,
           Operation.ScanStored _,
@@ -254,13 +254,13 @@ public final class TransactionLocks {
   /// A scan may end before a key that is locked, but not many are.
   private void find(Operation.Scan scan, Set<TransactionId> into) {
     Bytes to = scan.to();
-    Bytes prefix = Key.placePrefix(scan.prefix());
+    Bytes prefix = Key.encodedPrefix(scan.prefix());
     SortedMap<Bytes, List<Lock>> behind = keys.tailMap(scan.from());
     for (Map.Entry<Bytes, List<Lock>> key : behind.entrySet()) {
       if (to != null && key.getKey().compareTo(to) >= 0) {
         return;
       }
-      if (prefix.isEmpty() || Key.isAtHashPlace(prefix, key.getKey())) {
+      if (prefix.isEmpty() || Key.hasPartitionKeyPrefix(prefix, key.getKey())) {
         find(key.getValue(), into);
       }
     }

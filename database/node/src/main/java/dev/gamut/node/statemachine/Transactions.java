@@ -119,7 +119,7 @@ public final class Transactions {
 
   /// A command is applied.
   void noteFormat(Command command, Store.Batch batch) {
-    if (command.isPresent() && !isFormatKnown) {
+    if (command.hasRevisedRules() && !isFormatKnown) {
       isFormatKnown = true;
       batch.put(StoreKeys.state(descriptor, KNOWN), new ByteWriter(1).u8(OPEN).take());
     }

@@ -149,7 +149,7 @@ final class AlterationTest {
     assertNull(apply(new CatalogChange.CreateTable(spec.withPartitions(1))));
     assertNull(apply(new CatalogChange.CreateIndex("t", IndexSpec.local("local", "x"))));
     assertNull(apply(new CatalogChange.CreateIndex("t", IndexSpec.global("global", "x"))));
-    assertNull(apply(new CatalogChange.CopyTable(spec.withPartitions(2)), format));
+    assertNull(apply(new CatalogChange.MigrateTable(spec.withPartitions(2)), format));
     return requireNonNull(catalog.copyOf(requireNonNull(catalog.table("t")))).name();
   }
 

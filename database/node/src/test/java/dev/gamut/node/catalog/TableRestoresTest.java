@@ -56,7 +56,7 @@ import org.junit.jupiter.api.Test;
 
 /// Restores and renames in the catalog, and the requests that nodes accept around them.
 final class TableRestoresTest {
-  private static final Bytes KEY = Key.of("k").place(PartitionBy.HASH);
+  private static final Bytes KEY = Key.of("k").encodedKey(PartitionBy.HASH);
   private static final Operation PUT =
       new Operation.Put(KEY, new Condition.Always(), Value.text("v"));
 
@@ -200,7 +200,7 @@ final class TableRestoresTest {
   @Test
   void aTableThatIsBeingConvertedKeepsItsName() {
     apply(new CatalogChange.CreateTable(spec("a")));
-    apply(new CatalogChange.CopyTable(spec("a").withPartitions(2)));
+    apply(new CatalogChange.MigrateTable(spec("a").withPartitions(2)));
     assertEquals(Reason.BAD_REQUEST, apply(new CatalogChange.RenameTable("a", "b")));
     assertEquals(
         Reason.BAD_REQUEST, apply(new RestoreStep.Publish(List.of(stage(spec("a"))), true)));
@@ -239,7 +239,7 @@ final class TableRestoresTest {
     assertEquals(Reason.BAD_REQUEST, check(catalog, id, load(origin + 1, Value.text("v"))));
     assertEquals(Reason.BAD_REQUEST, check(catalog, id, load(origin, Value.document("{"))));
     var fences = new MigrationRequest.AdoptState(new MigrationRequest.Copier(0, 0, 0), false, KEY);
-    assertEquals(Reason.BAD_REQUEST, check(catalog, id, new Operation.OfCopy(fences)));
+    assertEquals(Reason.BAD_REQUEST, check(catalog, id, new Operation.MigrationOperation(fences)));
 
     apply(new RestoreStep.Publish(List.of(id), false));
     assertNull(check(catalog, id, PUT));
@@ -248,7 +248,7 @@ final class TableRestoresTest {
 
   private static Operation load(long origin, Value value) {
     Item item = Item.of(new Version(HybridTime.ofMillis(1_000), new Dot(origin, 1)), value);
-    return new Operation.OfCopy(
+    return new Operation.MigrationOperation(
         new MigrationRequest.Adopt(
             new MigrationRequest.Copier(0, 0, 0), List.of(new MigrationRequest.Adopted(KEY, item))));
   }

@@ -27,7 +27,7 @@ final class ClientConnectionTest {
     LoneNode lone = LoneNode.started();
     TableSpec spec = new TableSpec("t", StrategyKind.CONSENSUS, PartitionBy.RANGE, 1, 1, List.of());
     PartitionId partition = lone.table(spec).getFirst().id();
-    Operation.Get get = new Operation.Get(Key.of("k").place(PartitionBy.RANGE));
+    Operation.Get get = new Operation.Get(Key.of("k").encodedKey(PartitionBy.RANGE));
     lone.unreadBytes = 5 << 20;
     Result.Refused refused =
         assertInstanceOf(Result.Refused.class, lone.ask(Requests.to(partition), get));
@@ -42,7 +42,7 @@ final class ClientConnectionTest {
   void readsOfLargeValuesProceedAsTheClientReceivesThem() throws IOException {
     LoneNode lone = LoneNode.started();
     Requests to = Requests.to(lone.table(named("t")).getFirst().id()).within(5_000_000_000L);
-    Bytes key = Key.of("k").place(PartitionBy.RANGE);
+    Bytes key = Key.of("k").encodedKey(PartitionBy.RANGE);
     Result put = lone.ask(to.named(lone.nextName()), Requests.put(key, "x".repeat(7_000)));
     assertInstanceOf(Result.Written.class, put, put::toString);
     lone.leavesUnread = true;
@@ -79,7 +79,7 @@ final class ClientConnectionTest {
   void newReadsDoNotOvertakeDeferredOnes() throws IOException {
     LoneNode lone = LoneNode.started();
     Requests to = Requests.to(lone.table(named("t")).getFirst().id()).within(5_000_000_000L);
-    Operation.Get get = new Operation.Get(Key.of("k").place(PartitionBy.RANGE));
+    Operation.Get get = new Operation.Get(Key.of("k").encodedKey(PartitionBy.RANGE));
     lone.unreadBytes = 5 << 20;
     long first = lone.send(to, get);
     lone.loop.pass(10_000_000);
@@ -96,7 +96,7 @@ final class ClientConnectionTest {
   void aWriteThatComesAfterItsTimeIsRefusedAndNotCarriedOut() throws IOException {
     LoneNode lone = LoneNode.started();
     PartitionId partition = lone.table(named("t")).getFirst().id();
-    Bytes key = Key.of("k").place(PartitionBy.RANGE);
+    Bytes key = Key.of("k").encodedKey(PartitionBy.RANGE);
     Requests write = Requests.to(partition).within(1_000_000_000L);
     lone.delayNanos = 900_000_000L;
     Result inTime = lone.ask(write.named(lone.nextName()), Requests.put(key, "82"));
@@ -117,7 +117,7 @@ final class ClientConnectionTest {
     PartitionId partition = lone.table(named("t")).getFirst().id();
     lone.delayNanos = -3_600_000_000_000L;
     Requests late = Requests.to(partition).within(0);
-    Result read = lone.ask(late, new Operation.Get(Key.of("k").place(PartitionBy.RANGE)));
+    Result read = lone.ask(late, new Operation.Get(Key.of("k").encodedKey(PartitionBy.RANGE)));
     assertEquals(Result.Reason.TOO_LATE, assertInstanceOf(Result.Refused.class, read).reason());
   }
 

@@ -42,7 +42,7 @@ final class HeldRequestsTest implements ClientConnections.ConnectionHost, Connec
   private static final NodeId SELF = new NodeId(1);
   private static final long SECOND = 1_000_000_000L;
   private static final long BUDGET_BYTES = 16 << 20;
-  private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
+  private static final Bytes PLACE = Key.of("k").encodedKey(PartitionBy.RANGE);
 
   private final StepLoop loop = new StepLoop();
   private final Backpressure backpressure = new Backpressure(SELF, loop, loop, () -> 0, 0, _ -> {});

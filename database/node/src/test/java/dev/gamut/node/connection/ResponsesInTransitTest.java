@@ -63,7 +63,7 @@ final class ResponsesInTransitTest implements ClientConnections.ConnectionHost, 
     connections.opened(this);
     MessageBatch batch = new MessageBatch();
     for (int id = 1; id <= READS; id++) {
-      Operation get = new Operation.Get(Key.of("k").place(PartitionBy.HASH));
+      Operation get = new Operation.Get(Key.of("k").encodedKey(PartitionBy.HASH));
       Requests.to(new PartitionId(1))
           .numbered(id)
           .within(5 * SECOND)

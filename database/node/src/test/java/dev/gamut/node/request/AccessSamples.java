@@ -28,7 +28,7 @@ import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.FindFormerWrite;
@@ -192,11 +192,11 @@ final class AccessSamples {
             Need.CLUSTER));
     all.add(new Sample(new CatalogChange.RemoveUser("eve"), Need.CLUSTER));
     all.add(new Sample(new CatalogChange.CountFrom(1, 1, 1), Need.CLUSTER));
-    all.add(new Sample(new Operation.OfCut(1, SnapshotStep.HOLD, List.of()), Need.READ));
-    all.add(new Sample(new Operation.OfCut(1, SnapshotStep.HOLD, List.of(PARTITION)), Need.READ));
-    all.add(new Sample(new Operation.OfCut(1, SnapshotStep.OPEN, List.of()), Need.READ));
+    all.add(new Sample(new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of()), Need.READ));
+    all.add(new Sample(new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of(PARTITION)), Need.READ));
+    all.add(new Sample(new Operation.SnapshotOperation(1, SnapshotStep.OPEN, List.of()), Need.READ));
     all.add(
-        new Sample(new Operation.OfCut(1, SnapshotStep.OPEN_FOR_BACKUP, List.of(PARTITION)), Need.READ));
+        new Sample(new Operation.SnapshotOperation(1, SnapshotStep.OPEN_FOR_BACKUP, List.of(PARTITION)), Need.READ));
     all.add(new Sample(new Operation.ReadView(PARTITION, 1, Bytes.EMPTY, 1, 1), Need.READ));
     all.add(new Sample(new Operation.CloseView(PARTITION, 1), Need.READ));
     all.add(
@@ -239,16 +239,16 @@ final class AccessSamples {
                 CatalogChange.ReportSequences.Page.LAST,
                 new TreeMap<>(Map.of(5L, SequenceWindow.of(9)))),
             Need.NODE));
-    all.add(new Sample(new CatalogChange.CopyTable(carts()), Need.ADMINISTER));
+    all.add(new Sample(new CatalogChange.MigrateTable(carts()), Need.ADMINISTER));
     all.add(
         new Sample(
-            new CatalogChange.ProceedCopy(new TableId(1), CopyStep.CANCEL, 0), Need.ADMINISTER));
+            new CatalogChange.AdvanceMigration(new TableId(1), MigrationStep.CANCEL, 0), Need.ADMINISTER));
     all.add(
-        new Sample(new CatalogChange.ProceedCopy(new TableId(1), CopyStep.REPLACE, 3), Need.NODE));
-    all.add(new Sample(new Operation.OfCopy(new MigrationRequest.UnlockAll(3)), Need.NODE));
+        new Sample(new CatalogChange.AdvanceMigration(new TableId(1), MigrationStep.REPLACE, 3), Need.NODE));
+    all.add(new Sample(new Operation.MigrationOperation(new MigrationRequest.UnlockAll(3)), Need.NODE));
     all.add(
         new Sample(
-            new Operation.OfCopy(new MigrationRequest.Adopt(new MigrationRequest.Copier(1, 1, 1), List.of())),
+            new Operation.MigrationOperation(new MigrationRequest.Adopt(new MigrationRequest.Copier(1, 1, 1), List.of())),
             Need.NODE));
     all.add(new Sample(new Operation.ScanStored(Bytes.EMPTY, 1, 1), Need.NODE));
   }

@@ -188,7 +188,7 @@ final class AccessTest {
     Caller writer = new Caller.User(User.digest("writer"));
     for (PartitionBy order : PartitionBy.values()) {
       for (String name : List.of("pending", "staged/0000000000000000", "data/1")) {
-        Bytes key = Key.of("@redis", name).place(order);
+        Bytes key = Key.of("@redis", name).encodedKey(order);
         Operation.Put put = new Operation.Put(key, always, Value.text("x"), 0);
         var steps = List.of(new TransactionRequest.Step(0, CARTS, key, always, put));
         for (Operation each :
@@ -204,14 +204,14 @@ final class AccessTest {
   void aReaderMayHoldAnyCoordinatorButOnlyForItsOwnTables() {
     Caller reader = new Caller.User(User.digest("reader"));
     List<PartitionId> own = List.of(PARTITION);
-    Operation hold = new Operation.OfCut(1, SnapshotStep.HOLD, own);
+    Operation hold = new Operation.SnapshotOperation(1, SnapshotStep.HOLD, own);
     assertNull(access(false).check(reader, request(hold, "", UNKNOWN_PARTITION)));
     for (Operation other :
         List.of(
-            new Operation.OfCut(1, SnapshotStep.OPEN, own),
-            new Operation.OfCut(1, SnapshotStep.OPEN_FOR_BACKUP, own),
-            new Operation.OfCut(1, SnapshotStep.HOLD, List.of()),
-            new Operation.OfCut(1, SnapshotStep.HOLD, List.of(PARTITION, UNKNOWN_PARTITION)))) {
+            new Operation.SnapshotOperation(1, SnapshotStep.OPEN, own),
+            new Operation.SnapshotOperation(1, SnapshotStep.OPEN_FOR_BACKUP, own),
+            new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of()),
+            new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of(PARTITION, UNKNOWN_PARTITION)))) {
       assertNotNull(access(false).check(reader, request(other, "", UNKNOWN_PARTITION)));
     }
   }
@@ -301,8 +301,8 @@ final class AccessTest {
     TableSpec people = TableSpec.consensus("people").withReplicas(1).byRange("ann@a", "bob@b");
     List<PartitionDescriptor> partitions = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      Bytes from = i == 0 ? Bytes.EMPTY : Key.placePrefix(people.splitAt().get(i - 1));
-      Bytes to = i == 2 ? null : Key.placePrefix(people.splitAt().get(i));
+      Bytes from = i == 0 ? Bytes.EMPTY : Key.encodedPrefix(people.splitAt().get(i - 1));
+      Bytes to = i == 2 ? null : Key.encodedPrefix(people.splitAt().get(i));
       partitions.add(
           new PartitionDescriptor(new PartitionId(i + 1), CARTS, 1, 2, from, to, List.of(NODE)));
     }

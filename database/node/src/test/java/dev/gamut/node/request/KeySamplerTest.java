@@ -46,7 +46,7 @@ final class KeySamplerTest {
   private final RandomSource random = RandomSource.seeded(7);
 
   private void ask(String key, boolean isWrite, long nanos) {
-    Bytes encodedKey = Key.of(key).place(PartitionBy.RANGE);
+    Bytes encodedKey = Key.of(key).encodedKey(PartitionBy.RANGE);
     Request request =
         new Request(
             Envelope.own(Priority.INTERACTIVE, 1, PARTITION, 1),

@@ -50,7 +50,7 @@ final class RequestChainTest {
           Catalog.first(new UUID(0, 1), List.of(new Member(new NodeId(1), "n1:1", "n1:2"))),
           List.of());
 
-  private static final Bytes PLACE = Key.of("k").place(PartitionBy.HASH);
+  private static final Bytes PLACE = Key.of("k").encodedKey(PartitionBy.HASH);
   private static final Condition ALWAYS = new Condition.Always();
   private static final Operation GET = new Operation.Get(PLACE);
   private static final Operation DELETE = new Operation.Delete(PLACE, ALWAYS);
@@ -131,7 +131,7 @@ final class RequestChainTest {
 
   @Test
   void aFullDiskAcceptsTransactionsThatOnlyReadAndDelete() {
-    Step read = new Step(0, new TableId(1), Key.of("r").place(PartitionBy.HASH), ALWAYS, null);
+    Step read = new Step(0, new TableId(1), Key.of("r").encodedKey(PartitionBy.HASH), ALWAYS, null);
     for (Operation write : List.of(DELETE, PUT)) {
       List<Step> steps =
           List.of(read, new Step(1, new TableId(1), PLACE, ALWAYS, (Operation.Write) write));
@@ -152,7 +152,7 @@ final class RequestChainTest {
   @Test
   void aFullNodePassesABatchOfDeletesWithTheirReplies() {
     Step delete = new Step(0, new TableId(1), PLACE, ALWAYS, new Operation.Delete(PLACE, ALWAYS));
-    Bytes other = Key.of("@redis", "replies/1").place(PartitionBy.HASH);
+    Bytes other = Key.of("@redis", "replies/1").encodedKey(PartitionBy.HASH);
     for (int excess = 0; excess <= 1; excess++) {
       Value replies =
           Value.bytes(Bytes.wrap(new byte[TransactionRequest.FULL_DISK_BATCH_BYTES_MAX + excess]));
@@ -169,12 +169,12 @@ final class RequestChainTest {
   @Test
   void aFullNodeRejectsABatchThatStoresAnythingButReplies() {
     for (Key key : List.of(Key.of("a", "replies/1"), Key.of("@redis", "pending"))) {
-      Bytes place = key.place(PartitionBy.HASH);
-      Operation.Put put = new Operation.Put(place, ALWAYS, Value.bytes(Bytes.utf8("x")), 0);
+      Bytes encodedKey = key.encodedKey(PartitionBy.HASH);
+      Operation.Put put = new Operation.Put(encodedKey, ALWAYS, Value.bytes(Bytes.utf8("x")), 0);
       Operation batch =
           new Operation.OfTransaction(
               new TransactionRequest.Batch(
-                  List.of(new Step(0, new TableId(1), place, ALWAYS, put))));
+                  List.of(new Step(0, new TableId(1), encodedKey, ALWAYS, put))));
       Result.Refused refused = admit(Mode.FULL, request().asks(batch));
       assertEquals(Result.Reason.READ_ONLY, refused == null ? null : refused.reason());
     }
@@ -319,7 +319,7 @@ final class RequestChainTest {
   void noPlaceOfAKeyWithinTheLimitIsRefusedAndFarLongerOnesAre() {
     // The worst key is all zeros: each is escaped to two bytes.
     Bytes zeros = Bytes.wrap(new byte[Limits.KEY_SIZE_MAX]);
-    Bytes longest = Key.of(zeros).place(PartitionBy.HASH);
+    Bytes longest = Key.of(zeros).encodedKey(PartitionBy.HASH);
     assertNull(admit(Mode.NORMAL, request().asks(new Operation.Get(longest))));
     Bytes longer = Bytes.wrap(new byte[longest.length() + 1]);
     assertRefused(

@@ -53,13 +53,13 @@ final class ChangeFeedTest {
   }
 
   private void put(long millis, String key, String value) {
-    Bytes place = Key.of(key).place(PartitionBy.RANGE);
-    apply(millis, new Operation.Put(place, new Condition.Always(), Value.text(value)));
+    Bytes encodedKey = Key.of(key).encodedKey(PartitionBy.RANGE);
+    apply(millis, new Operation.Put(encodedKey, new Condition.Always(), Value.text(value)));
   }
 
   private void delete(long millis, String key) {
-    Bytes place = Key.of(key).place(PartitionBy.RANGE);
-    apply(millis, new Operation.Delete(place, new Condition.Always()));
+    Bytes encodedKey = Key.of(key).encodedKey(PartitionBy.RANGE);
+    apply(millis, new Operation.Delete(encodedKey, new Condition.Always()));
   }
 
   /// `index: before>after`, of each change that is kept.
@@ -88,7 +88,7 @@ final class ChangeFeedTest {
   /// Whoever releases what has expired hears of it, also when somebody takes the key at once.
   @Test
   void anExpiryIsAChangeOfItsOwn() throws MalformedException {
-    Bytes seat = Key.of("seat").place(PartitionBy.RANGE);
+    Bytes seat = Key.of("seat").encodedKey(PartitionBy.RANGE);
     apply(10, new Operation.KeepChanges(1_000, false));
     Condition free = new Condition.Absent();
     apply(20, new Operation.Put(seat, free, Value.text("ann").withTtl(10)));

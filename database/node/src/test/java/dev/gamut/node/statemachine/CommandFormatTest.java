@@ -57,7 +57,7 @@ final class CommandFormatTest {
   void format11IsWrittenAndReadAsInItsSample() throws MalformedException {
     String sample = "0b02002e090000000000000001";
     Command command =
-        new Command(2, OperationId.NONE, new Operation.OfCut(9, SnapshotStep.OPEN, List.of()));
+        new Command(2, OperationId.NONE, new Operation.SnapshotOperation(9, SnapshotStep.OPEN, List.of()));
     assertEquals(sample, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(sample))));
   }
@@ -78,7 +78,7 @@ final class CommandFormatTest {
         new Command(
             2,
             new OperationId(300, 5, 4, HybridTime.ZERO),
-            new CatalogChange.CopyTable(TableSpec.leaderless("carts").forNodes(3)));
+            new CatalogChange.MigrateTable(TableSpec.leaderless("carts").forNodes(3)));
     assertEquals(Command.FORMAT_IDENTITY, command.format());
     assertEquals(FORMAT_7, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(FORMAT_7))));

@@ -208,7 +208,7 @@ final class ConflictLedgerTest {
       lose(
           ledger,
           new LostValue(
-              small.place(), new Item.Sibling(small.lost().version(), large), small.winner()));
+              small.encodedKey(), new Item.Sibling(small.lost().version(), large), small.winner()));
     }
     assertEquals(17, stored());
   }

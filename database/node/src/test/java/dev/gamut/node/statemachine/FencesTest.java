@@ -59,7 +59,7 @@ final class FencesTest {
     }
 
     Result apply(long number, Condition condition) {
-      Bytes key = Key.of("k").place(PartitionBy.RANGE);
+      Bytes key = Key.of("k").encodedKey(PartitionBy.RANGE);
       return apply(number, new Operation.Put(key, condition, Value.text("v" + number)));
     }
 
@@ -80,8 +80,8 @@ final class FencesTest {
     }
 
     FencePage read(Position after, int sizeMax, Bytes from) throws MalformedException {
-      var request = new Operation.OfCopy(new MigrationRequest.ReadFences(after, sizeMax, from));
-      return FencePage.decode(((Result.CopyState) apply(index + 1, request)).state());
+      var request = new Operation.MigrationOperation(new MigrationRequest.ReadFences(after, sizeMax, from));
+      return FencePage.decode(((Result.MigrationState) apply(index + 1, request)).state());
     }
 
     FencingTokens summary() {

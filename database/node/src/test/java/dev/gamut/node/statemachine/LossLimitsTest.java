@@ -78,12 +78,12 @@ final class LossLimitsTest {
     return assertInstanceOf(Result.Written.class, apply(term, command.encode())).outcome();
   }
 
-  private static Bytes place(String key) {
-    return Key.of(key).place(PartitionBy.RANGE);
+  private static Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(PartitionBy.RANGE);
   }
 
   private static Command put(OperationId id, String key) {
-    return new Command(1, id, new Operation.Put(place(key), new Condition.Always(), VALUE));
+    return new Command(1, id, new Operation.Put(encodedKey(key), new Condition.Always(), VALUE));
   }
 
   private static OperationId id(long sequence) {
@@ -156,7 +156,7 @@ final class LossLimitsTest {
     write(2, put(id(20_002), "c"));
     apply(2, had(4, put(id(20_000), "b")).asLost());
     apply(2, had(5, put(id(20_001), "lost")).asLost());
-    assertEquals(List.of(place("lost")), losses().stream().map(LostValue::place).toList());
+    assertEquals(List.of(encodedKey("lost")), losses().stream().map(LostValue::encodedKey).toList());
   }
 
   @Test
@@ -169,7 +169,7 @@ final class LossLimitsTest {
     restart();
     apply(1_002, had(2, put(OperationId.NONE, "a")).asLost());
     apply(1_002, had(3, put(OperationId.NONE, "lost")).asLost());
-    assertEquals(List.of(place("lost")), losses().stream().map(LostValue::place).toList());
+    assertEquals(List.of(encodedKey("lost")), losses().stream().map(LostValue::encodedKey).toList());
   }
 
   @Test

@@ -113,11 +113,11 @@ final class MigrationStepsTest {
     }
 
     Result apply(MigrationRequest request) {
-      return apply(OperationId.NONE, new Operation.OfCopy(request));
+      return apply(OperationId.NONE, new Operation.MigrationOperation(request));
     }
 
     Result put(long sequence, String key, String text) {
-      return apply(name(sequence), new Operation.Put(place(key), ALWAYS, Value.text(text)));
+      return apply(name(sequence), new Operation.Put(encodedKey(key), ALWAYS, Value.text(text)));
     }
 
     /// As a node that starts again.
@@ -130,7 +130,7 @@ final class MigrationStepsTest {
     @Nullable Item held(String key) {
       List<Item> found = new ArrayList<>();
       store.get(
-          StoreKeys.item(descriptor.table(), place(key)),
+          StoreKeys.item(descriptor.table(), encodedKey(key)),
           value -> {
             if (value != null) {
               found.add(ItemWriter.decode(value));
@@ -141,8 +141,8 @@ final class MigrationStepsTest {
     }
   }
 
-  private static Bytes place(String key) {
-    return Key.of(key).place(PartitionBy.RANGE);
+  private static Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(PartitionBy.RANGE);
   }
 
   private static OperationId name(long sequence) {
@@ -151,7 +151,7 @@ final class MigrationStepsTest {
 
   private Result adopt(long step, String key, @Nullable Item item) {
     return copy.apply(
-        new MigrationRequest.Adopt(new Copier(20, step, 5), List.of(new Adopted(place(key), item))));
+        new MigrationRequest.Adopt(new Copier(20, step, 5), List.of(new Adopted(encodedKey(key), item))));
   }
 
   @Test
@@ -196,7 +196,7 @@ final class MigrationStepsTest {
   void nothingIsWrittenToALockedPartitionUntilTheAttemptIsTakenBack() {
     original.put(1, "a", "before");
     assertInstanceOf(
-        Result.CopyState.class, original.apply(new MigrationRequest.LockAll(30, 100, WriteName.NONE)));
+        Result.MigrationState.class, original.apply(new MigrationRequest.LockAll(30, 100, WriteName.NONE)));
     assertEquals(TransactionLocks.LOCKED, original.put(2, "a", "meanwhile"));
     original.restart();
     assertEquals(TransactionLocks.LOCKED, original.put(2, "a", "meanwhile"));
@@ -212,7 +212,7 @@ final class MigrationStepsTest {
     assertEquals(Result.Reason.BAD_REQUEST, ((Result.Refused) late).reason());
     assertInstanceOf(Result.Written.class, original.put(1, "a", "after"));
     assertInstanceOf(
-        Result.CopyState.class, original.apply(new MigrationRequest.LockAll(31, 100, WriteName.NONE)));
+        Result.MigrationState.class, original.apply(new MigrationRequest.LockAll(31, 100, WriteName.NONE)));
   }
 
   @Test
@@ -240,10 +240,10 @@ final class MigrationStepsTest {
   @Test
   void theCopyKnowsTheFencingTokensThatWereSeen() {
     Condition newer = new Condition.Fenced("door", 8, ALWAYS);
-    original.apply(name(1), new Operation.Put(place("a"), newer, Value.text("newer")));
+    original.apply(name(1), new Operation.Put(encodedKey("a"), newer, Value.text("newer")));
     handOver();
     Condition older = new Condition.Fenced("door", 7, ALWAYS);
-    Result late = copy.apply(name(2), new Operation.Put(place("a"), older, Value.text("older")));
+    Result late = copy.apply(name(2), new Operation.Put(encodedKey("a"), older, Value.text("older")));
     Result.Refused rejected =
         assertInstanceOf(Result.Refused.class, late, "a stale token is rejected");
     assertEquals(Result.Reason.FENCED, rejected.reason());
@@ -252,8 +252,8 @@ final class MigrationStepsTest {
   private void handOver() {
     WriteName from = WriteName.NONE;
     do {
-      Result.CopyState state =
-          (Result.CopyState) original.apply(new MigrationRequest.LockAll(30, 100, from));
+      Result.MigrationState state =
+          (Result.MigrationState) original.apply(new MigrationRequest.LockAll(30, 100, from));
       copy.apply(new MigrationRequest.AdoptState(COPIER, false, state.state()));
       from = state.next();
     } while (!from.isNone());
@@ -287,9 +287,9 @@ final class MigrationStepsTest {
             TableCopy.switching(TABLE, 30).withPartitions(1),
             List.of(original.descriptor));
     Partition lagging = new Partition(4, TableCopy.inPlaceOf(replaced, copy.table, 1, 5));
-    Operation.Read read = new Operation.Get(place("a"));
+    Operation.Read read = new Operation.Get(encodedKey("a"));
     assertFalse(lagging.machine.copying().answers(read), "serves reads from a partial copy");
-    lagging.applyToBatch(OperationId.NONE, new Operation.OfCopy(new MigrationRequest.Open(COPIER, 30)));
+    lagging.applyToBatch(OperationId.NONE, new Operation.MigrationOperation(new MigrationRequest.Open(COPIER, 30)));
     assertFalse(lagging.machine.copying().answers(read), "the store lacks the last batch");
     lagging.writeBatch();
     assertTrue(lagging.machine.copying().answers(read));
@@ -303,8 +303,8 @@ final class MigrationStepsTest {
         "the lock waits for the transaction",
         () -> {
           Partition partition = new Partition(3, TABLE);
-          Operation.Write put = new Operation.Put(place("a"), ALWAYS, Value.text("v"));
-          var step = new TransactionRequest.Step(0, new TableId(3), place("a"), ALWAYS, put);
+          Operation.Write put = new Operation.Put(encodedKey("a"), ALWAYS, Value.text("v"));
+          var step = new TransactionRequest.Step(0, new TableId(3), encodedKey("a"), ALWAYS, put);
           var prepare = new TransactionRequest.Prepare(new PartitionId(8), 77, List.of(step));
           partition.apply(name(1), new Operation.OfTransaction(prepare));
           MigrationRequest lock = new MigrationRequest.LockAll(30, 100, WriteName.NONE);
@@ -312,7 +312,7 @@ final class MigrationStepsTest {
               Result.Refused.class, partition.apply(lock), "the lock waits for the transaction");
           var commit = new TransactionRequest.Finish(new TransactionId(9, 1, 77), true);
           partition.apply(OperationId.NONE, new Operation.OfTransaction(commit));
-          assertInstanceOf(Result.CopyState.class, partition.apply(lock));
+          assertInstanceOf(Result.MigrationState.class, partition.apply(lock));
         });
   }
 

@@ -124,7 +124,7 @@ final class RandomLog {
   }
 
   private static Bytes encoded(int key) {
-    return Key.of("k" + key).place(PartitionBy.RANGE);
+    return Key.of("k" + key).encodedKey(PartitionBy.RANGE);
   }
 
   private Operation.Write write(Bytes encodedKey, boolean isAlone) {

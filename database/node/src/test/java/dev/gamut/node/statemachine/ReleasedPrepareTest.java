@@ -34,7 +34,7 @@ final class ReleasedPrepareTest {
   private static final PartitionDescriptor DESCRIPTOR =
       new PartitionDescriptor(
           new PartitionId(5), new TableId(3), 1, 7, Bytes.EMPTY, null, List.of(new NodeId(1)));
-  private static final Bytes KEY = Key.of("a").place(PartitionBy.RANGE);
+  private static final Bytes KEY = Key.of("a").encodedKey(PartitionBy.RANGE);
   private static final Operation.Put PUT =
       new Operation.Put(KEY, new Condition.Always(), Value.text("v"));
 
@@ -87,20 +87,20 @@ final class ReleasedPrepareTest {
   void aCopyReceivesTheOutcomeOnlyOnceItIsFinal() {
     apply(name(2), PUT);
     prepare(1);
-    Result.CopyState early = readOutcomes(0);
+    Result.MigrationState early = readOutcomes(0);
     assertFalse(hasPrepare(early));
     end(new TransactionRequest.Finish(TransactionId.of(name(1), 7), true));
     assertTrue(hasPrepare(readOutcomes(early.at().dot().sequence())));
   }
 
-  private Result.CopyState readOutcomes(long after) {
-    return (Result.CopyState)
+  private Result.MigrationState readOutcomes(long after) {
+    return (Result.MigrationState)
         apply(
             OperationId.NONE,
-            new Operation.OfCopy(new MigrationRequest.ReadOutcomes(after, 1 << 20, WriteName.NONE)));
+            new Operation.MigrationOperation(new MigrationRequest.ReadOutcomes(after, 1 << 20, WriteName.NONE)));
   }
 
-  private static boolean hasPrepare(Result.CopyState page) {
+  private static boolean hasPrepare(Result.MigrationState page) {
     DeduplicationTable copy = new DeduplicationTable(Bytes.EMPTY);
     InheritedWrites.adopt(page.state(), InheritedWrites.Rule.MERGE, copy, _ -> {});
     return copy.stored(name(1)) != null;

@@ -36,7 +36,7 @@ final class RetryMatcherTest {
   private static Operation.Put put(PartitionBy order, long expiresAtMillis) {
     Value value = Value.text("v").withTtl(60_000);
     return new Operation.Put(
-        Key.of("k").place(order), new Condition.Always(), value, expiresAtMillis);
+        Key.of("k").encodedKey(order), new Condition.Always(), value, expiresAtMillis);
   }
 
   @Test
@@ -86,7 +86,7 @@ final class RetryMatcherTest {
   }
 
   private static Step add(int number, String key, long amount) {
-    Bytes encodedKey = Key.of(key).place(PartitionBy.RANGE);
+    Bytes encodedKey = Key.of(key).encodedKey(PartitionBy.RANGE);
     Condition always = new Condition.Always();
     Operation.Update add = new Operation.Update(encodedKey, always, Change.add(amount), 1 << 20);
     return new Step(number, COPY, encodedKey, always, add);

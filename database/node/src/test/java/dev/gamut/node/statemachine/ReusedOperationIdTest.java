@@ -54,11 +54,11 @@ final class ReusedOperationIdTest {
   }
 
   private static Operation put(String key, Condition condition, Value value) {
-    return new Operation.Put(place(key), condition, value);
+    return new Operation.Put(encodedKey(key), condition, value);
   }
 
-  private static Bytes place(String key) {
-    return Key.of(key).place(PartitionBy.RANGE);
+  private static Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(PartitionBy.RANGE);
   }
 
   private Result apply(long client, long sequence, Operation operation) {
@@ -86,7 +86,7 @@ final class ReusedOperationIdTest {
 
   private @Nullable Bytes stored(String key) {
     List<@Nullable Bytes> found = new ArrayList<>();
-    store.get(StoreKeys.item(DESCRIPTOR.table(), place(key)), found::add);
+    store.get(StoreKeys.item(DESCRIPTOR.table(), encodedKey(key)), found::add);
     loop.settle();
     return found.getFirst();
   }
@@ -104,7 +104,7 @@ final class ReusedOperationIdTest {
         put("a", ALWAYS, Value.document("1")),
         put("a", ALWAYS, Value.text("one").withTtl(60_000)),
         put("a", new Condition.Present(), Value.text("one")),
-        new Operation.Delete(place("a"), ALWAYS));
+        new Operation.Delete(encodedKey("a"), ALWAYS));
   }
 
   @Test
@@ -164,15 +164,15 @@ final class ReusedOperationIdTest {
   @Test
   void aChangeIsKnownWhateverItsTableHasBecome() {
     DocumentChange add = Change.add("count", 1).orCreate("{}");
-    Operation change = new Operation.Update(place("n"), ALWAYS, add.createdFor(0), 1 << 20);
-    Operation again = new Operation.Update(place("n"), ALWAYS, add.createdFor(9_000), 1 << 16);
+    Operation change = new Operation.Update(encodedKey("n"), ALWAYS, add.createdFor(0), 1 << 20);
+    Operation again = new Operation.Update(encodedKey("n"), ALWAYS, add.createdFor(9_000), 1 << 16);
     Result first = apply(9, 1, change);
     assertEquals(first, apply(9, 1, again));
     Result both = apply(9, 2, alone(change));
     assertEquals(both, apply(9, 2, alone(again)));
     assertReused(apply(9, 2, alone(FIRST)));
     assertReused(
-        apply(9, 1, new Operation.Update(place("n"), ALWAYS, Change.add("count", 2), 1 << 20)));
+        apply(9, 1, new Operation.Update(encodedKey("n"), ALWAYS, Change.add("count", 2), 1 << 20)));
   }
 
   private static Operation alone(Operation write) {
@@ -185,7 +185,7 @@ final class ReusedOperationIdTest {
   /// An earlier release applied it, and its client asks again after the upgrade.
   @Test
   void aChangeOfAnEarlierReleaseIsKnownToo() {
-    Operation change = new Operation.Update(place("n"), ALWAYS, Change.add(1), 1 << 20);
+    Operation change = new Operation.Update(encodedKey("n"), ALWAYS, Change.add(1), 1 << 20);
     Command command = new Command(1, new OperationId(9, 1, 1, NEVER), change);
     Result first = apply(EarlierCommands.inFormat1(command));
     assertEquals(first, apply(command));
@@ -195,7 +195,7 @@ final class ReusedOperationIdTest {
   /// learned the releases of all other nodes.
   @Test
   void aRetryInAnEarlierFormatThanItsFirstAttemptIsRecognized() {
-    Operation change = new Operation.Update(place("n"), ALWAYS, Change.add(1), 1 << 20);
+    Operation change = new Operation.Update(encodedKey("n"), ALWAYS, Change.add(1), 1 << 20);
     long sequence = 0;
     for (Operation operation : List.of(change, alone(change), alone(FIRST))) {
       OperationId id = new OperationId(9, ++sequence, 1, NEVER);

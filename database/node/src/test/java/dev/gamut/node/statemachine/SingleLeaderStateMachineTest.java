@@ -87,12 +87,12 @@ final class SingleLeaderStateMachineTest {
     return assertInstanceOf(Result.Written.class, apply(term, command.encode())).outcome();
   }
 
-  private static Bytes place(String key) {
-    return Key.of(key).place(PartitionBy.RANGE);
+  private static Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(PartitionBy.RANGE);
   }
 
   private static Command put(OperationId id, String key) {
-    return new Command(1, id, new Operation.Put(place(key), new Condition.Always(), VALUE));
+    return new Command(1, id, new Operation.Put(encodedKey(key), new Condition.Always(), VALUE));
   }
 
   private static OperationId id(long sequence) {
@@ -116,16 +116,16 @@ final class SingleLeaderStateMachineTest {
   }
 
   private List<Bytes> lostKeys() {
-    return losses().stream().map(LostValue::place).toList();
+    return losses().stream().map(LostValue::encodedKey).toList();
   }
 
   @Test
   void aLostPutAndALostDeleteAreNotedWithTheirVersions() {
     apply(2, Bytes.EMPTY);
-    Operation delete = new Operation.Delete(place("b"), new Condition.Always());
+    Operation delete = new Operation.Delete(encodedKey("b"), new Condition.Always());
     apply(2, had(4, put(id(1), "a")).asLost());
     apply(2, had(5, new Command(1, id(2), delete)).asLost());
-    assertEquals(List.of(place("b"), place("a")), lostKeys());
+    assertEquals(List.of(encodedKey("b"), encodedKey("a")), lostKeys());
     LostValue put = losses().getLast();
     assertEquals(VALUE, put.lost().value());
     assertEquals(new Version(HybridTime.ofMillis(504), new Dot(7, 4)), put.lost().version());
@@ -137,7 +137,7 @@ final class SingleLeaderStateMachineTest {
   void noEntryWithoutAWriteAndNoConditionalWriteIsLost() {
     apply(2, Bytes.EMPTY);
     apply(2, new LogEntry(4, 1, HybridTime.ofMillis(504), Bytes.EMPTY).asLost());
-    Operation first = new Operation.Put(place("a"), new Condition.Absent(), VALUE);
+    Operation first = new Operation.Put(encodedKey("a"), new Condition.Absent(), VALUE);
     apply(2, had(5, new Command(1, id(1), first)).asLost());
     assertEquals(List.of(), losses());
   }
@@ -157,7 +157,7 @@ final class SingleLeaderStateMachineTest {
     apply(2, had(4, put(id(2), "b")).asLost());
     assertEquals(List.of(), losses());
     apply(2, had(5, put(id(1), "a")).asLost());
-    assertEquals(List.of(place("a")), lostKeys(), "nobody knows any more");
+    assertEquals(List.of(encodedKey("a")), lostKeys(), "nobody knows any more");
   }
 
   /// Another node leads, and the one that did does not answer.
@@ -177,7 +177,7 @@ final class SingleLeaderStateMachineTest {
     apply(2, had(4, put(id(1), "a")).asLost());
     assertEquals(List.of(), losses());
     apply(2, had(5, put(id(2), "c")).asLost());
-    assertEquals(List.of(place("c")), lostKeys());
+    assertEquals(List.of(encodedKey("c")), lostKeys());
   }
 
   /// Its caller has given its id to another write.
@@ -187,7 +187,7 @@ final class SingleLeaderStateMachineTest {
     failOver(2);
     write(2, put(id(1), "b"));
     apply(2, had(4, put(id(1), "a")).asLost());
-    assertEquals(List.of(place("a")), lostKeys());
+    assertEquals(List.of(encodedKey("a")), lostKeys());
   }
 
   @Test
@@ -223,12 +223,12 @@ final class SingleLeaderStateMachineTest {
     assertEquals(
         new Outcome.Unknown(Outcome.Cause.FORGOTTEN), write(2, put(id(1), "a").repeated()));
     apply(2, had(4, put(id(1), "a")).asLost());
-    assertEquals(List.of(place("a")), lostKeys());
+    assertEquals(List.of(encodedKey("a")), lostKeys());
   }
 
   private boolean wasDeletedSince(String key) {
     return losses().stream()
-        .filter(loss -> loss.place().equals(place(key)))
+        .filter(loss -> loss.encodedKey().equals(encodedKey(key)))
         .anyMatch(loss -> loss.winner().dot().equals(Dot.NONE));
   }
 
@@ -236,13 +236,13 @@ final class SingleLeaderStateMachineTest {
   void aLossSaysThatItsKeyWasDeletedSince() {
     failOver(1);
     failOver(2);
-    Operation delete = new Operation.Delete(place("a"), new Condition.Always());
+    Operation delete = new Operation.Delete(encodedKey("a"), new Condition.Always());
     write(2, new Command(1, id(1), delete));
     apply(2, had(4, put(id(2), "a")).asLost());
     apply(2, had(5, put(id(3), "b")).asLost());
     assertTrue(wasDeletedSince("a"), "before it was noted");
     assertFalse(wasDeletedSince("b"));
-    write(2, new Command(1, id(4), new Operation.Delete(place("b"), new Condition.Always())));
+    write(2, new Command(1, id(4), new Operation.Delete(encodedKey("b"), new Condition.Always())));
     assertTrue(wasDeletedSince("b"), "after it was noted");
     restart();
     assertTrue(wasDeletedSince("a") && wasDeletedSince("b"));
@@ -253,7 +253,7 @@ final class SingleLeaderStateMachineTest {
     apply(2, had(4, put(id(1), "a")).asLost());
     Outcome late = write(2, put(id(1), "a").repeated());
     assertEquals(new Outcome.Unknown(Outcome.Cause.LEADER_CHANGED), late);
-    assertEquals(List.of(place("a")), lostKeys());
+    assertEquals(List.of(encodedKey("a")), lostKeys());
   }
 
   @Test
@@ -265,7 +265,7 @@ final class SingleLeaderStateMachineTest {
     apply(2, had(1, first).asLost());
     assertEquals(List.of(), losses());
     apply(2, had(3, put(OperationId.NONE, "c")).asLost());
-    assertEquals(List.of(place("c")), lostKeys(), "another term has that index");
+    assertEquals(List.of(encodedKey("c")), lostKeys(), "another term has that index");
   }
 
   @Test
@@ -275,7 +275,7 @@ final class SingleLeaderStateMachineTest {
     LogEntry noted = new LogEntry(6, 2, HybridTime.ofMillis(600), write.asLost());
     LogEntry again = new LogEntry(7, 3, HybridTime.ofMillis(700), noted.asLost());
     apply(4, again.asLost());
-    assertEquals(List.of(place("a")), lostKeys());
+    assertEquals(List.of(encodedKey("a")), lostKeys());
     assertEquals(new Dot(7, 4), losses().getFirst().lost().version().dot());
   }
 
@@ -286,10 +286,10 @@ final class SingleLeaderStateMachineTest {
     LogEntry write = had(4, put(id(1), "a"));
     apply(2, write.asLost());
     apply(2, write.asLost());
-    assertEquals(List.of(place("a")), lostKeys());
+    assertEquals(List.of(encodedKey("a")), lostKeys());
     write(2, put(new OperationId(9, 3, 3, NEVER), "next"));
     apply(2, write.asLost());
-    assertEquals(List.of(place("a")), lostKeys(), "its client has gone on");
+    assertEquals(List.of(encodedKey("a")), lostKeys(), "its client has gone on");
   }
 
   @Test
@@ -309,7 +309,7 @@ final class SingleLeaderStateMachineTest {
     apply(2, had(5, put(id(1), "repeated")).asLost());
     assertEquals(before, losses(), "neither is lost");
     apply(2, had(6, put(OperationId.NONE, "later")).asLost());
-    assertEquals(List.of(place("later"), place("lost")), lostKeys());
+    assertEquals(List.of(encodedKey("later"), encodedKey("lost")), lostKeys());
   }
 
   @Test
@@ -356,7 +356,7 @@ final class SingleLeaderStateMachineTest {
     Condition always = new Condition.Always();
     var step =
         new TransactionRequest.Step(
-            0, DESCRIPTOR.table(), place("b"), always, new Operation.Delete(place("b"), always));
+            0, DESCRIPTOR.table(), encodedKey("b"), always, new Operation.Delete(encodedKey("b"), always));
     write(
         2,
         new Command(
@@ -365,7 +365,7 @@ final class SingleLeaderStateMachineTest {
             new Operation.OfTransaction(
                 new TransactionRequest.Decide(List.of(step), List.of(), 0, List.of()))));
     for (int i = 0; i <= 10_000; i++) {
-      write(2, new Command(1, id(5 + i), new Operation.Delete(place(i == 0 ? "a" : "x"), always)));
+      write(2, new Command(1, id(5 + i), new Operation.Delete(encodedKey(i == 0 ? "a" : "x"), always)));
     }
     restart();
     apply(2, had(4, put(id(1), "a")).asLost());
@@ -381,7 +381,7 @@ final class SingleLeaderStateMachineTest {
   void aDeleteIsAlsoRecordedWhereThePreviousReleaseReadsIt() {
     failOver(1);
     failOver(2);
-    write(2, new Command(1, id(4), new Operation.Delete(place("a"), new Condition.Always())));
+    write(2, new Command(1, id(4), new Operation.Delete(encodedKey("a"), new Condition.Always())));
     Bytes watches = StoreKeys.conflict(DESCRIPTOR, Long.MAX_VALUE);
     store.write(new Store.Batch().deleteRange(watches, StoreKeys.behind(watches)));
     restart();

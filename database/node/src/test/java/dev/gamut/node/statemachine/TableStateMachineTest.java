@@ -45,8 +45,8 @@ final class TableStateMachineTest {
   private Store.Batch batch = new Store.Batch();
   private long index;
 
-  private static Bytes place(String key) {
-    return Key.of(key).place(PartitionBy.RANGE);
+  private static Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(PartitionBy.RANGE);
   }
 
   private static Version version(long index) {
@@ -69,7 +69,7 @@ final class TableStateMachineTest {
 
   private boolean put(String key, Condition condition) {
     Value value = Value.bytes(Bytes.utf8("value " + index));
-    return apply(new Operation.Put(place(key), condition, value)) instanceof Outcome.Applied;
+    return apply(new Operation.Put(encodedKey(key), condition, value)) instanceof Outcome.Applied;
   }
 
   private void write() {
@@ -89,9 +89,9 @@ final class TableStateMachineTest {
     Outcome stale =
         apply(
             new Operation.Put(
-                place("a"), new Condition.VersionIs(version(1)), Value.bytes(Bytes.utf8("late"))));
+                encodedKey("a"), new Condition.VersionIs(version(1)), Value.bytes(Bytes.utf8("late"))));
     assertEquals(new Outcome.Rejected(version(5)), stale, "the last of two changes");
-    apply(new Operation.Delete(place("a"), new Condition.Always()));
+    apply(new Operation.Delete(encodedKey("a"), new Condition.Always()));
     assertFalse(put("a", new Condition.Present()), "deleted in this batch");
     assertTrue(put("a", new Condition.Absent()));
   }
@@ -104,8 +104,8 @@ final class TableStateMachineTest {
       write();
       assertTrue(put("c", new Condition.Always()));
       assertFalse(put("a", new Condition.Absent()), "in the store");
-      apply(new Operation.Delete(place("a"), new Condition.Present()));
-      apply(new Operation.Delete(place("c"), new Condition.Present()));
+      apply(new Operation.Delete(encodedKey("a"), new Condition.Present()));
+      apply(new Operation.Delete(encodedKey("c"), new Condition.Present()));
       assertFalse(put("a", new Condition.Present()), "deleted since");
       write();
       assertFalse(put("a", new Condition.Present()), "and so is the store");
@@ -116,23 +116,23 @@ final class TableStateMachineTest {
 
   private static Operation swap(String expected) {
     return new Operation.Put(
-        place("a"), new Condition.ValueIs(Value.document(expected)), Value.document("{\"n\": 1}"));
+        encodedKey("a"), new Condition.ValueIs(Value.document(expected)), Value.document("{\"n\": 1}"));
   }
 
   @Test
   void anExpectedDocumentIsComparedAsJson() {
-    apply(new Operation.Put(place("a"), new Condition.Always(), Value.document("{\"n\": 1}")));
+    apply(new Operation.Put(encodedKey("a"), new Condition.Always(), Value.document("{\"n\": 1}")));
     assertInstanceOf(Outcome.Rejected.class, apply(swap("{\"n\":2}")));
     assertInstanceOf(Outcome.Applied.class, apply(swap("{\"n\":1.0}")));
     Condition same = new Condition.ValueIs(Value.document("{\"n\":1.0}"));
-    Operation fenced = new Operation.Delete(place("a"), new Condition.Fenced("backup", 1, same));
+    Operation fenced = new Operation.Delete(encodedKey("a"), new Condition.Fenced("backup", 1, same));
     assertInstanceOf(Outcome.Applied.class, apply(fenced));
   }
 
   /// An old log is applied again by a replica that restarts, beside others that do not.
   @Test
   void inCommandsOfFormat1ExpectedDocumentsAreStillComparedByTheirBytes() {
-    apply(new Operation.Put(place("a"), new Condition.Always(), Value.document("{\"n\": 1}")));
+    apply(new Operation.Put(encodedKey("a"), new Condition.Always(), Value.document("{\"n\": 1}")));
     for (String expected : new String[] {"{\"n\":1}", "{\"n\": 1}"}) {
       index++;
       OperationId id = new OperationId(9, index, index, NEVER);
@@ -156,7 +156,7 @@ final class TableStateMachineTest {
   }
 
   private Outcome change(DocumentChange change) {
-    return apply(new Operation.Update(place("a"), new Condition.Always(), change, 100));
+    return apply(new Operation.Update(encodedKey("a"), new Condition.Always(), change, 100));
   }
 
   @Test
@@ -172,14 +172,14 @@ final class TableStateMachineTest {
     Condition stale = new Condition.VersionIs(version(2));
     assertEquals(
         new Outcome.Rejected(version(3)),
-        apply(new Operation.Update(place("a"), stale, Change.add("count", 1), 100)));
+        apply(new Operation.Update(encodedKey("a"), stale, Change.add("count", 1), 100)));
   }
 
   @Test
   void aRepeatedChangeIsAnsweredWithItsFirstNumbers() {
     DocumentChange add = Change.add("n", 1).orCreate("{}");
     OperationId id = new OperationId(8, 1, 1, NEVER);
-    Operation update = new Operation.Update(place("a"), new Condition.Always(), add, 100);
+    Operation update = new Operation.Update(encodedKey("a"), new Condition.Always(), add, 100);
     Bytes command = new Command(1, id, update).encode();
     index++;
     Outcome first = apply(command);

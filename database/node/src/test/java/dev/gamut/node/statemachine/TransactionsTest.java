@@ -65,8 +65,8 @@ final class TransactionsTest {
     return new TableStateMachine(store, DESCRIPTOR, new LocalIndexes(DESCRIPTOR, List.of(), 0));
   }
 
-  private static Bytes place(String key) {
-    return Key.of(key).place(PartitionBy.RANGE);
+  private static Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(PartitionBy.RANGE);
   }
 
   /// Of client 9, which says that all before are finished.
@@ -95,16 +95,16 @@ final class TransactionsTest {
   }
 
   private Result put(long sequence, String key, String text) {
-    return apply(name(sequence), new Operation.Put(place(key), ALWAYS, Value.text(text)));
+    return apply(name(sequence), new Operation.Put(encodedKey(key), ALWAYS, Value.text(text)));
   }
 
   private static Step writing(String key, Condition read, String text) {
-    Operation.Write put = new Operation.Put(place(key), ALWAYS, Value.text(text));
-    return new Step(0, DESCRIPTOR.table(), place(key), read, put);
+    Operation.Write put = new Operation.Put(encodedKey(key), ALWAYS, Value.text(text));
+    return new Step(0, DESCRIPTOR.table(), encodedKey(key), read, put);
   }
 
   private static Step reading(String key, Condition read) {
-    return new Step(1, DESCRIPTOR.table(), place(key), read, null);
+    return new Step(1, DESCRIPTOR.table(), encodedKey(key), read, null);
   }
 
   private Result applied() {
@@ -129,7 +129,7 @@ final class TransactionsTest {
 
   private String held(String key) {
     write();
-    Bytes found = stored(StoreKeys.item(DESCRIPTOR.table(), place(key)));
+    Bytes found = stored(StoreKeys.item(DESCRIPTOR.table(), encodedKey(key)));
     return found.isEmpty() ? "" : ItemWriter.decode(found).single().value().asText();
   }
 
@@ -171,7 +171,7 @@ final class TransactionsTest {
   @Test
   void aPrepareInFormat6IsStoredAsInRelease040() {
     Version version = new Version(HybridTime.ofMillis(1), new Dot(DESCRIPTOR.origin(), 1));
-    assertEquals(new Outcome.Applied(version), storedPrepare(Command.FORMAT_PRESENT));
+    assertEquals(new Outcome.Applied(version), storedPrepare(Command.FORMAT_REVISED_RULES));
   }
 
   /// Applies a prepare twice, and returns the stored outcome that the duplicate receives.
@@ -205,7 +205,7 @@ final class TransactionsTest {
     assertEquals(
         TransactionLocks.LOCKED, put(4, "b", "what was read"), "a key that was read is locked");
     assertEquals("old", held("a"));
-    Operation.Get readOfB = new Operation.Get(place("b"));
+    Operation.Get readOfB = new Operation.Get(encodedKey("b"));
     assertEquals(Set.of(), machine.transactions().locks().inTheWayOf(readOfB));
     apply(OperationId.NONE, finish(2, true));
     assertFalse(machine.transactions().locks().isEmpty(), "the store does not have it yet");
@@ -245,11 +245,11 @@ final class TransactionsTest {
     Value document = Value.document("{\"x\":\"" + "y".repeat(1_000_000) + "\"}");
     List<Step> steps = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      Bytes place = place("k" + i);
-      apply(name(i + 1), new Operation.Put(place, ALWAYS, document));
+      Bytes encodedKey = encodedKey("k" + i);
+      apply(name(i + 1), new Operation.Put(encodedKey, ALWAYS, document));
       Operation.Write change =
-          new Operation.Update(place, ALWAYS, Change.add("n", 1), Limits.VALUE_SIZE_MAX);
-      steps.add(new Step(i, DESCRIPTOR.table(), place, ALWAYS, change));
+          new Operation.Update(encodedKey, ALWAYS, Change.add("n", 1), Limits.VALUE_SIZE_MAX);
+      steps.add(new Step(i, DESCRIPTOR.table(), encodedKey, ALWAYS, change));
     }
     Result refused = apply(name(4), new TransactionRequest.Decide(steps));
     assertTrue(
@@ -313,7 +313,7 @@ final class TransactionsTest {
             new LocalIndexes(DESCRIPTOR, List.of(), 0),
             ReplicaLimits.DEFAULT.withUnfinishedWrites(4));
     for (int sequence = 2; sequence <= 5; sequence++) {
-      Operation put = new Operation.Put(place("a"), ALWAYS, Value.text("1"));
+      Operation put = new Operation.Put(encodedKey("a"), ALWAYS, Value.text("1"));
       apply(new OperationId(9, sequence, 1, NEVER), put);
     }
     OperationId late = new OperationId(9, 6, 1, NEVER);
@@ -386,15 +386,15 @@ final class TransactionsTest {
     long[] now = {0};
     TransactionLocks locks = machine.transactions().locks();
     locks.readersGoBy(() -> now[0]);
-    apply(name(1), new Operation.Put(place("a"), ALWAYS, Value.text("x").withTtl(60_000)));
+    apply(name(1), new Operation.Put(encodedKey("a"), ALWAYS, Value.text("x").withTtl(60_000)));
     assertEquals(apply(name(2), prepare(reading("a", new Condition.Present()))), applied());
-    assertEquals(Set.of(), locks.inTheWayOf(new Operation.Get(place("a"))));
+    assertEquals(Set.of(), locks.inTheWayOf(new Operation.Get(encodedKey("a"))));
     now[0] = 59_000;
     assertEquals(
         1,
-        locks.inTheWayOf(new Operation.Get(place("a"))).size(),
+        locks.inTheWayOf(new Operation.Get(encodedKey("a"))).size(),
         "locks that delay a read of the expiring item");
-    assertEquals(Set.of(), locks.inTheWayOf(new Operation.Get(place("b"))));
+    assertEquals(Set.of(), locks.inTheWayOf(new Operation.Get(encodedKey("b"))));
     TransactionRequest unlessThere =
         new TransactionRequest.Decide(List.of(reading("a", new Condition.Absent())));
     index = 70_000;
@@ -413,20 +413,20 @@ final class TransactionsTest {
   }
 
   private static Operation.Scan scan(String from, String to) {
-    return new Operation.Scan(place(from), place(to), Bytes.EMPTY, 10, 1_000);
+    return new Operation.Scan(encodedKey(from), encodedKey(to), Bytes.EMPTY, 10, 1_000);
   }
 
   @Test
   void aChangeLeavesTheEndOfAnItemWhereItWasHoweverLateItIsFinished() {
     Value number = Value.document("1").withTtl(100);
-    apply(name(1), new Operation.Put(place("a"), ALWAYS, number));
+    apply(name(1), new Operation.Put(encodedKey("a"), ALWAYS, number));
     Operation.Write add =
-        new Operation.Update(place("a"), ALWAYS, Change.add(1), Limits.VALUE_SIZE_MAX);
-    apply(name(2), prepare(new Step(0, DESCRIPTOR.table(), place("a"), ALWAYS, add)));
+        new Operation.Update(encodedKey("a"), ALWAYS, Change.add(1), Limits.VALUE_SIZE_MAX);
+    apply(name(2), prepare(new Step(0, DESCRIPTOR.table(), encodedKey("a"), ALWAYS, add)));
     index += 50;
     apply(OperationId.NONE, finish(2, true));
     assertEquals("2", held("a"));
-    Item item = ItemWriter.decode(stored(StoreKeys.item(DESCRIPTOR.table(), place("a"))));
+    Item item = ItemWriter.decode(stored(StoreKeys.item(DESCRIPTOR.table(), encodedKey("a"))));
     assertEquals(101, item.deadlineMillis());
   }
 
@@ -436,10 +436,10 @@ final class TransactionsTest {
     Value large = Value.bytes(Bytes.wrap(new byte[1_000_000]));
     List<Step> steps = new ArrayList<>();
     for (int i = 0; i < 17; i++) {
-      Bytes place = place("k" + i);
-      apply(name(i + 1), new Operation.Put(place, ALWAYS, large));
-      Operation.Write delete = new Operation.Delete(place, ALWAYS);
-      steps.add(new Step(i, DESCRIPTOR.table(), place, ALWAYS, delete));
+      Bytes encodedKey = encodedKey("k" + i);
+      apply(name(i + 1), new Operation.Put(encodedKey, ALWAYS, large));
+      Operation.Write delete = new Operation.Delete(encodedKey, ALWAYS);
+      steps.add(new Step(i, DESCRIPTOR.table(), encodedKey, ALWAYS, delete));
     }
     write();
     Operation.KeepChanges keep = new Operation.KeepChanges(86_400_000, false);

@@ -52,7 +52,7 @@ final class KeyListCommands {
   }
 
   private static Resp pick(Keyspace keys) {
-    Bytes from = Key.placeOfToken(keys.random().nextLong());
+    Bytes from = Key.encodedToken(keys.random().nextLong());
     for (int ends = 0; ends < 2; ) {
       keys.checkTime();
       KeyListing.Page page = KeyListing.page(keys, from, 16);
@@ -71,7 +71,7 @@ final class KeyListCommands {
       throw RedisError.of(rejection.response().message());
     }
     List<Bytes> found = new ArrayList<>();
-    Bytes from = Key.placeOfToken(options.cursor() << ScanOptions.CURSOR_SHIFT);
+    Bytes from = Key.encodedToken(options.cursor() << ScanOptions.CURSOR_SHIFT);
     long cursor;
     do {
       KeyListing.Page page = KeyListing.page(keys, from, options.pageCount());

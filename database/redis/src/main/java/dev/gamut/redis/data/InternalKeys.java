@@ -65,7 +65,7 @@ public final class InternalKeys {
 
   /// Returns the first encoded key after all internal keys.
   public static Bytes end(PartitionBy order) {
-    return requireNonNull(Key.of(PARTITION_KEY).place(order).prefixEnd());
+    return requireNonNull(Key.of(PARTITION_KEY).encodedKey(order).prefixEnd());
   }
 
   /// Returns where a scan for clients' keys continues after a page; null at the end. It skips the

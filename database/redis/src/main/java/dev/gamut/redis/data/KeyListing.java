@@ -34,8 +34,8 @@ public final class KeyListing {
     Bytes next = stored.next();
     for (KeySlot slot : keys.slots()) {
       if (slot.isChanged() && slot.exists()) {
-        Bytes place = Key.of(slot.key()).place(order);
-        if (place.compareTo(from) >= 0 && (next == null || place.compareTo(next) < 0)) {
+        Bytes encodedKey = Key.of(slot.key()).encodedKey(order);
+        if (encodedKey.compareTo(from) >= 0 && (next == null || encodedKey.compareTo(next) < 0)) {
           found.add(slot.key());
         }
       }

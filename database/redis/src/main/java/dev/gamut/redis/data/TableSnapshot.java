@@ -84,7 +84,7 @@ public final class TableSnapshot {
   }
 
   private static Bytes encode(Key key, Table table) {
-    return key.place(table.spec().partitionBy());
+    return key.encodedKey(table.spec().partitionBy());
   }
 
   /// Releases the snapshot, without waiting.

@@ -324,7 +324,7 @@ final class TableAccess {
     PartitionBy order = table.spec().partitionBy();
     return new ItemSource.Page(
         page.rows(),
-        InternalKeys.isInternal(last) ? InternalKeys.end(order) : last.place(order).successor());
+        InternalKeys.isInternal(last) ? InternalKeys.end(order) : last.encodedKey(order).successor());
   }
 
   private Reply.Page scan(ScanRange range, SliceScan.Slice slice, int count, boolean isKeysOnly) {
@@ -450,7 +450,7 @@ final class TableAccess {
 
   private boolean storesData(ItemWrite write) {
     return write.value() != null
-        && !RedisItems.holdsReplies(write.key().place(table.spec().partitionBy()));
+        && !RedisItems.holdsReplies(write.key().encodedKey(table.spec().partitionBy()));
   }
 
   private static long valueBytes(List<ItemWrite> writes) {

@@ -45,7 +45,7 @@ final class HashTreeCost {
       Version version = new Version(HybridTime.ofMillis(i), new Dot(3, i + 1));
       Item.Sibling sibling =
           new Item.Sibling(version, Value.bytes(Bytes.wrap(value)), new WriteName(7, i));
-      Bytes encodedKey = Key.of(Text.format("key %012d", i)).place(PartitionBy.HASH);
+      Bytes encodedKey = Key.of(Text.format("key %012d", i)).encodedKey(PartitionBy.HASH);
       all.add(new MerkleTree.Held(encodedKey, new Item(List.of(sibling), Frontier.EMPTY)));
     }
     return all;

@@ -307,7 +307,7 @@ final class LeaderlessSchedule {
       count(home);
       return;
     }
-    Bytes encodedKey = place();
+    Bytes encodedKey = encodedKey();
     Shown shown =
         contexts.isEmpty() || entropy.chance(0.3)
             ? null
@@ -328,7 +328,7 @@ final class LeaderlessSchedule {
 
   /// Adds an amount to a counter, or occasionally resets one of them.
   private void count(HomeReplica home) {
-    Bytes encodedKey = place();
+    Bytes encodedKey = encodedKey();
     boolean delete = encodedKey.equals(DELETED) && entropy.chance(0.3);
     Value value = delete ? Value.TOMBSTONE : Amounts.next(encodedKey, writes.values());
     if (value == null) {
@@ -365,7 +365,7 @@ final class LeaderlessSchedule {
     }
   }
 
-  private Bytes place() {
+  private Bytes encodedKey() {
     return Bytes.utf8("k" + entropy.below(KEYS));
   }
 
@@ -373,7 +373,7 @@ final class LeaderlessSchedule {
     if (!home.up) {
       return;
     }
-    Bytes encodedKey = place();
+    Bytes encodedKey = encodedKey();
     long call = ++lastCall;
     List<Wanted> before =
         writes.values().stream()

@@ -428,10 +428,10 @@ final class SentTwiceTest {
     HomeReplica replica = home(ConflictPolicy.SIBLINGS);
     for (int i = 1; i <= 600; i++) {
       Now later = new Now(1 + i * 1_000_000_000L, 10_000 + i * 1_000L);
-      Bytes place = i == 1 ? PLACE : Bytes.utf8("k" + i);
+      Bytes encodedKey = i == 1 ? PLACE : Bytes.utf8("k" + i);
       WriteName name = new WriteName(NAME.client(), i);
       long deadline = later.monotonicNanos() + DEADLINE;
-      replica.step(new LeaderlessEvent.Put(i, place, VALUE, name, null, 1, deadline), later);
+      replica.step(new LeaderlessEvent.Put(i, encodedKey, VALUE, name, null, 1, deadline), later);
       sync(replica);
     }
     Now last = new Now(700_000_000_000L, 710_000);

@@ -282,7 +282,7 @@ final class FastPathTest {
     while (memory.bytes() > 0) {
       LockSupport.parkNanos(1_000_000);
     }
-    RequestMemoryLimiter.Place all = Objects.requireNonNull(memory.enter());
+    RequestMemoryLimiter.Reservation all = Objects.requireNonNull(memory.enter());
     try {
       all.hold(memory.bytesMax() - memory.bytes());
       paths.assertLeftToArmeria("overloaded", http(GET, ITEM, ""));

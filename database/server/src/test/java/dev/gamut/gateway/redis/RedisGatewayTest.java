@@ -349,7 +349,7 @@ final class RedisGatewayTest {
   @Test
   void redisConnectionsShareTheMemoryBudgetOfTheOtherGateways() throws IOException {
     RequestMemoryLimiter memory = node.node().gatewayMemory();
-    RequestMemoryLimiter.Place http = Objects.requireNonNull(memory.enter());
+    RequestMemoryLimiter.Reservation http = Objects.requireNonNull(memory.enter());
     while (memory.redisBytes() > 0) {
       LockSupport.parkNanos(1_000_000);
     }

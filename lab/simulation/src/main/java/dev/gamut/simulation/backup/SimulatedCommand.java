@@ -84,7 +84,7 @@ final class SimulatedCommand implements ClusterClient, ProgressListener {
   private static boolean savesProgress(Call call) {
     return (call instanceof TableBoundCall(_, Call bound) ? bound : call)
             instanceof
-            MigrationCall.AskOfCopy(_, _, _, MigrationRequest.NoteProgress(_, _, Bytes progress), _)
+            MigrationCall.SendRequest(_, _, _, MigrationRequest.NoteProgress(_, _, Bytes progress), _)
         && !progress.isEmpty();
   }
 

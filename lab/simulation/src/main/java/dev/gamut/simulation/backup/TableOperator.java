@@ -143,7 +143,7 @@ final class TableOperator {
     if (wanted.strategy() == before.spec().strategy()) {
       return;
     }
-    CatalogChange copy = new CatalogChange.CopyTable(CopyRules.plannedFor(before, wanted, catalog));
+    CatalogChange copy = new CatalogChange.MigrateTable(CopyRules.plannedFor(before, wanted, catalog));
     commands.run(
         "migrate to " + wanted,
         command -> {

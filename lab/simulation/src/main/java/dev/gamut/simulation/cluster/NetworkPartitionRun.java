@@ -204,7 +204,7 @@ public final class NetworkPartitionRun {
   /// Notes what the replicas on the other side will lack of a write.
   private void count(String key, boolean left) {
     Table table = table();
-    Bytes encodedKey = Key.of(key).place(PartitionBy.HASH);
+    Bytes encodedKey = Key.of(key).encodedKey(PartitionBy.HASH);
     PartitionDescriptor partition = table.partitions().get(table.indexOf(encodedKey));
     long lacking = partition.replicas().stream().filter(home -> home.value() <= 2 != left).count();
     divergentBytes += lacking * (encodedKey.length() + payload.length);

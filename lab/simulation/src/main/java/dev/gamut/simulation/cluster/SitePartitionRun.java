@@ -141,7 +141,7 @@ public final class SitePartitionRun {
     List<Version> logged = cluster.conflicts(TABLE).stream().map(Item.Sibling::version).toList();
     for (Map<String, Version> site : acknowledged) {
       for (Map.Entry<String, Version> write : site.entrySet()) {
-        Version winner = versionOf(held.get(Key.of(write.getKey()).place(PartitionBy.HASH)));
+        Version winner = versionOf(held.get(Key.of(write.getKey()).encodedKey(PartitionBy.HASH)));
         int order = winner.compareTo(write.getValue());
         if (order < 0 || (order > 0 && !logged.contains(write.getValue()))) {
           return "the write " + write + " was lost silently; the replicas have " + winner;

@@ -146,10 +146,10 @@ final class StepDecoder implements ProtocolSteps.Decoder {
   private static String name(Operation operation) {
     return switch (operation) {
       case Operation.OfTransaction(var request) -> "Transaction." + typeOf(request);
-      case Operation.OfCopy(var request) -> "Copy." + typeOf(request);
+      case Operation.MigrationOperation(var request) -> "Copy." + typeOf(request);
       case Operation.OfLocks(var request) -> "Lock." + typeOf(request);
-      case Operation.OfCut cut -> "Cut." + cut.step();
-      case CatalogChange.ProceedCopy proceed -> "Catalog.ProceedCopy." + proceed.step();
+      case Operation.SnapshotOperation cut -> "Cut." + cut.step();
+      case CatalogChange.AdvanceMigration proceed -> "Catalog.ProceedCopy." + proceed.step();
       case CatalogChange change -> "Catalog." + typeOf(change);
       default -> "Request." + typeOf(operation);
     };

@@ -92,11 +92,11 @@ record WireFormat(LongFunction<@Nullable Boolean> isLeaderless) implements Messa
 
   private static String typeOf(Operation operation) {
     return switch (operation) {
-      case Operation.OfCopy(var request) -> name(request);
+      case Operation.MigrationOperation(var request) -> name(request);
       case Operation.OfTransaction(var request) -> name(request);
       case Operation.OfLocks(var request) -> name(request);
-      case Operation.OfCut cut -> cut.step().name();
-      case CatalogChange.ProceedCopy proceed -> proceed.step().name();
+      case Operation.SnapshotOperation cut -> cut.step().name();
+      case CatalogChange.AdvanceMigration proceed -> proceed.step().name();
       // The condition distinguishes the fenced writes of lock holders and index workers.
       case Operation.Write write -> name(write) + name(write.condition());
       default -> name(operation);

@@ -50,7 +50,7 @@ public record IteratingDriver(Driver others, Gamut gamut, Runnable pause) implem
     List<Row> rows = collect(gamut.table(read.table()).scan().with(options(read)));
     Invariant.check(
         Stream.of(PartitionBy.values())
-            .map(by -> rows.stream().map(row -> row.key().place(by)).toList())
+            .map(by -> rows.stream().map(row -> row.key().encodedKey(by)).toList())
             .anyMatch(keys -> keys.equals(keys.stream().distinct().sorted().toList())),
         "a scan returns items once and in order: %s",
         rows);

@@ -146,7 +146,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
     }
     var wanted = alteration.ofCopy(before.spec(), catalog.members());
     Result started =
-        change(new CatalogChange.CopyTable(CopyRules.plannedFor(before, wanted, catalog)));
+        change(new CatalogChange.MigrateTable(CopyRules.plannedFor(before, wanted, catalog)));
     if (!started.isOk()) {
       return started;
     }
@@ -171,7 +171,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
       } else if (!found.table().id().equals(before.id())) {
         return Result.of(Status.OK, "");
       } else if (!TableCopy.takesLatest(found.table().spec())) {
-        change(new CatalogChange.ProceedCopy(before.id(), CatalogChange.CopyStep.TAKE_LATEST, 0));
+        change(new CatalogChange.AdvanceMigration(before.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));
       }
       sleep.accept(POLL_TIME.toNanos());
       // A suspension of all machines for days counts as one slow poll.
@@ -183,7 +183,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
 
   /// Returns whether the latest catalog has the table without a migration.
   private boolean cancel(Table before) {
-    change(new CatalogChange.ProceedCopy(before.id(), CatalogChange.CopyStep.CANCEL, 0));
+    change(new CatalogChange.AdvanceMigration(before.id(), CatalogChange.MigrationStep.CANCEL, 0));
     return gamut.call(new Call.GetUsers(deadline.toNanos()))
             instanceof Reply.CatalogIs(Catalog latest)
         && latest.userTables().stream()

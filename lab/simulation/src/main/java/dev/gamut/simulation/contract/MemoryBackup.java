@@ -23,7 +23,7 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.Value;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
-import dev.gamut.wire.Result.CopyState;
+import dev.gamut.wire.Result.MigrationState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -101,7 +101,7 @@ record MemoryBackup(String name, List<Row> rows) {
       Set<Bytes> hashes = new HashSet<>();
       for (Call call : staged.open(partition)) {
         Reply reply = gamut.call(call);
-        if (!(reply instanceof Reply.Part(CopyState state))) {
+        if (!(reply instanceof Reply.Part(MigrationState state))) {
           return Replies.failure(reply);
         }
         hashes.add(state.state());

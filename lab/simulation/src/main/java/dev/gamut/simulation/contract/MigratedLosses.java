@@ -64,7 +64,7 @@ final class MigratedLosses {
   static void addConflicts(Epilogue epilogue, Table table) {
     Key first = Keys.parse(ADDED_PREFIX + "first");
     List<Gamut> clients =
-        table.locate(first.place(table.spec().partitionBy())).replicas().stream()
+        table.locate(first.encodedKey(table.spec().partitionBy())).replicas().stream()
             .limit(2)
             .map(node -> epilogue.connect(List.of(node.toString())))
             .toList();

@@ -119,7 +119,7 @@ record CutoverContents(StoredReplicas replicas) {
     Map<Key, Item> items = new LinkedHashMap<>();
     Bytes from = StoreKeys.itemsFrom(partition);
     for (Store.Entry entry : StoredReplicas.entries(store, from, StoreKeys.itemsTo(partition))) {
-      Key key = Key.atPlace(table.spec().partitionBy(), StoreKeys.encodedKeyOf(entry.key()));
+      Key key = Key.fromEncodedKey(table.spec().partitionBy(), StoreKeys.encodedKeyOf(entry.key()));
       items.put(key, Item.decode(entry.value()));
     }
     return items;
@@ -131,7 +131,7 @@ record CutoverContents(StoredReplicas replicas) {
       Map<Key, Item> expected,
       Map<Key, Item> found) {
     Set<Key> keys = new LinkedHashSet<>(expected.keySet());
-    keys.removeIf(key -> !partition.holds(key.place(conversion.to().partitionBy())));
+    keys.removeIf(key -> !partition.holds(key.encodedKey(conversion.to().partitionBy())));
     keys.addAll(found.keySet());
     for (Key key : keys) {
       List<Item.Sibling> wanted = values(conversion.from(), expected.get(key));

@@ -80,13 +80,13 @@ final class CutoverPreconditions {
     } else if (request instanceof MigrationRequest.Open(_, long attempt, _)) {
       opened.merge(partition, attempt, Math::max);
       openedTimes.put(partition, step.entry().time());
-    } else if (request instanceof MigrationRequest.OfCopy) {
+    } else if (request instanceof MigrationRequest.ForTarget) {
       Invariant.check(
           !completedTargets.contains(partition),
           "cutover precondition: %s applies a request of the worker after the cutover",
           step);
     }
-    if (request instanceof MigrationRequest.OfCopy fill) {
+    if (request instanceof MigrationRequest.ForTarget fill) {
       checkOrder(step, fill.copier());
     }
   }

@@ -93,11 +93,11 @@ public record IndexEquality(StoredReplicas replicas) {
       SortedMap<Bytes, Bytes> wanted = new TreeMap<>();
       DerivedEntries entries = DerivedEntries.of(index);
       items.forEach(
-          (place, item) ->
+          (encodedKey, item) ->
               entries
                   .entriesOf(item)
                   .earlier()
-                  .forEach((entry, earlier) -> wanted.put(Bytes.concat(entry, place), earlier)));
+                  .forEach((entry, earlier) -> wanted.put(Bytes.concat(entry, encodedKey), earlier)));
       if (!held.equals(wanted)) {
         return Text.format("has %s in %s, and items for %s", held, index, wanted);
       }

@@ -126,7 +126,7 @@ public final class Preconditions {
       expiry.committed(step, delete);
     } else if (operation instanceof Operation.OfTransaction(TransactionRequest request)) {
       transactions.committed(step, request);
-    } else if (operation instanceof Operation.OfCopy(MigrationRequest request)) {
+    } else if (operation instanceof Operation.MigrationOperation(MigrationRequest request)) {
       cutovers.committed(step, request);
     } else if (operation instanceof Operation.OfLocks(LockRequest request)) {
       leases.committed(step, request);

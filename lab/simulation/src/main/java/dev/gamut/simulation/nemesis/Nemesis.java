@@ -194,7 +194,7 @@ public final class Nemesis {
   }
 
   /// Whoever copies a table is about to ask the catalog for this step.
-  public void copyProceeds(CatalogChange.CopyStep step) {
+  public void copyProceeds(CatalogChange.MigrationStep step) {
     double chance = world.chance(FaultKind.SWITCH_DISTURBED);
     if (chance > 0 && draws.chance(chance)) {
       switch (step) {

@@ -125,7 +125,7 @@ final class MemoryDatabase implements ItemSource, Meter {
   }
 
   private Bytes orderOf(Key key) {
-    return key.sortKey().isEmpty() ? key.place(database.table().partitionBy()) : key.sortKey();
+    return key.sortKey().isEmpty() ? key.encodedKey(database.table().partitionBy()) : key.sortKey();
   }
 
   @Override

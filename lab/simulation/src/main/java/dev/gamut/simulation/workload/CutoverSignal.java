@@ -19,8 +19,8 @@ final class CutoverSignal {
   Interceptor interceptor(LogicalProcess owner) {
     return (call, answer, client) -> {
       Runnable submit = () -> client.accept(call, answer);
-      if (call instanceof Call.Change(CatalogChange.ProceedCopy proceed, _)) {
-        if (proceed.step() == CatalogChange.CopyStep.SWITCH) {
+      if (call instanceof Call.Change(CatalogChange.AdvanceMigration proceed, _)) {
+        if (proceed.step() == CatalogChange.MigrationStep.SWITCH) {
           // Replicas of a copy that took long remember further back.
           owner.later(owner.entropy.chance(0.2) ? 2_500 * MILLI : 0, () -> start(owner, submit));
           return;
@@ -33,7 +33,7 @@ final class CutoverSignal {
 
   /// Requests that a fault delays from now on are in flight when the table is locked.
   private void start(LogicalProcess owner, Runnable submit) {
-    owner.load.copyProceeds(CatalogChange.CopyStep.SWITCH);
+    owner.load.copyProceeds(CatalogChange.MigrationStep.SWITCH);
     owner.later(
         owner.entropy.between(1, 200 * MILLI),
         () -> {

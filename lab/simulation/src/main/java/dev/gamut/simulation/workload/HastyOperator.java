@@ -197,7 +197,7 @@ final class HastyOperator extends Operator {
   private @Nullable CatalogChange forOtherTable(Catalog catalog, Table table) {
     if (catalog.userTables().contains(table)) {
       return entropy.chance(0.3)
-          ? new CatalogChange.ProceedCopy(table.id(), CatalogChange.CopyStep.CANCEL, 0)
+          ? new CatalogChange.AdvanceMigration(table.id(), CatalogChange.MigrationStep.CANCEL, 0)
           : new CatalogChange.DropIndex(table.name(), drawIndex().name());
     }
     boolean isCopy = TableCopy.isCopy(table.spec());
@@ -216,7 +216,7 @@ final class HastyOperator extends Operator {
     if (PlannedSplit.partitions(table.spec()) > 1) {
       return new CatalogChange.PreSplitTable(table.id(), List.of(Bytes.utf8("k4")));
     }
-    return new CatalogChange.CopyTable(
+    return new CatalogChange.MigrateTable(
         table.name().contains(".") ? table.spec() : own.drawSpec(table.name()));
   }
 
@@ -237,13 +237,13 @@ final class HastyOperator extends Operator {
   }
 
   private CatalogChange drawCopyStep(Table table) {
-    CatalogChange.CopyStep step =
+    CatalogChange.MigrationStep step =
         any(
-            Stream.of(CatalogChange.CopyStep.values())
-                .filter(CatalogChange.CopyStep::isOfOperator)
+            Stream.of(CatalogChange.MigrationStep.values())
+                .filter(CatalogChange.MigrationStep::isOfOperator)
                 .toList());
-    boolean hasArgument = step == CatalogChange.CopyStep.LIMIT_BUDGET;
-    return new CatalogChange.ProceedCopy(
+    boolean hasArgument = step == CatalogChange.MigrationStep.LIMIT_BUDGET;
+    return new CatalogChange.AdvanceMigration(
         table.id(), step, hasArgument ? entropy.between(8_000, 20_000) : 0);
   }
 

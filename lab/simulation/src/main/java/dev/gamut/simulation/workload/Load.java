@@ -60,9 +60,9 @@ public final class Load {
   /// The same keys as bytes, and their places in the table.
   private final List<Bytes> encoded = new ArrayList<>();
 
-  private final List<Bytes> places = new ArrayList<>();
+  private final List<Bytes> encodedKeys = new ArrayList<>();
   private final Set<String> conditionalKeys = new LinkedHashSet<>();
-  private Consumer<CatalogChange.CopyStep> copyListener = _ -> {};
+  private Consumer<CatalogChange.MigrationStep> copyListener = _ -> {};
   private final SideWorkloads operators;
   final Throttle throttle;
   public final FinalChecks finalChecks = new FinalChecks();
@@ -121,7 +121,7 @@ public final class Load {
       }
       keys.add("k" + i);
       encoded.add(key.partitionKey());
-      places.add(key.place(table.partitionBy()));
+      encodedKeys.add(key.encodedKey(table.partitionBy()));
     }
   }
 
@@ -348,11 +348,11 @@ public final class Load {
   }
 
   /// Has somebody told of each step that a table's copy is about to take.
-  public void onCopyStep(Consumer<CatalogChange.CopyStep> listener) {
+  public void onCopyStep(Consumer<CatalogChange.MigrationStep> listener) {
     copyListener = listener;
   }
 
-  void copyProceeds(CatalogChange.CopyStep step) {
+  void copyProceeds(CatalogChange.MigrationStep step) {
     copyListener.accept(step);
   }
 
@@ -377,8 +377,8 @@ public final class Load {
     return shape.siteOf(receipt.servedBy());
   }
 
-  Bytes place(String key) {
-    return Key.of(key).place(table.partitionBy());
+  Bytes encodedKey(String key) {
+    return Key.of(key).encodedKey(table.partitionBy());
   }
 
   List<String> keys() {
@@ -396,7 +396,7 @@ public final class Load {
   public void readLast(Map<Bytes, Item> held) {
     for (String key : keys) {
       if (isConditional(key)) {
-        Item item = held.getOrDefault(place(key), Item.NOTHING);
+        Item item = held.getOrDefault(encodedKey(key), Item.NOTHING);
         ItemSteps.Seen seen =
             item.siblings().isEmpty() ? ItemSteps.NOTHING : ItemSteps.Seen.of(item);
         invoke(key, "get", null).ok(seen.value(), seen.token(), world.nowNanos());
@@ -429,7 +429,7 @@ public final class Load {
   List<String> keysFrom(ScanRange range, @Nullable Bytes resume) {
     List<String> found = new ArrayList<>();
     for (int i = 0; i < keys.size(); i++) {
-      boolean isAhead = resume == null || isAhead(resume, places.get(i));
+      boolean isAhead = resume == null || isAhead(resume, encodedKeys.get(i));
       if (isAhead && holds(range, encoded.get(i))) {
         found.add(keys.get(i));
       }
@@ -439,7 +439,7 @@ public final class Load {
 
   /// Whether a scan that goes on with a token still has a key before it.
   boolean isFrom(Bytes resume, String key) {
-    return isAhead(resume, place(key));
+    return isAhead(resume, encodedKey(key));
   }
 
   private static boolean holds(ScanRange range, Bytes key) {

@@ -49,7 +49,7 @@ final class MigrationLoop extends Operator {
       return;
     }
     if (catalog.copyOf(table) == null) {
-      change(new CatalogChange.CopyTable(targets.apply(table.spec())));
+      change(new CatalogChange.MigrateTable(targets.apply(table.spec())));
     } else if (table.spec().strategy().hasQuorums()) {
       mergeSiblings.run();
     }

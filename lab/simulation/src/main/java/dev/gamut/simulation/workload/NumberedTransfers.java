@@ -84,7 +84,7 @@ final class NumberedTransfers extends LogicalProcess {
     // The operator's own conversions are spread over many tables, and too rare for these.
     if (entropy.chance(0.03) && load.isRunning()) {
       String table = TABLES.get(entropy.below(TABLES.size()));
-      change(new CatalogChange.CopyTable(travelling.drawn(table, entropy)));
+      change(new CatalogChange.MigrateTable(travelling.drawn(table, entropy)));
     }
     if (transfers.isEmpty() || entropy.chance(0.4)) {
       boolean isTransaction = entropy.chance(0.8);

@@ -64,18 +64,18 @@ final class TableMigrator extends Operator {
           travels
               ? travelling.drawn(table.name(), entropy)
               : CopyRules.plannedFor(table, drawn(table.spec()), catalog);
-      change(new CatalogChange.CopyTable(target));
+      change(new CatalogChange.MigrateTable(target));
       if (entropy.chance(0.7)) {
-        proceed(table, CatalogChange.CopyStep.TAKE_LATEST);
+        proceed(table, CatalogChange.MigrationStep.TAKE_LATEST);
       }
     } else {
       boolean cancels = entropy.below(100) < CANCEL_PERCENT / (load.isFocused() ? 4 : 1);
-      proceed(table, cancels ? CatalogChange.CopyStep.CANCEL : CatalogChange.CopyStep.TAKE_LATEST);
+      proceed(table, cancels ? CatalogChange.MigrationStep.CANCEL : CatalogChange.MigrationStep.TAKE_LATEST);
     }
   }
 
-  private void proceed(Table table, CatalogChange.CopyStep step) {
-    change(new CatalogChange.ProceedCopy(table.id(), step, 0));
+  private void proceed(Table table, CatalogChange.MigrationStep step) {
+    change(new CatalogChange.AdvanceMigration(table.id(), step, 0));
   }
 
   /// Cancels the conversions that the liveness check did not wait for: those that started later,
@@ -89,7 +89,7 @@ final class TableMigrator extends Operator {
           instanceof Reply.CatalogIs(Catalog catalog)) {
         List<Table> copied =
             catalog.userTables().stream().filter(table -> catalog.copyOf(table) != null).toList();
-        copied.forEach(table -> proceed(table, CatalogChange.CopyStep.CANCEL));
+        copied.forEach(table -> proceed(table, CatalogChange.MigrationStep.CANCEL));
         isAny = !copied.isEmpty();
       }
     }

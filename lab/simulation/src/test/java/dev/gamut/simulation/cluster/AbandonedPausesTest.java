@@ -15,8 +15,8 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.wire.CatalogChange.CopyStep;
-import dev.gamut.wire.CatalogChange.ProceedCopy;
+import dev.gamut.wire.CatalogChange.MigrationStep;
+import dev.gamut.wire.CatalogChange.AdvanceMigration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +58,7 @@ final class AbandonedPausesTest {
           isLocked.compareAndSet(false, call.toString().contains("LockAll"));
           return reply;
         };
-    cluster.change(new ProceedCopy(source.id(), CopyStep.EXTEND_BUDGET, 60_000));
+    cluster.change(new AdvanceMigration(source.id(), MigrationStep.EXTEND_BUDGET, 60_000));
     for (int i = 0; i < 200_000 && !isLocked.get(); i++) {
       cluster.world.runFor(SECOND / 1_000);
     }

@@ -169,7 +169,7 @@ final class AlteredSettingsTest {
     TableSpec target =
         CopyRules.plannedFor(planned, planned.spec().withPartitions(1), cluster.catalog());
     cluster.change(alteration("ttl", "never"));
-    assertInstanceOf(Reply.Failed.class, cluster.tryChange(new CatalogChange.CopyTable(target)));
+    assertInstanceOf(Reply.Failed.class, cluster.tryChange(new CatalogChange.MigrateTable(target)));
     cluster.change(alteration("ttl", "1h"));
     cluster.convert(target);
   }

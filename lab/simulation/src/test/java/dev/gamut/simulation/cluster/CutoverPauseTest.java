@@ -17,8 +17,8 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.SimulatedMachine;
-import dev.gamut.wire.CatalogChange.CopyStep;
-import dev.gamut.wire.CatalogChange.ProceedCopy;
+import dev.gamut.wire.CatalogChange.MigrationStep;
+import dev.gamut.wire.CatalogChange.AdvanceMigration;
 import dev.gamut.wire.MigrationRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,15 +71,15 @@ final class CutoverPauseTest {
     cluster.setWorkerRoundTrip(SECOND / 10);
     cluster.workerReplies =
         (call, reply) -> {
-          if (TableBoundCall.unbound(call) instanceof MigrationCall.AskOfCopy ask
+          if (TableBoundCall.unbound(call) instanceof MigrationCall.SendRequest ask
               && !(reply instanceof Reply.Failed)) {
             planWrites(ask.request());
           }
           return reply;
         };
     Table before = cluster.begin(table("consensus", 2));
-    cluster.change(new ProceedCopy(before.id(), CopyStep.LIMIT_BUDGET, 1_500));
-    cluster.change(new ProceedCopy(before.id(), CopyStep.EXTEND_BUDGET, 1_500));
+    cluster.change(new AdvanceMigration(before.id(), MigrationStep.LIMIT_BUDGET, 1_500));
+    cluster.change(new AdvanceMigration(before.id(), MigrationStep.EXTEND_BUDGET, 1_500));
     writeDue();
 
     assertTrue(cluster.isReplacedWithin(before, 300));

@@ -30,7 +30,7 @@ import dev.gamut.model.Value;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CatalogChange.MigrationStep;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
@@ -59,8 +59,8 @@ final class CutoverTest {
     return requireNonNull(Cutover.of(cluster.table("t").spec()));
   }
 
-  private void proceed(Table table, CopyStep step, long argument) {
-    cluster.change(new CatalogChange.ProceedCopy(table.id(), step, argument));
+  private void proceed(Table table, MigrationStep step, long argument) {
+    cluster.change(new CatalogChange.AdvanceMigration(table.id(), step, argument));
   }
 
   private List<String> lostValues(@Nullable Key key) {
@@ -87,14 +87,14 @@ final class CutoverTest {
     cluster.create(CONSENSUS.withPartitions(2));
     cluster.setRoundTrip(200_000_000);
     Table before = cluster.begin(CONSENSUS.withPartitions(3));
-    proceed(before, CopyStep.LIMIT_BUDGET, 1_000);
+    proceed(before, MigrationStep.LIMIT_BUDGET, 1_000);
     assertTrue(
         cluster.holdsWithin(
             () -> cutover().failedAttempts() >= 2 && cutover().failedStep() != Cutover.Step.UNKNOWN,
             90));
     assertEquals(1_000, cutover().budgetMillis());
     put("k", "between attempts", ALWAYS);
-    proceed(before, CopyStep.LIMIT_BUDGET, 10_000);
+    proceed(before, MigrationStep.LIMIT_BUDGET, 10_000);
     assertTrue(cluster.isReplacedWithin(before, 90));
     assertEquals("between attempts", cluster.read("t", "k"));
   }
@@ -111,7 +111,7 @@ final class CutoverTest {
     // Their pages take more round trips than fit into a second.
     cluster.setRoundTrip(40_000_000);
     Table before = cluster.begin(CONSENSUS.withPartitions(2));
-    proceed(before, CopyStep.LIMIT_BUDGET, 1_000);
+    proceed(before, MigrationStep.LIMIT_BUDGET, 1_000);
     assertTrue(cluster.isReplacedWithin(before, 60));
   }
 
@@ -132,7 +132,7 @@ final class CutoverTest {
     cluster.create(table);
     cluster.setWorkerRoundTrip(80_000_000);
     Table before = cluster.begin(CONSENSUS.withPartitions(2));
-    proceed(before, CopyStep.LIMIT_BUDGET, 1_000);
+    proceed(before, MigrationStep.LIMIT_BUDGET, 1_000);
     String large = "v".repeat(2_000);
     for (int i = 0; i < 4_000; i++) {
       put("k", large + i, ALWAYS);
@@ -158,7 +158,7 @@ final class CutoverTest {
     cluster.world.runFor(5 * SECOND);
     cluster.stop(new NodeId(3));
     cluster.world.runFor(5 * SECOND);
-    proceed(before, CopyStep.TAKE_LATEST, 0);
+    proceed(before, MigrationStep.TAKE_LATEST, 0);
     assertFalse(cluster.isReplacedWithin(before, 20));
     assertEquals(0, cutover().failedAttempts());
     cluster.machine(new NodeId(3)).restart();
@@ -171,7 +171,7 @@ final class CutoverTest {
     cluster.create(LEADERLESS);
     cluster.setRoundTrip(200_000_000);
     Table before = cluster.begin(CONSENSUS.withPartitions(1));
-    proceed(before, CopyStep.EXTEND_BUDGET, 8_000);
+    proceed(before, MigrationStep.EXTEND_BUDGET, 8_000);
     assertTrue(cluster.holdsWithin(() -> TableCopy.switching(cluster.table("t").spec()) != 0, 60));
     cluster.world.runFor(SECOND / 5);
     cluster.machine(new NodeId(node)).pause(60 * SECOND);
@@ -273,7 +273,7 @@ final class CutoverTest {
   void aFormerLeaderStillReportsAfterAForcedCutover() {
     NodeId former = loseAWrite();
     Table before = cluster.begin(CONSENSUS.withPartitions(2));
-    proceed(before, CopyStep.ACCEPT_LOSS, 0);
+    proceed(before, MigrationStep.ACCEPT_LOSS, 0);
     assertTrue(cluster.isReplacedWithin(before, 60));
     cluster.machine(former).restart();
     assertTrue(cluster.holdsWithin(() -> lostValues(null).equals(List.of("paid=10")), 60));

@@ -168,7 +168,7 @@ final class DistantSitesTest {
                   .allMatch(each -> each.peers().move() == null));
     }
     Table before = cluster.table("consensus");
-    change(new CatalogChange.CopyTable(before.spec().byRange("k")));
+    change(new CatalogChange.MigrateTable(before.spec().byRange("k")));
     await("the migration", () -> !cluster.table("consensus").id().equals(before.id()));
     change(new CatalogChange.RenameTable("async", "renamed"));
     call(new Call.DropTable("sync", timeout));

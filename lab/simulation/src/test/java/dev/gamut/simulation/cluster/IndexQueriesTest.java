@@ -185,7 +185,7 @@ final class IndexQueriesTest {
     NetworkPartition cut = sites.isolate(stale);
     sites.world.runFor(30 * SECOND);
     IndexRange range = IndexRange.equalTo("i", List.of("y"));
-    Bytes row = Key.of(requireNonNull(range.firstValue())).place(PartitionBy.HASH);
+    Bytes row = Key.of(requireNonNull(range.firstValue())).encodedKey(PartitionBy.HASH);
     long lagging = sites.table("t.i").locate(row).id().value();
     WireFormat format = new WireFormat(_ -> null);
     sites

@@ -64,7 +64,7 @@ final class MigratedFeedTest {
     ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
     sites.workerReplies =
         (call, reply) -> {
-          if (call instanceof TableBoundCall(_, MigrationCall.AskOfCopy ask)
+          if (call instanceof TableBoundCall(_, MigrationCall.SendRequest ask)
               && ask.request() instanceof MigrationRequest.Open) {
             NetworkPartition _ = sites.isolate(NEAR, near);
           }
@@ -111,7 +111,7 @@ final class MigratedFeedTest {
     List<NetworkPartition> cuts = new ArrayList<>();
     sites.workerReplies =
         (call, reply) -> {
-          if (!(call instanceof TableBoundCall(_, MigrationCall.AskOfCopy ask)) || !cuts.isEmpty()) {
+          if (!(call instanceof TableBoundCall(_, MigrationCall.SendRequest ask)) || !cuts.isEmpty()) {
             return reply;
           }
           if (ask.request() instanceof MigrationRequest.LockAll lock
@@ -241,7 +241,7 @@ final class MigratedFeedTest {
     }
     ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
     Table before = sites.begin(target);
-    sites.change(new CatalogChange.ProceedCopy(before.id(), CatalogChange.CopyStep.TAKE_LATEST, 0));
+    sites.change(new CatalogChange.AdvanceMigration(before.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));
     assertTrue(sites.isReplacedWithin(before, 30));
 
     Reply.Changes page = assertInstanceOf(Reply.Changes.class, mirror.poll(sites.client, saved));

@@ -190,7 +190,7 @@ class MigratingCluster {
   /// Starts a conversion, and returns the table as it was.
   Table begin(TableSpec wanted) {
     Table before = table(wanted.name());
-    change(new CatalogChange.CopyTable(wanted));
+    change(new CatalogChange.MigrateTable(wanted));
     return before;
   }
 

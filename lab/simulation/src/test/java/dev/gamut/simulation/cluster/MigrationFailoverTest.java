@@ -47,7 +47,7 @@ final class MigrationFailoverTest {
 
   /// Records the copied values, and ends the worker's turn once the target has `old`.
   private Reply stopAfterOldValue(Call call, Reply reply) {
-    if (call instanceof TableBoundCall(_, MigrationCall.AskOfCopy asked)
+    if (call instanceof TableBoundCall(_, MigrationCall.SendRequest asked)
         && asked.request() instanceof MigrationRequest.Adopt adopt
         && !(reply instanceof Reply.Failed)) {
       boolean hadOld = copied.contains("old");

@@ -89,7 +89,7 @@ final class MigrationGuaranteesTest {
       expect(
           Reply.Part.class,
           sites.client,
-          new MigrationCall.AskOfCopy("t", partition().id(), null, merge, TIMEOUT_NANOS));
+          new MigrationCall.SendRequest("t", partition().id(), null, merge, TIMEOUT_NANOS));
     }
     sites.convert(LEADERLESS);
     NodeId from = partition().replicas().getFirst();

@@ -309,7 +309,7 @@ final class NameChangesTest {
         CopyRules.plannedFor(cluster.table("t"), TABLE.withPartitions(2), cluster.catalog());
     cluster.change(prepare("rename"));
     cluster.create(TABLE);
-    assertInstanceOf(Reply.Failed.class, cluster.tryChange(new CatalogChange.CopyTable(planned)));
+    assertInstanceOf(Reply.Failed.class, cluster.tryChange(new CatalogChange.MigrateTable(planned)));
   }
 
   @Test

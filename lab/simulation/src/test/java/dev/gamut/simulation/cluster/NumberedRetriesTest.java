@@ -147,7 +147,7 @@ final class NumberedRetriesTest {
     List<Reply> replies = new ArrayList<>();
     cluster.workerReplies =
         (step, reply) -> {
-          if (step instanceof TableBoundCall(_, MigrationCall.AskOfCopy of)
+          if (step instanceof TableBoundCall(_, MigrationCall.SendRequest of)
               && of.request() instanceof MigrationRequest.Open) {
             cluster.workerReplies = (_, later) -> later;
             cluster.client.submit(call, replies::add);

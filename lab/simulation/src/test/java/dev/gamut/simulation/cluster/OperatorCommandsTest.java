@@ -32,7 +32,7 @@ import dev.gamut.model.User;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.NetworkPartition;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.NodeStatus;
 import java.util.Collections;
 import java.util.List;
@@ -154,7 +154,7 @@ final class OperatorCommandsTest {
     var _ =
         sites.begin(
             TableCopy.reverting(requireNonNull(TableCopy.before(before.spec())), before.id()));
-    sites.change(new CatalogChange.ProceedCopy(before.id(), CopyStep.ACCEPT_LOSS, 0));
+    sites.change(new CatalogChange.AdvanceMigration(before.id(), MigrationStep.ACCEPT_LOSS, 0));
     sites.world.runFor(10 * SECOND);
     sites.world.network().mend(cut);
     assertWritesAreVisibleUntil(lagging, () -> !sites.table("t").id().equals(before.id()));

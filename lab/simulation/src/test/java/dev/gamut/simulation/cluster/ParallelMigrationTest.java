@@ -37,10 +37,10 @@ final class ParallelMigrationTest {
       pages++;
       pagesSinceWriteMax = Math.max(pagesSinceWriteMax, ++pagesSinceWrite);
       if (page.rows().size() > PAGE_COUNT) {
-        Bytes next = page.rows().get(PAGE_COUNT).key().place(order);
+        Bytes next = page.rows().get(PAGE_COUNT).key().encodedKey(order);
         return new Reply.Page(page.rows().subList(0, PAGE_COUNT), next);
       }
-    } else if (call instanceof TableBoundCall(_, MigrationCall.AskOfCopy asked)) {
+    } else if (call instanceof TableBoundCall(_, MigrationCall.SendRequest asked)) {
       pagesSinceWrite = 0;
       if (asked.request() instanceof MigrationRequest.NoteProgress note
           && note.figures().items() > 0

@@ -221,7 +221,7 @@ final class PendingReplicasTest {
     private static String keyIn(PartitionDescriptor partition) {
       return Stream.iterate(0, i -> i + 1)
           .map(i -> "k" + i)
-          .filter(key -> partition.holds(Key.of(key).place(PartitionBy.HASH)))
+          .filter(key -> partition.holds(Key.of(key).encodedKey(PartitionBy.HASH)))
           .findFirst()
           .orElseThrow();
     }

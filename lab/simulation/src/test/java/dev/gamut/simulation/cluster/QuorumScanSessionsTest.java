@@ -61,7 +61,7 @@ final class QuorumScanSessionsTest {
     var table = cluster.table("t");
     for (int i = 0; ; i++) {
       Key key = Key.of("k" + i);
-      if (table.locate(key.place(table.spec().partitionBy())).from().isEmpty()) {
+      if (table.locate(key.encodedKey(table.spec().partitionBy())).from().isEmpty()) {
         return key;
       }
     }

@@ -131,7 +131,7 @@ final class RetriesAcrossUpgradeTest {
     change(new CatalogChange.CreateTable(TABLE));
     var partition = requireNonNull(catalog().table("t")).partitions().getFirst().id();
     var request = new MigrationRequest.ReadFences(FencePage.Position.START, 100, Bytes.EMPTY);
-    Call read = new MigrationCall.AskOfCopy("t", partition, null, request, TIMEOUT_NANOS);
+    Call read = new MigrationCall.SendRequest("t", partition, null, request, TIMEOUT_NANOS);
     assertInstanceOf(Reply.Failed.class, client.await(read));
     upgrade();
     assertInstanceOf(Reply.Part.class, client.await(read));

@@ -52,8 +52,8 @@ final class ScriptedMigrations {
     boolean starts = TableCopy.copy(table.spec()) == null;
     CatalogChange change =
         starts
-            ? new CatalogChange.CopyTable(wanted)
-            : new CatalogChange.ProceedCopy(table.id(), CatalogChange.CopyStep.TAKE_LATEST, 0);
+            ? new CatalogChange.MigrateTable(wanted)
+            : new CatalogChange.AdvanceMigration(table.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0);
     next += starts ? 1 : 0;
     client.submit(new Call.Change(change, TIMEOUT_NANOS), _ -> poll());
   }

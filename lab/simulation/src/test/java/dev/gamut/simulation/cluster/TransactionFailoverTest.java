@@ -72,7 +72,7 @@ final class TransactionFailoverTest {
     List<Call> locks = new ArrayList<>();
     cluster.workerReplies =
         (call, reply) -> {
-          if (TableBoundCall.unbound(call) instanceof MigrationCall.AskOfCopy ask
+          if (TableBoundCall.unbound(call) instanceof MigrationCall.SendRequest ask
               && ask.request() instanceof MigrationRequest.LockAll) {
             locks.add(call);
           }
@@ -80,7 +80,7 @@ final class TransactionFailoverTest {
         };
     var original = cluster.begin(spec.withPartitions(2)).id();
     cluster.change(
-        new CatalogChange.ProceedCopy(original, CatalogChange.CopyStep.EXTEND_BUDGET, 3_000));
+        new CatalogChange.AdvanceMigration(original, CatalogChange.MigrationStep.EXTEND_BUDGET, 3_000));
     assertTrue(
         cluster.world.runUntil(() -> locks.size() >= 3, cluster.world.nowNanos() + 60 * SECOND));
     cluster.copier.machine().pause(600 * SECOND);

@@ -64,7 +64,7 @@ final class TransactionsDuringMaintenanceTest {
     cluster.workerReplies =
         (call, reply) -> {
           isLocked[0] |=
-              TableBoundCall.unbound(call) instanceof MigrationCall.AskOfCopy ask
+              TableBoundCall.unbound(call) instanceof MigrationCall.SendRequest ask
                   && ask.request() instanceof MigrationRequest.LockAll;
           return reply;
         };
@@ -112,8 +112,8 @@ final class TransactionsDuringMaintenanceTest {
     MigratingCluster cluster = new MigratingCluster(3);
     TransactionStream stream = start(cluster, TABLE, 30);
     Table before = cluster.begin(TABLE.withPartitions(3));
-    var extend = CatalogChange.CopyStep.EXTEND_BUDGET;
-    cluster.change(new CatalogChange.ProceedCopy(before.id(), extend, budgetMillis));
+    var extend = CatalogChange.MigrationStep.EXTEND_BUDGET;
+    cluster.change(new CatalogChange.AdvanceMigration(before.id(), extend, budgetMillis));
     awaitLock(cluster);
     cluster.copier.machine().pause(stallMillis * MILLI);
     cluster.world.runFor(4 * SECOND);

@@ -66,7 +66,7 @@ class NemesisTest {
               // As if this group changed its members all the time: some wait for that.
               nemesis.groupChanges(cluster.nodes.getFirst());
               if (kind == FaultKind.SWITCH_DISTURBED && cluster.world.events() % 1000 == 1) {
-                nemesis.copyProceeds(CatalogChange.CopyStep.SWITCH);
+                nemesis.copyProceeds(CatalogChange.MigrationStep.SWITCH);
               }
               SimulatedProcess process = cluster.nodes.getFirst().process();
               if (kind == FaultKind.READS_SLOW

@@ -242,7 +242,7 @@ final class RedisForeignWatchTest {
           Gateway node = it.leader();
           TableSpec wanted = TableSpec.consensus(OTHER_TABLE).withPartitions(2).withReplicas(3);
           it.admin.submit(
-              new Call.Change(new CatalogChange.CopyTable(wanted), 10 * SECOND), _ -> {});
+              new Call.Change(new CatalogChange.MigrateTable(wanted), 10 * SECOND), _ -> {});
           for (int i = 1;
               requireNonNull(node.host.catalog().table(OTHER_TABLE)).partitions().size() != 2;
               i++) {

@@ -322,7 +322,7 @@ final class RedisScenario implements ServerCluster.Setup {
     TableSpec wanted = TableSpec.consensus(TABLE).withPartitions(partitions).withReplicas(3);
     assertInstanceOf(
         Reply.Changed.class,
-        admin.await(new Call.Change(new CatalogChange.CopyTable(wanted), 10 * SECOND)));
+        admin.await(new Call.Change(new CatalogChange.MigrateTable(wanted), 10 * SECOND)));
     world.runFor(20 * SECOND);
   }
 }

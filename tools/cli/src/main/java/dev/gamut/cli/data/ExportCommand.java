@@ -172,7 +172,7 @@ public final class ExportCommand extends DataCommand.OfTable {
       PartitionBy order = requireNonNullElse(reader.table(tableName), table).spec().partitionBy();
       try {
         for (ClusterSnapshot.Part part : reader.parts(table)) {
-          part.read(each.andThen(row -> last.set(row.key().place(order))));
+          part.read(each.andThen(row -> last.set(row.key().encodedKey(order))));
           noteMissing(reader);
         }
         noteMissing(reader);
@@ -183,7 +183,7 @@ public final class ExportCommand extends DataCommand.OfTable {
             table,
             this::restartsIn,
             row -> {
-              if (row.key().place(order).compareTo(requireNonNull(last.get())) > 0) {
+              if (row.key().encodedKey(order).compareTo(requireNonNull(last.get())) > 0) {
                 each.accept(row);
               }
             });

@@ -38,7 +38,7 @@ final class UnreadSlices {
   /// Records that one of the [#slices] has been read up to and including a key.
   void advance(Slice slice, Key key) {
     remove(slice);
-    Bytes next = key.place(order).successor();
+    Bytes next = key.encodedKey(order).successor();
     if (slice.to() == null || next.compareTo(slice.to()) < 0) {
       ends.put(next, slice.to());
     }
@@ -51,8 +51,8 @@ final class UnreadSlices {
   }
 
   boolean contains(Key key) {
-    Bytes place = key.place(order);
-    Map.Entry<Bytes, @Nullable Bytes> slice = ends.floorEntry(place);
-    return slice != null && (slice.getValue() == null || place.compareTo(slice.getValue()) < 0);
+    Bytes encodedKey = key.encodedKey(order);
+    Map.Entry<Bytes, @Nullable Bytes> slice = ends.floorEntry(encodedKey);
+    return slice != null && (slice.getValue() == null || encodedKey.compareTo(slice.getValue()) < 0);
   }
 }

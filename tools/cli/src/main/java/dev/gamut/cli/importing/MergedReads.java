@@ -64,10 +64,10 @@ final class MergedReads implements AutoCloseable {
   }
 
   private CompletableFuture<Reply> read(Key key) {
-    Bytes place = key.place(table.spec().partitionBy());
+    Bytes encodedKey = key.encodedKey(table.spec().partitionBy());
     return client
         .submit(
-            new BackupCall.ScanReplicas(table.id(), place, skipped, List.of(), 1, 1, timeoutNanos))
+            new BackupCall.ScanReplicas(table.id(), encodedKey, skipped, List.of(), 1, 1, timeoutNanos))
         .thenApply(reply -> item(key, reply));
   }
 

@@ -27,7 +27,7 @@ final class RepeatedKeys {
   private final List<String> said = new ArrayList<>();
 
   void add(Key key, long line) {
-    long hash = Token.of(key.place(PartitionBy.RANGE));
+    long hash = Token.of(key.encodedKey(PartitionBy.RANGE));
     int at = place(hash);
     if (lines[at] != 0) {
       replaced++;

@@ -267,13 +267,13 @@ final class AlterCommand extends DataCommand.OfTable {
   /// Applies the options that a running conversion takes.
   private void adjust(MigrationRun run, Table table) throws InterruptedException {
     if (maxPauseSeconds != null) {
-      run.proceed(table, CatalogChange.CopyStep.LIMIT_BUDGET, Math.round(maxPauseSeconds * 1_000));
+      run.proceed(table, CatalogChange.MigrationStep.LIMIT_BUDGET, Math.round(maxPauseSeconds * 1_000));
     }
     if (force && table.spec().acknowledgement().canLose()) {
-      run.proceed(table, CatalogChange.CopyStep.ACCEPT_LOSS);
+      run.proceed(table, CatalogChange.MigrationStep.ACCEPT_LOSS);
     }
     if (takesLatest()) {
-      run.proceed(table, CatalogChange.CopyStep.TAKE_LATEST);
+      run.proceed(table, CatalogChange.MigrationStep.TAKE_LATEST);
     }
   }
 
@@ -307,7 +307,7 @@ final class AlterCommand extends DataCommand.OfTable {
       adjust(run, table);
       return run.finish(table, waitSeconds, new LinkedHashMap<>(Map.of("table", tableName)));
     }
-    run.proceed(table, CatalogChange.CopyStep.CANCEL);
+    run.proceed(table, CatalogChange.MigrationStep.CANCEL);
     if (!Tables.find(client, tableName, connection.timeoutNanos()).id().equals(table.id())) {
       throw CommandException.refused(
           "too late to cancel: the migration of table " + tableName + " has already finished",

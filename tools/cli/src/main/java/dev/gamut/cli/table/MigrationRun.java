@@ -18,7 +18,7 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.admin.MigrationView;
 import dev.gamut.admin.TableText;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.CatalogChange.CopyStep;
+import dev.gamut.wire.CatalogChange.MigrationStep;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -56,22 +56,22 @@ final class MigrationRun {
   }
 
   void begin(TableSpec wanted) throws InterruptedException {
-    client.change(new Call.Change(new CatalogChange.CopyTable(wanted), timeoutNanos));
+    client.change(new Call.Change(new CatalogChange.MigrateTable(wanted), timeoutNanos));
   }
 
-  void proceed(Table table, CopyStep step) throws InterruptedException {
+  void proceed(Table table, MigrationStep step) throws InterruptedException {
     proceed(table, step, 0);
   }
 
-  void proceed(Table table, CopyStep step, long argument) throws InterruptedException {
+  void proceed(Table table, MigrationStep step, long argument) throws InterruptedException {
     if (!step.isOfFirstCopies() && isOfEarlierRelease(table.id())) {
-      if (step == CopyStep.LIMIT_BUDGET) {
+      if (step == MigrationStep.LIMIT_BUDGET) {
         tell("--max-pause has no effect: release 0.4.0 allows each attempt one second");
       }
       return;
     }
     client.change(
-        new Call.Change(new CatalogChange.ProceedCopy(table.id(), step, argument), timeoutNanos));
+        new Call.Change(new CatalogChange.AdvanceMigration(table.id(), step, argument), timeoutNanos));
   }
 
   /// Whether a node of release 0.4.0 began the conversion. It rejects the later steps.

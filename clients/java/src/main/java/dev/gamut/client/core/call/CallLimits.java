@@ -62,7 +62,7 @@ final class CallLimits {
       case Call.RecallTable unused -> null;
       case Call.ChooseLeader unused -> null;
       case Call.ReadChanges unused -> null;
-      case MigrationCall.AskOfCopy unused -> null;
+      case MigrationCall.SendRequest unused -> null;
       case MigrationCall.RefreshLoss unused -> null;
       case MigrationCall.ScanStored unused -> null;
       case Call.OfCatalog unused -> null;

@@ -159,7 +159,7 @@ final class CatalogCalls {
       case CatalogChange.SetUser unused -> afterRevocation.run();
       case CatalogChange.ChangeRights unused -> afterAllNodes.run();
       case CatalogChange.RemoveUser unused -> afterRevocation.run();
-      case CatalogChange.CopyTable unused -> afterRefresh.run();
+      case CatalogChange.MigrateTable unused -> afterRefresh.run();
       case CatalogChange.SetFlag unused -> (isCommand ? afterAllNodes : afterRefresh).run();
       case CatalogChange.RemoveFlag unused -> (isCommand ? afterAllNodes : afterRefresh).run();
       case CatalogChange.CreateTable(var table) when isCommand ->

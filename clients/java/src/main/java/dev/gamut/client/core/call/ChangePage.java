@@ -102,7 +102,7 @@ final class ChangePage {
       }
       changes.add(
           new TableChange(
-              Key.atPlace(partitionBy, change.encodedKey()),
+              Key.fromEncodedKey(partitionBy, change.encodedKey()),
               record.time(),
               change.before(),
               isGone(change.after()) ? null : change.after(),

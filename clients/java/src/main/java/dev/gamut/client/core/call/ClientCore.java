@@ -484,7 +484,7 @@ public final class ClientCore {
       case Call.RecallTable unused -> asked.answer(new Reply.TableIs(table.table()));
       case Call.ReadChanges of -> ChangesRun.start(dispatcher, loop, asked, of, table);
       case Call.GetConflicts of -> ConflictsRun.start(dispatcher, asked, of, table);
-      case MigrationCall.AskOfCopy of -> MigrationCalls.ask(dispatcher, asked, of, table);
+      case MigrationCall.SendRequest of -> MigrationCalls.ask(dispatcher, asked, of, table);
       case MigrationCall.RefreshLoss of -> ConflictsRun.refresh(dispatcher, asked, of, table);
       case ConfinedCall unused -> throw Invariant.unreachable("not unwrapped: " + call);
       case MigrationCall.ScanStored of -> MigrationCalls.scan(dispatcher, asked, of, table);

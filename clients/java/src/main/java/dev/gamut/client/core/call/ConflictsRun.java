@@ -156,7 +156,7 @@ final class ConflictsRun {
   private void addSources(Table table) {
     PartitionBy order = table.spec().partitionBy();
     for (PartitionDescriptor partition : table.partitions()) {
-      if (wanted == null || partition.holds(wanted.place(order))) {
+      if (wanted == null || partition.holds(wanted.encodedKey(order))) {
         partition.participants().forEach(n -> sources.add(new Source(n, partition.id(), table)));
       }
     }
@@ -168,7 +168,7 @@ final class ConflictsRun {
     for (Table table : tables) {
       if (TableCopy.isReplaced(table.spec())
           && table.partitions().stream().anyMatch(each -> each.origin() == origin)) {
-        Bytes encodedKey = known.key().place(table.spec().partitionBy());
+        Bytes encodedKey = known.key().encodedKey(table.spec().partitionBy());
         LostValue value =
             withLaterWrites(table, new LostValue(encodedKey, known.lost(), known.winner()));
         Reply.Conflict updated =
@@ -223,7 +223,7 @@ final class ConflictsRun {
     Operation.GetConflicts question =
         new Operation.GetConflicts(
             source.partition,
-            wanted == null ? null : wanted.place(source.order),
+            wanted == null ? null : wanted.encodedKey(source.order),
             source.below,
             found.size() < countMax
                 ? Math.min(countMax, Limits.PAGE_COUNT_MAX)
@@ -280,14 +280,14 @@ final class ConflictsRun {
 
   private void take(Source source) {
     Result.ConflictEntry noted = source.page.remove();
-    Bytes at = noted.value().place();
+    Bytes at = noted.value().encodedKey();
     Loss loss = new Loss(at, noted.value().lost().dot());
     Reply.Conflict known = found.get(loss);
     if (known == null && found.size() >= countMax) {
       return;
     }
     try {
-      Key key = Key.atPlace(source.order, at);
+      Key key = Key.fromEncodedKey(source.order, at);
       Reply.Conflict conflict =
           new Reply.Conflict(
               key,

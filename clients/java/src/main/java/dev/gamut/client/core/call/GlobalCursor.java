@@ -38,7 +38,7 @@ record GlobalCursor(
     Bytes other = wrapped.other();
     if (wrapped.order() != table.spec().partitionBy()) {
       PartitionBy order = rows.table().spec().partitionBy();
-      int offset = next.length() - Key.atPlace(order, next).sortKey().length();
+      int offset = next.length() - Key.fromEncodedKey(order, next).sortKey().length();
       Bytes reached = other.isEmpty() ? ScanBounds.of(range, order).from() : other;
       other = next;
       Bytes values = next.slice(0, Math.min(next.length(), offset + IndexRows.REST_SIZE_MAX));
@@ -56,7 +56,7 @@ record GlobalCursor(
   boolean returnsBy(Key row, Reply.Row document, IndexRange range) {
     Bytes entry = firstEntry(document.item(), range);
     return entry != null
-        && IndexRows.row(entry, document.key().place(table.spec().partitionBy())).equals(row)
+        && IndexRows.row(entry, document.key().encodedKey(table.spec().partitionBy())).equals(row)
         && !hasPassed(entry, document.key());
   }
 
@@ -70,7 +70,7 @@ record GlobalCursor(
   /// Returns whether an earlier page, in the other key order, covered an entry of a document.
   private boolean hasPassed(Bytes entry, Key key) {
     return !other.isEmpty()
-        && rows.place(IndexRows.row(entry, PageToken.inOtherOrder(table, key))).compareTo(other)
+        && rows.encodedKey(IndexRows.row(entry, PageToken.inOtherOrder(table, key))).compareTo(other)
             < 0;
   }
 

@@ -391,8 +391,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     List<Key> keys = new ArrayList<>();
     try {
       for (Reply.Row row : entries) {
-        Bytes place = row.item().single().value().bytes();
-        keys.add(Key.atPlace(table.table().spec().partitionBy(), place));
+        Bytes encodedKey = row.item().single().value().bytes();
+        keys.add(Key.fromEncodedKey(table.table().spec().partitionBy(), encodedKey));
       }
     } catch (MalformedException e) {
       answerUnreadable(e);
@@ -473,14 +473,14 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
 
   /// Where the next page begins when this one ends with a row.
   private Bytes behind(Key row) {
-    return ScanPlan.tokenAt(rows.id(), range, rowsView.place(row).successor());
+    return ScanPlan.tokenAt(rows.id(), range, rowsView.encodedKey(row).successor());
   }
 
   private List<Reply.PartitionRead> reads() {
     if (!(range instanceof ScanRange.Sorted(Bytes first, var unused, var unused2))) {
       return List.of();
     }
-    int number = rows.indexOf(rowsView.place(Key.of(first)));
+    int number = rows.indexOf(rowsView.encodedKey(Key.of(first)));
     PartitionId partition = rows.partitions().get(number).id();
     String address = rowsView.routes().get(number).preferredAddress();
     long nanos = dispatcher.now() - startNanos;

@@ -171,7 +171,7 @@ final class IndexBacklog {
       for (ChangeRecord.ItemChange change : ChangeRecord.decode(encoded.record()).changes()) {
         Item after = change.after();
         if (after != null) {
-          Key key = Key.atPlace(table.spec().partitionBy(), change.encodedKey());
+          Key key = Key.fromEncodedKey(table.spec().partitionBy(), change.encodedKey());
           changed.accept(new Reply.Row(key, after));
         }
       }

@@ -80,14 +80,14 @@ final class ItemCalls {
   void begin(Asked asked, TableView table) {
     switch (asked.call()) {
       case Call.Get(var unused, Key key, ReadTerms terms) -> {
-        Bytes place = table.place(key);
+        Bytes encodedKey = table.encodedKey(key);
         read(
             asked,
             table,
             ofTable(terms.resolvedFor(table.table().spec(), true), table),
             (given, once) -> {
-              Operation get = new Operation.Get(place);
-              dispatcher.submit(table.spec(place, get, given, once.deadlineNanos()), once.done());
+              Operation get = new Operation.Get(encodedKey);
+              dispatcher.submit(table.spec(encodedKey, get, given, once.deadlineNanos()), once.done());
             });
       }
       case Call.Named named -> writeNamed(asked, named, table);
@@ -244,9 +244,9 @@ final class ItemCalls {
   static Operation.Write operation(Call.ItemWrite write, TableView table) {
     return switch (write) {
       case Call.Put(var unused, Key key, Value value, Condition condition, WriteTerms terms) ->
-          new Operation.Put(table.place(key), condition, value, terms.expiresAtMillis());
+          new Operation.Put(table.encodedKey(key), condition, value, terms.expiresAtMillis());
       case Call.Delete(var unused, Key key, Condition condition, var unused2) ->
-          new Operation.Delete(table.place(key), condition);
+          new Operation.Delete(table.encodedKey(key), condition);
       case Call.Update(
               var unused,
               Key key,
@@ -256,7 +256,7 @@ final class ItemCalls {
         TableSpec spec = table.table().spec();
         Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(spec);
         yield new Operation.Update(
-            table.place(key), condition, change, sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
+            table.encodedKey(key), condition, change, sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
       }
       case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + write);
       case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + write);

@@ -53,7 +53,7 @@ record LaterWrites(
   }
 
   private @Nullable Version in(Table table) {
-    Bytes encodedKey = key.place(table.spec().partitionBy());
+    Bytes encodedKey = key.encodedKey(table.spec().partitionBy());
     PartitionDescriptor partition =
         table.partitions().stream()
             .filter(each -> each.holds(encodedKey))
@@ -96,7 +96,7 @@ record LaterWrites(
             .awaitAll(replicas, (node, done) -> nodes.ask(node, request, done));
     List<Version> versions = new ArrayList<>();
     for (Reply reply : replies) {
-      if (reply instanceof Reply.Part(Result.CopyState state)) {
+      if (reply instanceof Reply.Part(Result.MigrationState state)) {
         versions.add(state.at());
       } else if (reply instanceof Reply.Failed && !partition.isLeaderless()) {
         // The others may lag. A leaderless table would then still have the tombstone.

@@ -27,11 +27,11 @@ final class MigrationCalls {
   static void ask(
       OperationDispatcher dispatcher,
       ClientCore.Asked asked,
-      MigrationCall.AskOfCopy call,
+      MigrationCall.SendRequest call,
       TableView table) {
     for (PartitionDescriptor partition : table.table().partitions()) {
       if (partition.id().equals(call.partition())) {
-        Operation step = new Operation.OfCopy(call.request());
+        Operation step = new Operation.MigrationOperation(call.request());
         dispatcher.submit(
             at(
                 call.replica(),
@@ -80,7 +80,7 @@ final class MigrationCalls {
     List<Reply.Row> rows = new ArrayList<>(page.items().size());
     try {
       for (Result.EncodedItem each : page.items()) {
-        Key key = Key.atPlace(table.spec().partitionBy(), each.encodedKey());
+        Key key = Key.fromEncodedKey(table.spec().partitionBy(), each.encodedKey());
         rows.add(new Reply.Row(key, each.item()));
       }
     } catch (MalformedException e) {

@@ -68,10 +68,10 @@ final class OverflowRows {
     if (entry == null) {
       return Optional.empty();
     }
-    Bytes encodedKey = document.key().place(cursor.table().spec().partitionBy());
+    Bytes encodedKey = document.key().encodedKey(cursor.table().spec().partitionBy());
     Key row = IndexRows.row(entry, encodedKey);
     Item value = Item.of(document.item().single().version(), IndexRows.value(encodedKey));
-    rows.put(cursor.rows().place(row), new Reply.Row(row, value));
+    rows.put(cursor.rows().encodedKey(row), new Reply.Row(row, value));
     return Optional.of(row);
   }
 
@@ -88,7 +88,7 @@ final class OverflowRows {
     if (next != null) {
       all.tailMap(keyOf(next)).clear();
     }
-    page.rows().forEach(row -> all.put(cursor.rows().place(row.key()), row));
+    page.rows().forEach(row -> all.put(cursor.rows().encodedKey(row.key()), row));
     return new Reply.Page(List.copyOf(all.values()), next);
   }
 

@@ -99,7 +99,7 @@ record PageToken(TableId table, PartitionBy order, Bytes other, Bytes inner) {
 
   /// Encodes a key in the order that its table does not have.
   static Bytes inOtherOrder(Table table, Key key) {
-    return key.place(
+    return key.encodedKey(
         table.spec().partitionBy() == PartitionBy.HASH ? PartitionBy.RANGE : PartitionBy.HASH);
   }
 

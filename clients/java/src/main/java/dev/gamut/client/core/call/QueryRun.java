@@ -197,7 +197,7 @@ final class QueryRun {
 
   private void take(Result.Match match) {
     try {
-      Key key = Key.atPlace(plan.table().table().spec().partitionBy(), match.encodedKey());
+      Key key = Key.fromEncodedKey(plan.table().table().spec().partitionBy(), match.encodedKey());
       if (!other.isEmpty()
           && Bytes.concat(match.entry(), PageToken.inOtherOrder(plan.table().table(), key))
                   .compareTo(other)

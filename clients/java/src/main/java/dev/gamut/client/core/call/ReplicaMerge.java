@@ -269,7 +269,7 @@ final class ReplicaMerge {
       ConflictPolicy policy = spec.quorums().conflict();
       Item shown = policy.shown(policy == ConflictPolicy.LAST_WRITER_WINS ? item.latest() : item);
       if (!shown.siblings().isEmpty()) {
-        rows.add(new Reply.Row(Key.atPlace(spec.partitionBy(), key), shown));
+        rows.add(new Reply.Row(Key.fromEncodedKey(spec.partitionBy(), key), shown));
       }
     }
     return new Reply.Page(rows, end);

@@ -112,25 +112,25 @@ public record ScanPlan(
   }
 
   /// The token with which a scan of a whole table goes on at a place.
-  public static Bytes tokenAt(TableId table, Bytes place) {
-    return tokenAt(table, new ScanRange.All(), place);
+  public static Bytes tokenAt(TableId table, Bytes encodedKey) {
+    return tokenAt(table, new ScanRange.All(), encodedKey);
   }
 
   /// Returns the token with which a scan of a range continues at an encoded key.
-  public static Bytes tokenAt(TableId table, ScanRange range, Bytes place) {
+  public static Bytes tokenAt(TableId table, ScanRange range, Bytes encodedKey) {
     ByteWriter out = new ByteWriter().u8(PLAIN).varint(table.value());
-    return out.i64(Token.of(range.encode())).raw(place).take();
+    return out.i64(Token.of(range.encode())).raw(encodedKey).take();
   }
 
   /// Advances a token to an encoded key of a table, unless a migration has made that inexact.
-  public static Bytes advance(Bytes token, Table table, ScanRange range, Bytes place) {
+  public static Bytes advance(Bytes token, Table table, ScanRange range, Bytes encodedKey) {
     try {
       PageToken wrapped = PageToken.readScan(token, table, "");
       boolean isExact =
           wrapped == null
               ? issuer(token).equals(table.id())
               : wrapped.table().equals(table.id()) && wrapped.other().isEmpty();
-      return isExact ? tokenAt(table.id(), range, place) : token;
+      return isExact ? tokenAt(table.id(), range, encodedKey) : token;
     } catch (MalformedException ofAnotherTable) {
       return token;
     }
@@ -210,7 +210,7 @@ public record ScanPlan(
       throw new MalformedException("it is outside the scanned range");
     }
     Key key = new Key(partitionKey, next.slice(prefix.length(), next.length()));
-    return new Position(table.place(key), new EmptyRanges(), Bytes.EMPTY);
+    return new Position(table.encodedKey(key), new EmptyRanges(), Bytes.EMPTY);
   }
 
   TableId tableId() {

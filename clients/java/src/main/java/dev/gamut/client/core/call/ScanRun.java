@@ -339,7 +339,7 @@ final class ScanRun {
 
   private boolean add(Result.EncodedItem placed) {
     try {
-      Key key = Key.atPlace(plan.table().table().spec().partitionBy(), placed.encodedKey());
+      Key key = Key.fromEncodedKey(plan.table().table().spec().partitionBy(), placed.encodedKey());
       if (reordered != null) {
         if (!reordered.offer(placed.encodedKey(), new Reply.Row(key, placed.item()))) {
           finish(placed.encodedKey());

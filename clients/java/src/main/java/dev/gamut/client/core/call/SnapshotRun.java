@@ -282,7 +282,7 @@ final class SnapshotRun {
           (each, answer) ->
               submit(
                   each,
-                  new Operation.OfCut(
+                  new Operation.SnapshotOperation(
                       0, SnapshotStep.RELEASE, List.of(viewed.contains(each.id()) ? each.id() : any)),
                   start + (plan.outage(each.descriptor()) == null ? timeoutNanos : STEP_NANOS),
                   reply -> {
@@ -333,14 +333,14 @@ final class SnapshotRun {
           scope.isEmpty()
               ? List.of()
               : reachable(plan.all().stream().filter(Partition::canHold).toList());
-      check(homes, send(homes, unused -> new Operation.OfCut(cut, SnapshotStep.HOLD, scope)));
+      check(homes, send(homes, unused -> new Operation.SnapshotOperation(cut, SnapshotStep.HOLD, scope)));
       Runnable release =
           () ->
               check(
                   homes,
                   send(
                       homes,
-                      unused -> new Operation.OfCut(cut, SnapshotStep.RELEASE, scope.subList(0, 1))));
+                      unused -> new Operation.SnapshotOperation(cut, SnapshotStep.RELEASE, scope.subList(0, 1))));
       boolean isLate = Defect.OPEN_VIEWS_LATE.isPlanted();
       if (isLate) {
         release.run();
@@ -351,7 +351,7 @@ final class SnapshotRun {
               viewed,
               each -> {
                 boolean isHeld = each.canHold() && !failures.containsKey(each.id());
-                return new Operation.OfCut(isHeld && !isLate ? cut : 0, open, List.of(each.id()));
+                return new Operation.SnapshotOperation(isHeld && !isLate ? cut : 0, open, List.of(each.id()));
               });
       if (!isLate) {
         release.run();

@@ -68,9 +68,9 @@ final class TransactionCalls {
       if (refusal == null && write != null) {
         refusal = ItemCalls.refusal(write, table);
       }
-      Bytes place = table.place(part.key());
-      partitions.add(table.table().locate(place));
-      steps.add(step(steps.size(), part, table, place));
+      Bytes encodedKey = table.encodedKey(part.key());
+      partitions.add(table.table().locate(encodedKey));
+      steps.add(step(steps.size(), part, table, encodedKey));
     }
     if (refusal != null && !(isBatch && RedisItems.advancesCommit(steps))) {
       asked.answer(refusal);
@@ -129,7 +129,7 @@ final class TransactionCalls {
       boolean mayHaveFailed =
           aborted.step() == i || (aborted.step() < 0 && !(part.read() instanceof Condition.Always));
       if (table != null && table.table().isCut() && mayHaveFailed) {
-        Bytes key = table.place(part.key());
+        Bytes key = table.encodedKey(part.key());
         reads.put(
             table.table().locate(key).id(),
             table.spec(key, new Operation.Get(key), terms, asked.deadlineNanos()));
@@ -263,12 +263,12 @@ final class TransactionCalls {
     }
   }
 
-  private static Step step(int number, Call.Part part, TableView table, Bytes place) {
+  private static Step step(int number, Call.Part part, TableView table, Bytes encodedKey) {
     Call.ItemWrite write = part.write();
     return new Step(
         number,
         table.table().id(),
-        place,
+        encodedKey,
         part.read(),
         write == null ? null : ItemCalls.operation(write, table));
   }

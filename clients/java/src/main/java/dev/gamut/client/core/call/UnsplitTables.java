@@ -61,7 +61,7 @@ final class UnsplitTables {
       case Call.ReadChanges read when read.waitMillis() == ConfirmedRead.WAIT ->
           readUncut(asked, table, new Reply.PartitionChanges(List.of(), read.after(), false, ""));
       case Call.ReadChanges read -> asked.answer(ChangesRun.noPartition(table, read.partition()));
-      case MigrationCall.AskOfCopy(var unused, var partition, var unused2, var unused3, var unused4) ->
+      case MigrationCall.SendRequest(var unused, var partition, var unused2, var unused3, var unused4) ->
           asked.answer(ChangesRun.noPartition(table, partition));
       case Call.ChooseLeader unused -> readUncut(asked, table, new Reply.Changed(0));
       case MigrationCall.RefreshLoss unused ->

@@ -79,7 +79,7 @@ final class ViewCalls {
         List<Reply.Row> rows = new ArrayList<>(page.items().size());
         try {
           for (Result.EncodedItem each : page.items()) {
-            Key key = Key.atPlace(view.order(), each.encodedKey());
+            Key key = Key.fromEncodedKey(view.order(), each.encodedKey());
             rows.add(new Reply.Row(key, each.item()));
           }
         } catch (MalformedException e) {

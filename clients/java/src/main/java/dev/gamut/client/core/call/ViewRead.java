@@ -169,7 +169,7 @@ final class ViewRead extends TimedTask {
     if (partition == null || routes == null) {
       return;
     }
-    Operation step = new Operation.OfCut(0, SnapshotStep.RELEASE, List.of(partition.id()));
+    Operation step = new Operation.SnapshotOperation(0, SnapshotStep.RELEASE, List.of(partition.id()));
     ReadTerms terms = new ReadTerms(Level.linearizable(), false, deadlineNanos - dispatcher.now());
     PendingOperation probe =
         dispatcher.prepare(

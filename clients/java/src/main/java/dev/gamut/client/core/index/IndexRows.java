@@ -78,7 +78,7 @@ public final class IndexRows {
   }
 
   private static int partitionOf(Table rows, Key key) {
-    return rows.indexOf(key.place(PartitionBy.HASH));
+    return rows.indexOf(key.encodedKey(PartitionBy.HASH));
   }
 
   public static Value value(Bytes encodedKey) {

@@ -61,8 +61,8 @@ public final class CatalogView {
   /// A table with the routes to its partitions, in their order.
   public record TableView(Table table, List<Route> routes) {
     /// Where a key is in this table.
-    public Bytes place(Key key) {
-      return key.place(table.spec().partitionBy());
+    public Bytes encodedKey(Key key) {
+      return key.encodedKey(table.spec().partitionBy());
     }
 
     /// An operation on what is at a place.
@@ -300,8 +300,8 @@ public final class CatalogView {
       session.sawTable(table.table());
     }
     try {
-      Bytes place = table.place(Key.atPlace(where.order(), where.encodedKey()));
-      return pending.spec(write.at(place), table.where(place));
+      Bytes encodedKey = table.encodedKey(Key.fromEncodedKey(where.order(), where.encodedKey()));
+      return pending.spec(write.at(encodedKey), table.where(encodedKey));
     } catch (MalformedException unused) {
       return null;
     }

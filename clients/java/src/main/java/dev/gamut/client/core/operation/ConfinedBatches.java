@@ -26,7 +26,7 @@ public final class ConfinedBatches {
       AttemptAge age) {
     return !table.table().spec().strategy().isOfSites()
         || batch.entries().stream()
-            .map(entry -> table.locate(table.place(entry.key())))
+            .map(entry -> table.locate(table.encodedKey(entry.key())))
             .distinct()
             .allMatch(route -> stays(dispatcher, scope, route, age));
   }

@@ -279,7 +279,7 @@ final class OperationAttempt extends ChannelRequest {
     for (IndexSpec index : table.indexes()) {
       Table rows = index.scope() == IndexSpec.Scope.GLOBAL ? catalog.tableOf(table, index) : null;
       if (rows != null && rows.isCut()) {
-        Bytes state = IndexRows.STATE.place(rows.spec().partitionBy());
+        Bytes state = IndexRows.STATE.encodedKey(rows.spec().partitionBy());
         if (!SessionMark.NONE.equals(session.markOf(rows.locate(state).id()))) {
           return true;
         }

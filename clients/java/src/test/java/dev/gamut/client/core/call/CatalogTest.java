@@ -132,9 +132,9 @@ final class CatalogTest {
     assertEquals(2, cluster.node(1).unanswered.size());
     for (ToyNode.Received received : cluster.node(1).unanswered) {
       assertEquals(2, received.request.envelope().epoch());
-      Bytes place = ((Operation.Put) received.operation()).encodedKey();
+      Bytes encodedKey = ((Operation.Put) received.operation()).encodedKey();
       assertEquals(
-          java.util.Objects.requireNonNull(cluster.catalog.table("carts")).locate(place).id(),
+          java.util.Objects.requireNonNull(cluster.catalog.table("carts")).locate(encodedKey).id(),
           received.request.envelope().partition());
     }
   }

@@ -57,7 +57,7 @@ final class ChangePageTest {
     List<EncodedChange> records = new ArrayList<>();
     for (int i = 1; i <= changes; i++) {
       Item item = Item.of(ToyCluster.version(i), Value.bytes(Bytes.wrap(new byte[valueSize])));
-      Bytes key = Key.of("k" + i).place(PartitionBy.HASH);
+      Bytes key = Key.of("k" + i).encodedKey(PartitionBy.HASH);
       List<ItemChange> change = List.of(new ItemChange(key, null, item));
       HybridTime time = HybridTime.ofMillis(i);
       records.add(new EncodedChange(at(i), new ChangeRecord(time, change, false, null).encode()));
@@ -97,7 +97,7 @@ final class ChangePageTest {
   @Test
   void anExpiryHasTheVersionOfItsEntryUnlessThatPutsAnotherItem() throws MalformedException {
     FollowedPartition partition = partition(0, 0);
-    Bytes key = Key.of("k").place(PartitionBy.HASH);
+    Bytes key = Key.of("k").encodedKey(PartitionBy.HASH);
     Item old = Item.of(ToyCluster.version(1), Value.text("old").withTtl(5));
     Item other = Item.of(ToyCluster.version(9), Value.text("new"));
     long put = ToyCluster.version(1).time().millis();

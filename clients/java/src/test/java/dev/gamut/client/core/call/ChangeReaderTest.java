@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 /// What "no changes" means when a partition is not reached, and after a backup was put back.
 final class ChangeReaderTest {
   private static final long MILLI = 1_000_000;
-  private static final Bytes MIDDLE = Key.placePrefix(Bytes.utf8("m"));
+  private static final Bytes MIDDLE = Key.encodedPrefix(Bytes.utf8("m"));
 
   private final ToyWorld world = new ToyWorld(1);
   private final List<Reply> replies = new ArrayList<>();
@@ -110,7 +110,7 @@ final class ChangeReaderTest {
       }
       Item item = Item.of(ToyCluster.version(i), Value.text("v" + i));
       List<ItemChange> change =
-          List.of(new ItemChange(Key.of("k" + i).place(PartitionBy.RANGE), null, item));
+          List.of(new ItemChange(Key.of("k" + i).encodedKey(PartitionBy.RANGE), null, item));
       HybridTime time = HybridTime.ofMillis(log.get(i - 1));
       records.add(new EncodedChange(at(i), new ChangeRecord(time, change, false, null).encode()));
     }

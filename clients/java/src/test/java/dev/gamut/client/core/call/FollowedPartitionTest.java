@@ -104,7 +104,7 @@ final class FollowedPartitionTest {
 
   private static EncodedChange change(long origin, int index) {
     Item item = Item.of(ToyCluster.version(index), Value.bytes(Bytes.EMPTY));
-    var changes = List.of(new ItemChange(Key.of("k").place(PartitionBy.HASH), null, item));
+    var changes = List.of(new ItemChange(Key.of("k").encodedKey(PartitionBy.HASH), null, item));
     var record = new ChangeRecord(HybridTime.ofMillis(index), changes, false, null);
     return new EncodedChange(at(origin, index), record.encode());
   }

@@ -61,7 +61,7 @@ final class QuorumScanTest {
 
   private void hold(int store, String key, int version) {
     Item item = Item.of(ToyCluster.version(version), Value.bytes(Bytes.utf8("v" + version)));
-    stores.get(store).items.put(Key.of(key).place(PartitionBy.HASH), item);
+    stores.get(store).items.put(Key.of(key).encodedKey(PartitionBy.HASH), item);
   }
 
   private void holdAllBut(int stale, String key, int version) {

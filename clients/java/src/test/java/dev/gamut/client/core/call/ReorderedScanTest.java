@@ -52,7 +52,7 @@ final class ReorderedScanTest {
     List<Bytes> splits = order == PartitionBy.HASH ? List.of() : List.of(Bytes.utf8("k5"));
     fixture.cluster.add(ToyCluster.spec("t", order, 2, splits), 100);
     Item item = Item.of(ToyCluster.VERSION, Value.text("v"));
-    KEYS.forEach(key -> fixture.store.items.put(key.place(order), item));
+    KEYS.forEach(key -> fixture.store.items.put(key.encodedKey(order), item));
     fixture.serve();
     return fixture;
   }

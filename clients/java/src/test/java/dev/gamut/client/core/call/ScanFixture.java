@@ -50,11 +50,11 @@ class ScanFixture {
       }
       Key key = new Key(Bytes.wrap(bytes), Bytes.wrap(sort));
       Item item = Item.of(ToyCluster.VERSION, Value.bytes(Bytes.utf8("v" + i)));
-      if (store.items.put(key.place(by), item) == null) {
+      if (store.items.put(key.encodedKey(by), item) == null) {
         keys.add(key);
       }
     }
-    keys.sort(Comparator.comparing(key -> key.place(by)));
+    keys.sort(Comparator.comparing(key -> key.encodedKey(by)));
     serve();
   }
 

@@ -153,7 +153,7 @@ public final class ThreadWorld implements Loop, Clock, Connection.Dialer {
       while (in.remaining() > 0) {
         Request request = Request.read(new ByteReader(MessageBatch.next(in)));
         if (request.operation() instanceof Operation.Put put
-            && put.encodedKey().equals(Key.of("stuck").place(PartitionBy.HASH))) {
+            && put.encodedKey().equals(Key.of("stuck").encodedKey(PartitionBy.HASH))) {
           continue;
         }
         Result result = serve(request);

@@ -115,11 +115,11 @@ public final class ToyCluster {
   private static List<Bytes> starts(TableSpec spec) {
     List<Bytes> starts = new ArrayList<>(List.of(Bytes.EMPTY));
     if (spec.partitionBy() == PartitionBy.RANGE) {
-      spec.splitAt().forEach(point -> starts.add(Key.placePrefix(point)));
+      spec.splitAt().forEach(point -> starts.add(Key.encodedPrefix(point)));
     } else {
       long step = Long.divideUnsigned(-1, spec.partitionCount()) + 1;
       for (int i = 1; i < spec.partitionCount(); i++) {
-        starts.add(Key.placeOfToken(step * i));
+        starts.add(Key.encodedToken(step * i));
       }
     }
     return starts;

@@ -49,8 +49,8 @@ final class ToyStore {
       return ToyCluster.refused(Result.Reason.STALE_EPOCH);
     }
     return switch (request.operation()) {
-      case Operation.Get(Bytes place) -> {
-        Item item = items.get(place);
+      case Operation.Get(Bytes encodedKey) -> {
+        Item item = items.get(encodedKey);
         yield item == null ? new Result.Missing() : new Result.Found(item);
       }
       case Operation.Scan scan -> scan(scan, partition);
@@ -96,11 +96,11 @@ final class ToyStore {
     }
     Version version = ToyCluster.version(++sequence);
     switch (write) {
-      case Operation.Put(Bytes place, var unused, Value value, var unused2) -> {
-        items.put(place, Item.of(version, value));
+      case Operation.Put(Bytes encodedKey, var unused, Value value, var unused2) -> {
+        items.put(encodedKey, Item.of(version, value));
         writeCounts.merge(value, 1, Integer::sum);
       }
-      case Operation.Delete(Bytes place, var unused) -> items.remove(place);
+      case Operation.Delete(Bytes encodedKey, var unused) -> items.remove(encodedKey);
       case Operation.Update unused ->
           throw new AssertionError("only whole values are written here");
     }
@@ -113,31 +113,31 @@ final class ToyStore {
     int looked = 0;
     long size = 0;
     for (Map.Entry<Bytes, Item> entry : items.tailMap(scan.from()).entrySet()) {
-      Bytes place = entry.getKey();
+      Bytes encodedKey = entry.getKey();
       Bytes to = ScanPlan.earlier(scan.to(), partition.to());
-      if (to != null && place.compareTo(to) >= 0) {
+      if (to != null && encodedKey.compareTo(to) >= 0) {
         break;
       }
       if (looked == Math.min(pageCountMax, scan.countMax()) || size >= scan.sizeMax()) {
-        next = place;
+        next = encodedKey;
         break;
       }
       looked++;
-      if (matches(place, scan.prefix(), partition)) {
-        found.add(new Result.EncodedItem(place, entry.getValue()));
-        size += place.length() + entry.getValue().single().value().bytes().length();
+      if (matches(encodedKey, scan.prefix(), partition)) {
+        found.add(new Result.EncodedItem(encodedKey, entry.getValue()));
+        size += encodedKey.length() + entry.getValue().single().value().bytes().length();
       }
     }
     return new Result.Page(found, next);
   }
 
-  private static boolean matches(Bytes place, Bytes prefix, PartitionDescriptor partition) {
+  private static boolean matches(Bytes encodedKey, Bytes prefix, PartitionDescriptor partition) {
     assert partition != null;
-    return prefix.isEmpty() || place.slice(8, place.length()).startsWith(prefix);
+    return prefix.isEmpty() || encodedKey.slice(8, encodedKey.length()).startsWith(prefix);
   }
 
-  @Nullable Item at(Bytes place) {
-    return items.get(place);
+  @Nullable Item at(Bytes encodedKey) {
+    return items.get(encodedKey);
   }
 
   NavigableMap<Bytes, Item> all() {

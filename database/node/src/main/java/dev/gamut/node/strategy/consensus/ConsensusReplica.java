@@ -193,7 +193,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     switch (operation) {
       case Operation.Scan scan when Defect.SCAN_WITHOUT_READ_INDEX.isPlanted() ->
           reads.serveNow(call, scan, Level.Kind.EVENTUAL, applier.position().index());
-      case Operation.OfCut of when transactions != null -> {
+      case Operation.SnapshotOperation of when transactions != null -> {
         transactions.arrived(call, of);
         reads.arrive(call);
       }
@@ -202,7 +202,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       case Operation.Write _,
           CatalogChange _,
           Operation.OfLocks _,
-          Operation.OfCopy _,
+          Operation.MigrationOperation _,
           Operation.KeepChanges _ ->
           writeToLog(call);
       case Operation.OfTransaction(TransactionRequest request) when transactions != null ->

@@ -255,11 +255,11 @@ final class LeaderlessCalls {
       }
       case CatalogChange _,
           Operation.ReadChanges _,
-          Operation.OfCut _,
+          Operation.SnapshotOperation _,
           Operation.KeepChanges _,
           Operation.NodeRead _,
           Operation.OfLocks _,
-          Operation.OfCopy _,
+          Operation.MigrationOperation _,
           Operation.OfTransaction _ -> {
         call.refuse(Result.Reason.BAD_REQUEST, "not an operation on items");
         yield null;

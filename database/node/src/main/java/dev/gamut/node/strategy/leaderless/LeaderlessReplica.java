@@ -264,7 +264,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   /// Takes what a copy of the table is about; false for all else.
   private boolean isOfCopy(NodeCall call) {
-    if (call.request().operation() instanceof Operation.OfCopy(MigrationRequest request)) {
+    if (call.request().operation() instanceof Operation.MigrationOperation(MigrationRequest request)) {
       copying.handle(call, request);
       return true;
     }

@@ -98,9 +98,9 @@ final class MigrationParticipant {
         }
         ByteWriter seen = new ByteWriter();
         replica.machine().seen().write(seen);
-        call.answer(new Result.CopyState(seen.take(), latest()), null);
+        call.answer(new Result.MigrationState(seen.take(), latest()), null);
       }
-      case MigrationRequest.OfCopy of -> fill(call, of);
+      case MigrationRequest.ForTarget of -> fill(call, of);
       case MigrationRequest.MergeFences merge ->
           replica
               .log()
@@ -112,7 +112,7 @@ final class MigrationParticipant {
       case MigrationRequest.ReadFences read -> readFences(call, read);
       case MigrationRequest.ReadLosses _ -> {
         LossSummary losses = new LossSummary(List.of(), replica.machine().ledger().keepMillis());
-        call.answer(new Result.CopyState(losses.encode(), latest()), null);
+        call.answer(new Result.MigrationState(losses.encode(), latest()), null);
       }
       case MigrationRequest.Backfill _ ->
           call.refuse(Result.Reason.BAD_REQUEST, "a replica logs this step itself");
@@ -134,10 +134,10 @@ final class MigrationParticipant {
     fences.read(
         read,
         MigrationRecords.position(replica.log().writtenIndex()),
-        page -> call.answer(new Result.CopyState(page.encode(), latest()), null));
+        page -> call.answer(new Result.MigrationState(page.encode(), latest()), null));
   }
 
-  private void fill(NodeCall call, MigrationRequest.OfCopy request) {
+  private void fill(NodeCall call, MigrationRequest.ForTarget request) {
     if (!gate.isBeingFilled()) {
       call.refuse(Result.Reason.BAD_REQUEST, "the cutover has already completed");
       return;
@@ -162,8 +162,8 @@ final class MigrationParticipant {
                 inheritEvictions();
               }
               call.answer(
-                  result instanceof Result.CopyState noted
-                      ? new Result.CopyState(noted.state(), version(now()))
+                  result instanceof Result.MigrationState noted
+                      ? new Result.MigrationState(noted.state(), version(now()))
                       : result,
                   null);
             });
@@ -242,7 +242,7 @@ final class MigrationParticipant {
   private void answer(NodeCall call, int page) {
     // The number of a page stands in the place of a client's.
     WriteName next = page + 1 < pages.size() ? new WriteName(page + 1, 0) : WriteName.NONE;
-    call.answer(new Result.CopyState(pages.get(page), next, latest()), null);
+    call.answer(new Result.MigrationState(pages.get(page), next, latest()), null);
   }
 
   /// No earlier than any stamp here, and than any expiry that a caller was shown.

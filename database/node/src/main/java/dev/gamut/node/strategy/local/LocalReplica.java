@@ -126,7 +126,7 @@ public final class LocalReplica implements Replica {
           serve(call, read);
         }
       }
-      case Operation.Write _, Operation.KeepChanges _, Operation.OfCopy _ -> arrive(call);
+      case Operation.Write _, Operation.KeepChanges _, Operation.MigrationOperation _ -> arrive(call);
       case Operation.OfTransaction(TransactionRequest request) ->
           transactions.handle(call, request);
       case CatalogChange _, Operation.NodeRead _, Operation.NewestCatalog _, Operation.OfLocks _ ->

@@ -157,7 +157,7 @@ public final class AppliedStateReader {
       case ReadChangedKeys asked -> allKeys(call, asked, given);
       case Operation.Query query -> query(call, query, given);
       case Operation.ReadChanges asked -> changes(call, asked, given);
-      case Operation.OfCut of -> views.serve(call, of, descriptor);
+      case Operation.SnapshotOperation of -> views.serve(call, of, descriptor);
     }
   }
 
@@ -377,10 +377,10 @@ public final class AppliedStateReader {
     List<Result.EncodedItem> items = new ArrayList<>();
     long sizeLeft = scan.sizeMax();
     // Only hash tables are asked for a prefix: on a range table it is a range.
-    Bytes prefix = Key.placePrefix(scan.prefix());
+    Bytes prefix = Key.encodedPrefix(scan.prefix());
     for (Store.Entry entry : page.entries()) {
       Bytes encodedKey = StoreKeys.encodedKeyOf(entry.key());
-      if (!prefix.isEmpty() && !Key.isAtHashPlace(prefix, encodedKey)) {
+      if (!prefix.isEmpty() && !Key.hasPartitionKeyPrefix(prefix, encodedKey)) {
         continue;
       }
       int size = entry.key().length() + entry.value().length();

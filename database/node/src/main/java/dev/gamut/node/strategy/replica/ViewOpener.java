@@ -62,7 +62,7 @@ public final class ViewOpener {
     /// Takes a step once the replica has applied all that was acknowledged.
     ///
     /// @param view opens a view and responds, given [Result.ViewDetails#homes]
-    void serve(NodeCall call, Operation.OfCut of, Consumer<List<PartitionId>> view);
+    void serve(NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view);
   }
 
   /// @param position returns the last log entry that is in the store
@@ -85,13 +85,13 @@ public final class ViewOpener {
     needsFullDisk = isLogBlocked;
   }
 
-  void serve(NodeCall call, Operation.OfCut of, PartitionDescriptor partition) {
+  void serve(NodeCall call, Operation.SnapshotOperation of, PartitionDescriptor partition) {
     cuts.serve(call, of, homes -> open(call, of, partition, homes));
   }
 
   /// Opens a standby view if the last entry in the store requests one.
   public void applied(LogEntry entry, PartitionDescriptor partition) {
-    if (Command.opensView(entry) && Command.of(entry).operation() instanceof Operation.OfCut of) {
+    if (Command.opensView(entry) && Command.of(entry).operation() instanceof Operation.SnapshotOperation of) {
       viewEntries++;
       long millis = entry.time().millis();
       if (host.views().mayBeInUse(of.cut(), host.wallMillis() - millis)) {
@@ -101,7 +101,7 @@ public final class ViewOpener {
   }
 
   private void open(
-      NodeCall call, Operation.OfCut of, PartitionDescriptor partition, List<PartitionId> homes) {
+      NodeCall call, Operation.SnapshotOperation of, PartitionDescriptor partition, List<PartitionId> homes) {
     String backupUser =
         of.step() == SnapshotStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
     if (!host.views().hasRoomFor(partition.id(), backupUser)) {
@@ -127,7 +127,7 @@ public final class ViewOpener {
           }
         };
     log.accept(
-        OwnCall.of(host, partition, new Operation.OfCut(id, SnapshotStep.OPEN, List.of()), logged));
+        OwnCall.of(host, partition, new Operation.SnapshotOperation(id, SnapshotStep.OPEN, List.of()), logged));
   }
 
   /// A full disk must not prevent a snapshot.
@@ -163,7 +163,7 @@ public final class ViewOpener {
   }
 
   private void respond(
-      NodeCall call, Operation.OfCut of, long id, OpenView view, List<PartitionId> homes) {
+      NodeCall call, Operation.SnapshotOperation of, long id, OpenView view, List<PartitionId> homes) {
     if (!of.isScoped()) {
       // A client of release 0.4.0 does not expect details.
       call.answer(new Result.ViewResult(host.self(), id, view.millis, null), null);

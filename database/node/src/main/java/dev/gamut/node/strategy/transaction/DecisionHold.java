@@ -127,7 +127,7 @@ final class DecisionHold implements ViewOpener.Cuts {
   }
 
   /// A step has reached the leader. What is proposed from now on is behind what it will see.
-  void arrived(NodeCall call, Operation.OfCut of) {
+  void arrived(NodeCall call, Operation.SnapshotOperation of) {
     long now = host.monotonicNanos();
     long timeoutNanos = call.deadlineNanos() - call.arrivedNanos();
     long holdNanos = Math.clamp(timeoutNanos / 3 * 5, HOLD_NANOS_MIN, HOLD_NANOS_MAX);
@@ -170,7 +170,7 @@ final class DecisionHold implements ViewOpener.Cuts {
   }
 
   @Override
-  public void serve(NodeCall call, Operation.OfCut of, Consumer<List<PartitionId>> view) {
+  public void serve(NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
     Hold hold = holds.get(of.cut());
     if (hold == null) {
       if (of.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {

@@ -187,7 +187,7 @@ public final class TransactionCoordinator {
 
   /// A step towards a cut has come, and is served once the replica has applied what was
   /// acknowledged.
-  public void arrived(NodeCall call, Operation.OfCut of) {
+  public void arrived(NodeCall call, Operation.SnapshotOperation of) {
     followLeadership();
     hold.arrived(call, of);
   }
@@ -198,7 +198,7 @@ public final class TransactionCoordinator {
   }
 
   /// Serves it, see [ViewOpener.Cuts].
-  public void serve(NodeCall call, Operation.OfCut of, Consumer<List<PartitionId>> view) {
+  public void serve(NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
     followLeadership();
     hold.serve(call, of, view);
   }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /// Replication that no client waits for is batched, and all other replication is not delayed.
 final class BatchedReplicationTest {
-  private static final Bytes KEY = Key.of("k").place(PartitionBy.RANGE);
+  private static final Bytes KEY = Key.of("k").encodedKey(PartitionBy.RANGE);
   private static final Operation PUT = Requests.put(KEY, "v");
   private static final Operation GET = new Operation.Get(KEY);
   private static final long HEARTBEAT_NANOS = RaftConfig.defaults().heartbeatNanos();

@@ -31,7 +31,7 @@ final class ConflictWriteAheadTest {
 
   private void replicateFrom(int node) throws MalformedException {
     Version version = new Version(HybridTime.ofMillis(node), new Dot(node, 1));
-    Bytes key = Key.of("k").place(PartitionBy.RANGE);
+    Bytes key = Key.of("k").encodedKey(PartitionBy.RANGE);
     Write write =
         new Write(
             key, new Item.Sibling(version, Value.text("v" + node)), Frontier.EMPTY, List.of());

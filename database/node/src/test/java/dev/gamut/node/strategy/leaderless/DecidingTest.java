@@ -59,7 +59,7 @@ final class DecidingTest {
   private static final NodeId C = new NodeId(2);
   private static final NodeId D = new NodeId(3);
   private static final PartitionId ID = new PartitionId(7);
-  private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
+  private static final Bytes PLACE = Key.of("k").encodedKey(PartitionBy.RANGE);
 
   /// The dot of this replica's first write.
   private static final Dot OWN = new Dot(1, 1);
@@ -270,7 +270,7 @@ final class DecidingTest {
     Item future = held(2, home.host.wallMillis() + 3_600_000);
     Reading call = preempt(home, future);
 
-    Bytes otherKey = Key.of("other").place(PartitionBy.RANGE);
+    Bytes otherKey = Key.of("other").encodedKey(PartitionBy.RANGE);
     Reading other =
         asks(home, 2, new Operation.Put(otherKey, new Condition.Absent(), Value.text("v")));
     decideAll(home);
@@ -301,7 +301,7 @@ final class DecidingTest {
     List<Result> pages = new ArrayList<>();
     scan(home, pages);
     home.pass();
-    acceptProposal(home, Key.of("a").place(PartitionBy.RANGE), 300 << 10);
+    acceptProposal(home, Key.of("a").encodedKey(PartitionBy.RANGE), 300 << 10);
     home.pass();
     assertEquals(List.of(), pages);
     decideAll(home);

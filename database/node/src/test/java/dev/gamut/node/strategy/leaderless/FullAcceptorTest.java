@@ -18,7 +18,7 @@ final class FullAcceptorTest {
   private long prepare() throws MalformedException {
     long before = home.host.recovered(LoneHome.ID).lastIndex();
     PaxosMessage request =
-        new PaxosMessage.Prepare(1, Key.of("k").place(PartitionBy.RANGE), new Ballot(7, 7));
+        new PaxosMessage.Prepare(1, Key.of("k").encodedKey(PartitionBy.RANGE), new Ballot(7, 7));
     home.receive(new NodeId(2), out -> PaxosCodec.write(out.u8(LoneHome.PAXOS), request));
     home.pass();
     return home.host.recovered(LoneHome.ID).lastIndex() - before;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 /// plain write. That release would reject all later writes of a replica that adopted it.
 final class FutureStampTest {
   private static final NodeId OTHER = new NodeId(2);
-  private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
+  private static final Bytes PLACE = Key.of("k").encodedKey(PartitionBy.RANGE);
   private static final Ballot BALLOT = new Ballot(7, 7);
 
   /// How far ahead is believed.

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 /// The requests that a handoff node serves.
 final class HandoffRequestsTest {
   private static final NodeId OTHER = new NodeId(2);
-  private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
+  private static final Bytes PLACE = Key.of("k").encodedKey(PartitionBy.RANGE);
 
   private final LoneHome fallback =
       new LoneHome(

@@ -35,7 +35,7 @@ final class IncarnationTest {
   /// Coordinates a write, and returns the origin of its dot.
   private long write() {
     Frontier before = home.machine.seen();
-    Bytes key = Key.of("k" + keys++).place(PartitionBy.RANGE);
+    Bytes key = Key.of("k" + keys++).encodedKey(PartitionBy.RANGE);
     Operation put = new Operation.Put(key, new Condition.Always(), Value.text("v"));
     home.replica()
         .handle(new OwnCall(Requests.to(LoneHome.ID).asks(put), Long.MAX_VALUE, (_, _) -> {}));

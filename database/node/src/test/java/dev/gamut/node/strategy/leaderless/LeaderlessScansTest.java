@@ -52,7 +52,7 @@ final class LeaderlessScansTest {
         new LoneHome(
             new TableSpec(
                 "t", StrategyKind.LEADERLESS, PartitionBy.RANGE, 1, 2, List.of(), quorums));
-    Bytes key = Key.of("k").place(PartitionBy.RANGE);
+    Bytes key = Key.of("k").encodedKey(PartitionBy.RANGE);
     send(home, Requests.put(key, "v"));
     assertEquals(1, scan(home));
     send(home, new Operation.Delete(key, new Condition.Always()));
@@ -81,7 +81,7 @@ final class LeaderlessScansTest {
   }
 
   private static Bytes key(int number) {
-    return Key.of("k" + (10_000 + number)).place(PartitionBy.RANGE);
+    return Key.of("k" + (10_000 + number)).encodedKey(PartitionBy.RANGE);
   }
 
   /// The replica lacks the third write of origin 7, and has shown the fourth.

@@ -38,7 +38,7 @@ final class RebuildHandoverTest {
   void aFeedMarkerIsWrittenOnlyOutsideAHandover(boolean isHandingOver) throws MalformedException {
     home.replica().alter(TABLE);
     home.pass();
-    Bytes key = Key.of("k").place(PartitionBy.RANGE);
+    Bytes key = Key.of("k").encodedKey(PartitionBy.RANGE);
     execute(new Operation.Put(key, new Condition.Always(), Value.text("v")));
     if (isHandingOver) {
       home.receive(new NodeId(2), out -> out.u8(LeaderlessReplica.HANDOVER));

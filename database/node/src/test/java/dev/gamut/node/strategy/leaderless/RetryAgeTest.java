@@ -79,7 +79,7 @@ final class RetryAgeTest {
             0,
             attempts,
             false);
-    return new Request(envelope, Requests.put(Key.of("k").place(PartitionBy.RANGE), "v"));
+    return new Request(envelope, Requests.put(Key.of("k").encodedKey(PartitionBy.RANGE), "v"));
   }
 
   private NodeCall call(Request request) {
@@ -107,7 +107,7 @@ final class RetryAgeTest {
   void aDelayedWriteWithAContextIsNotExecutedWithoutALookup() {
     Operation delete =
         new Operation.Delete(
-            Key.of("k").place(PartitionBy.RANGE), new Condition.Seen(Context.NOTHING));
+            Key.of("k").encodedKey(PartitionBy.RANGE), new Condition.Seen(Context.NOTHING));
     home.replica().handle(call(put(0).with(delete).late(SECOND / 5)));
     pass(50);
     assertInstanceOf(Result.Refused.class, answers.getFirst());
@@ -118,7 +118,7 @@ final class RetryAgeTest {
   void aSoleAttemptOfADeleteGetsAResponseAfterASlowRead() throws MalformedException {
     LoneHome replica = new LoneHome(LoneHome.table(3, 2).with(Quorums.majorities(3)));
     Operation delete =
-        new Operation.Delete(Key.of("k").place(PartitionBy.RANGE), new Condition.Always());
+        new Operation.Delete(Key.of("k").encodedKey(PartitionBy.RANGE), new Condition.Always());
     replica.host.sent.clear();
     replica.replica().handle(call(put(new Attempts(0, 1, false), 0).with(delete)));
     ByteReader sent = new ByteReader(replica.host.sent.getFirst().body());
@@ -152,7 +152,7 @@ final class RetryAgeTest {
 
   @Test
   void aWriteThatACutoverHasDelayedIsReturnedToItsClient() {
-    Operation lock = new Operation.OfCopy(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE));
+    Operation lock = new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE));
     home.replica().handle(OwnCall.of(home.host, home.replica().descriptor(), lock, _ -> {}));
     home.replica().handle(call(put(0)));
     pass(2);

@@ -43,11 +43,11 @@ final class WriteAcknowledgmentTest {
   }
 
   private static List<Result> write(LoneHome home) {
-    return send(home, Requests.put(Key.of("k").place(PartitionBy.RANGE), "v"));
+    return send(home, Requests.put(Key.of("k").encodedKey(PartitionBy.RANGE), "v"));
   }
 
   private static List<Result> lock(LoneHome home) {
-    return send(home, new Operation.OfCopy(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE)));
+    return send(home, new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE)));
   }
 
   private static void assertApplied(List<Result> responses) {
@@ -79,7 +79,7 @@ final class WriteAcknowledgmentTest {
     List<Result> responses = lock(home);
     assertEquals(List.of(), responses, "responses during a write");
     acknowledgeWrites(home);
-    assertInstanceOf(Result.CopyState.class, responses.getFirst());
+    assertInstanceOf(Result.MigrationState.class, responses.getFirst());
   }
 
   private static void acknowledgeWrites(LoneHome home) throws MalformedException {
@@ -98,7 +98,7 @@ final class WriteAcknowledgmentTest {
   void aLockSurvivesARestart() {
     TableSpec table = inCutover(LoneHome.table(2, 1));
     LoneHome before = new LoneHome(table);
-    assertInstanceOf(Result.CopyState.class, lock(before).getFirst());
+    assertInstanceOf(Result.MigrationState.class, lock(before).getFirst());
     LoneHome restarted = new LoneHome(LoneHome.partition(table), table, before);
     List<Result> responses = write(restarted);
     assertEquals(List.of(), responses, "responses while locked");

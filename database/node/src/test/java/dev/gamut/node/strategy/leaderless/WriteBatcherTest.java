@@ -142,7 +142,7 @@ final class WriteBatcherTest {
 
   private Bytes nextKey() {
     writes++;
-    return Key.of("k" + writes).place(PartitionBy.RANGE);
+    return Key.of("k" + writes).encodedKey(PartitionBy.RANGE);
   }
 
   private List<Result> put(String value) {

@@ -81,7 +81,7 @@ final class ColdReadsTest {
   }
 
   private static Bytes key(int number) {
-    return Key.of("k" + number).place(PartitionBy.RANGE);
+    return Key.of("k" + number).encodedKey(PartitionBy.RANGE);
   }
 
   private static OperationId id(int number) {
@@ -221,7 +221,7 @@ final class ColdReadsTest {
   @Test
   void itemsCopiedToAnIndexedTable() {
     indexes.define(List.of(INDEX));
-    assertOverlapped(KEYS, KEYS, i -> command(new Operation.OfCopy(adopt(i))));
+    assertOverlapped(KEYS, KEYS, i -> command(new Operation.MigrationOperation(adopt(i))));
   }
 
   @Test

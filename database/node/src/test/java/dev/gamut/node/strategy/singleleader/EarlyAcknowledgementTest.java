@@ -67,8 +67,8 @@ final class EarlyAcknowledgementTest {
   }
 
   private static Asked put(OperationId id, String value) {
-    Bytes place = Key.of("key").place(PartitionBy.RANGE);
-    Operation put = new Operation.Put(place, new Condition.Always(), Value.text(value));
+    Bytes encodedKey = Key.of("key").encodedKey(PartitionBy.RANGE);
+    Operation put = new Operation.Put(encodedKey, new Condition.Always(), Value.text(value));
     return new Asked(Requests.to(DESCRIPTOR.id()).named(id).asks(put), new ArrayList<>());
   }
 
@@ -142,7 +142,7 @@ final class EarlyAcknowledgementTest {
   private void assertLossLookupsWaitFor(Runnable event) {
     lead();
     assertTrue(isApplied(write(id(9, 1))));
-    Bytes key = Key.of("key").place(PartitionBy.RANGE);
+    Bytes key = Key.of("key").encodedKey(PartitionBy.RANGE);
     List<Operation> lookups =
         List.of(
             new FindLatestWrite(DESCRIPTOR.id(), key),

@@ -119,9 +119,9 @@ final class TransactionCoordinatorTest {
   }
 
   private static Step step(int number, TableId table, String key) {
-    Bytes place = Key.of(key).place(PartitionBy.RANGE);
-    var put = new Operation.Put(place, new Condition.Always(), Value.text("new"));
-    return new Step(number, table, place, put.condition(), put);
+    Bytes encodedKey = Key.of(key).encodedKey(PartitionBy.RANGE);
+    var put = new Operation.Put(encodedKey, new Condition.Always(), Value.text("new"));
+    return new Step(number, table, encodedKey, put.condition(), put);
   }
 
   private Caller commit() {
@@ -145,7 +145,7 @@ final class TransactionCoordinatorTest {
 
   /// Commits a transaction whose checksum depends on the command format.
   private Caller commitUpdate() {
-    Bytes key = Key.of("b").place(PartitionBy.RANGE);
+    Bytes key = Key.of("b").encodedKey(PartitionBy.RANGE);
     Condition always = new Condition.Always();
     var update = new Operation.Update(key, always, Change.add(1), 1_000);
     return commit(Long.MAX_VALUE, new Step(1, new TableId(4), key, always, update));

@@ -70,13 +70,13 @@ public final class MerkleBuckets {
     if (first < 0) {
       return null;
     }
-    Bytes start = first == at ? from : place(first);
+    Bytes start = first == at ? from : encodedKey(first);
     int end = buckets.nextClearBit(first);
-    return new Span(start == null ? from : start, place(end));
+    return new Span(start == null ? from : start, encodedKey(end));
   }
 
   /// Where a bucket begins; null for one beyond every token.
-  private @Nullable Bytes place(int bucket) {
+  private @Nullable Bytes encodedKey(int bucket) {
     long behind = (long) bucket << shift;
     long token = firstToken + behind;
     boolean beyond = behind >>> shift != bucket || Long.compareUnsigned(token, firstToken) < 0;

@@ -23,16 +23,16 @@ final class ConsistencyCheckRoundTest {
 
   private final ConsistencyCheckRound comparison = new ConsistencyCheckRound(new NodeId(2));
 
-  private static Bytes place(String key) {
+  private static Bytes encodedKey(String key) {
     return Bytes.utf8(key);
   }
 
   private static KeyHashes key(String key, Dot dot, long hash) {
-    return new KeyHashes(place(key), List.of(new KeyHashes.Live(dot, hash)));
+    return new KeyHashes(encodedKey(key), List.of(new KeyHashes.Live(dot, hash)));
   }
 
   private static KeyPage page(Frontier seen, @Nullable String next, KeyHashes... keys) {
-    return new KeyPage(seen, seen, List.of(keys), next == null ? null : place(next));
+    return new KeyPage(seen, seen, List.of(keys), next == null ? null : encodedKey(next));
   }
 
   private boolean hold(KeyPage mine, KeyPage theirs) {
@@ -62,7 +62,7 @@ final class ConsistencyCheckRoundTest {
   void whatTheOtherHasSeenAndDoesNotHoldIsSuspected() {
     assertTrue(hold(page(Frontier.of(OLD), null, key("a", OLD, 5)), page(BOTH, null)));
     ConsistencyCheckRound.Suspect suspect = comparison.suspects.remove();
-    assertEquals(place("a"), suspect.encodedKey());
+    assertEquals(encodedKey("a"), suspect.encodedKey());
     assertEquals(List.of(), suspect.theirs());
     assertEquals(BOTH, suspect.until());
   }
@@ -94,10 +94,10 @@ final class ConsistencyCheckRoundTest {
     KeyPage mine = page(BOTH, "c", key("a", NEW, 7), key("b", NEW, 7));
     assertFalse(hold(mine, page(BOTH, "b", key("a", NEW, 7))));
     assertEquals(List.of(), suspected(), "b is beyond the other's page");
-    assertEquals(place("b"), comparison.query(9).from());
+    assertEquals(encodedKey("b"), comparison.query(9).from());
     assertFalse(hold(page(BOTH, "c", key("b", NEW, 7)), page(BOTH, null, key("c", NEW, 7))));
     assertEquals(List.of("b"), suspected());
-    assertEquals(place("c"), comparison.query(9).from());
+    assertEquals(encodedKey("c"), comparison.query(9).from());
     assertTrue(hold(page(BOTH, null, key("c", NEW, 7)), page(BOTH, null, key("c", NEW, 7))));
     assertEquals(List.of("b"), suspected());
   }

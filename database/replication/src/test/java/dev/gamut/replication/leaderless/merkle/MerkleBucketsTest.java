@@ -18,7 +18,7 @@ final class MerkleBucketsTest {
   private static final MerkleBuckets WHOLE = new MerkleBuckets(PartitionBy.HASH, Bytes.EMPTY, null);
 
   private static Bytes key(int i) {
-    return Key.of("key" + i).place(PartitionBy.HASH);
+    return Key.of("key" + i).encodedKey(PartitionBy.HASH);
   }
 
   private static BitSet some(int... buckets) {
@@ -42,8 +42,8 @@ final class MerkleBucketsTest {
 
   @Test
   void aPartOfTheTokensHasNearlyAsManyBuckets() {
-    Bytes from = Key.placeOfToken(0x5000_0000_0000_0000L);
-    Bytes to = Key.placeOfToken(0x5300_0000_0000_0000L);
+    Bytes from = Key.encodedToken(0x5000_0000_0000_0000L);
+    Bytes to = Key.encodedToken(0x5300_0000_0000_0000L);
     MerkleBuckets part = new MerkleBuckets(PartitionBy.HASH, from, to);
     TreeSet<Integer> used = new TreeSet<>();
     for (int i = 0; i < 300_000; i++) {
@@ -99,7 +99,7 @@ final class MerkleBucketsTest {
     MerkleBuckets.Span span = WHOLE.next(last, Bytes.EMPTY);
     assertNotNull(span);
     assertNull(span.to());
-    Bytes end = Key.placeOfToken(-1L);
+    Bytes end = Key.encodedToken(-1L);
     assertTrue(WHOLE.isIn(end, last));
     assertEquals(end, next(last, end));
     assertNull(next(some(3), end), "behind all that was wanted");
@@ -116,7 +116,7 @@ final class MerkleBucketsTest {
     MerkleBuckets range = new MerkleBuckets(PartitionBy.RANGE, Bytes.utf8("a"), Bytes.utf8("b"));
     TreeSet<Integer> used = new TreeSet<>();
     for (int i = 0; i < 20_000; i++) {
-      used.add(range.of(Key.of("a" + i).place(PartitionBy.RANGE)));
+      used.add(range.of(Key.of("a" + i).encodedKey(PartitionBy.RANGE)));
     }
     assertEquals(MerkleBuckets.COUNT, used.size());
     assertEquals(

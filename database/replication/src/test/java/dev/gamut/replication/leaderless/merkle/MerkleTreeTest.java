@@ -37,8 +37,8 @@ final class MerkleTreeTest {
     return new MerkleTree(new MerkleBuckets(PartitionBy.HASH, Bytes.EMPTY, null));
   }
 
-  private static Bytes place(int key) {
-    return Key.of("k" + key).place(PartitionBy.HASH);
+  private static Bytes encodedKey(int key) {
+    return Key.of("k" + key).encodedKey(PartitionBy.HASH);
   }
 
   private Item.Sibling sibling(Value value) {
@@ -115,7 +115,7 @@ final class MerkleTreeTest {
       if (entropy.chance(0.6)) {
         int writes = 1 + entropy.below(3);
         for (int i = 0; i < writes; i++) {
-          write(tree, place(entropy.below(KEYS)), drawn(entropy));
+          write(tree, encodedKey(entropy.below(KEYS)), drawn(entropy));
         }
         tree.written();
       } else if (early != null) {
@@ -142,7 +142,7 @@ final class MerkleTreeTest {
   void whatIsNotWrittenYetDoesNotCount() {
     tree = built();
     List<Long> before = tree.groups();
-    write(tree, place(1), new Item(List.of(sibling(Value.bytes(Bytes.utf8("v")))), Frontier.EMPTY));
+    write(tree, encodedKey(1), new Item(List.of(sibling(Value.bytes(Bytes.utf8("v")))), Frontier.EMPTY));
     assertEquals(before, tree.groups());
     assertEquals(0, tree.keys());
     tree.written();
@@ -158,14 +158,14 @@ final class MerkleTreeTest {
     Item.Sibling tombstone = sibling(Value.TOMBSTONE);
     Item plain = new Item(List.of(value), Frontier.EMPTY);
     Item rich = new Item(List.of(value, tombstone), Frontier.ofRange(9, 1, 4));
-    assertEquals(ItemHashes.of(place(1), plain), ItemHashes.of(place(1), rich));
-    assertEquals(0, ItemHashes.of(place(1), new Item(List.of(tombstone), Frontier.EMPTY)));
+    assertEquals(ItemHashes.of(encodedKey(1), plain), ItemHashes.of(encodedKey(1), rich));
+    assertEquals(0, ItemHashes.of(encodedKey(1), new Item(List.of(tombstone), Frontier.EMPTY)));
   }
 
   @Test
   void everythingThatAValueIsCounts() {
     Item.Sibling one = sibling(Value.bytes(Bytes.utf8("v")));
-    long hash = ItemHashes.of(place(1), new Item(List.of(one), Frontier.EMPTY));
+    long hash = ItemHashes.of(encodedKey(1), new Item(List.of(one), Frontier.EMPTY));
     Version version = one.version();
     Version later = new Version(HybridTime.ofMillis(77), version.dot());
     Version other = new Version(version.time(), new Dot(3, 77));
@@ -176,24 +176,24 @@ final class MerkleTreeTest {
             new Item.Sibling(version, Value.bytes(Bytes.utf8("w"))),
             new Item.Sibling(version, Value.document("v")));
     for (Item.Sibling sibling : changed) {
-      assertNotEquals(hash, ItemHashes.of(place(1), new Item(List.of(sibling), Frontier.EMPTY)));
+      assertNotEquals(hash, ItemHashes.of(encodedKey(1), new Item(List.of(sibling), Frontier.EMPTY)));
     }
-    assertNotEquals(hash, ItemHashes.of(place(2), new Item(List.of(one), Frontier.EMPTY)));
+    assertNotEquals(hash, ItemHashes.of(encodedKey(2), new Item(List.of(one), Frontier.EMPTY)));
   }
 
   @Test
   void whereTwoDifferIsFound() {
     for (int key = 0; key < 2_000; key++) {
-      write(tree, place(key), new Item(List.of(sibling(Value.bytes(Bytes.EMPTY))), Frontier.EMPTY));
+      write(tree, encodedKey(key), new Item(List.of(sibling(Value.bytes(Bytes.EMPTY))), Frontier.EMPTY));
     }
     MerkleTree whole = built();
-    items.remove(place(17));
-    items.remove(place(1_234));
+    items.remove(encodedKey(17));
+    items.remove(encodedKey(1_234));
     MerkleTree less = built();
     var differing = less.differingBuckets(whole.differing(less.groups()));
     assertEquals(2, differing.cardinality());
-    assertTrue(whole.buckets().isIn(place(17), differing));
-    assertTrue(whole.buckets().isIn(place(1_234), differing));
+    assertTrue(whole.buckets().isIn(encodedKey(17), differing));
+    assertTrue(whole.buckets().isIn(encodedKey(1_234), differing));
   }
 
   @Test

@@ -184,7 +184,7 @@ final class DotChunk {
     return new Dot(origins[at], sequences[at]);
   }
 
-  Bytes place(int at) {
+  Bytes encodedKey(int at) {
     return Bytes.wrap(encodedKeys, start(at), ends[at] - start(at));
   }
 

@@ -130,7 +130,7 @@ public final class DotLog {
       for (int i = chunk.from(); i < chunk.to(); i++) {
         if (chunk.isUncollected(i) && chunk.isIn(collectable, i)) {
           chunk.collecting(i);
-          encodedKeys.add(chunk.place(i));
+          encodedKeys.add(chunk.encodedKey(i));
           if (encodedKeys.size() == countMax) {
             return List.copyOf(encodedKeys);
           }
@@ -147,7 +147,7 @@ public final class DotLog {
       for (int i = chunk.from(); i < chunk.to() && chunk.isCollecting(); i++) {
         if (chunk.isUnsettled(i)
             && chunk.isIn(collected, i)
-            && encodedKeys.contains(chunk.place(i))) {
+            && encodedKeys.contains(chunk.encodedKey(i))) {
           chunk.settle(i);
         }
       }
@@ -168,7 +168,7 @@ public final class DotLog {
       }
       for (int i = chunk.from(); i < chunk.to(); i++) {
         if (chunk.isIn(wanted, i)) {
-          Bytes encodedKey = chunk.place(i);
+          Bytes encodedKey = chunk.encodedKey(i);
           Frontier dots = found.getOrDefault(encodedKey, Frontier.EMPTY);
           if (FOUND_DOTS_MAX.isReachedBy(dotCount++)
               || (dots.isEmpty() && found.size() == countMax)) {
@@ -185,7 +185,7 @@ public final class DotLog {
     Map<Dot, Bytes> all = new LinkedHashMap<>();
     for (DotChunk chunk : chunks) {
       for (int i = chunk.from(); i < chunk.to(); i++) {
-        all.put(chunk.dot(i), chunk.place(i));
+        all.put(chunk.dot(i), chunk.encodedKey(i));
       }
     }
     return all;

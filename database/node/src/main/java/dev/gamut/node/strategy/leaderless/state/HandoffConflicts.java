@@ -19,7 +19,7 @@ final class HandoffConflicts {
     return record instanceof LogRecord.Conflicts(List<LostValue> lost)
         ? lost.stream()
             .filter(HandoffConflicts::isIncomplete)
-            .map(LostValue::place)
+            .map(LostValue::encodedKey)
             .distinct()
             .toList()
         : record.encodedKeys();
@@ -34,7 +34,7 @@ final class HandoffConflicts {
             .map(
                 each ->
                     isReplica
-                        ? adopt(each, items.getOrDefault(each.place(), Item.NOTHING), seen)
+                        ? adopt(each, items.getOrDefault(each.encodedKey(), Item.NOTHING), seen)
                         : each.with(Absence.UNKNOWN))
             .toList();
   }
@@ -53,7 +53,7 @@ final class HandoffConflicts {
     Item.Sibling lost = entry.lost();
     return isIncomplete(entry) && !isRemoved
         ? new LostValue(
-            entry.place(), new Item.Sibling(lost.version(), lost.value()), entry.winner())
+            entry.encodedKey(), new Item.Sibling(lost.version(), lost.value()), entry.winner())
         : entry;
   }
 }

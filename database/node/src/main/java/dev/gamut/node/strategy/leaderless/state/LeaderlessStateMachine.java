@@ -169,7 +169,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   /// A key as people name it.
   public Object keyAt(Bytes encodedKey) {
     try {
-      return Key.atPlace(table.partitionBy(), encodedKey);
+      return Key.fromEncodedKey(table.partitionBy(), encodedKey);
     } catch (MalformedException e) {
       return encodedKey;
     }

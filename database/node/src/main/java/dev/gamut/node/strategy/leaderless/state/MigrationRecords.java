@@ -118,7 +118,7 @@ public final class MigrationRecords {
   /// @param done gets the result, and the dots that are seen by it
   void apply(LogEntry entry, Store.Batch batch, BiConsumer<Result, Frontier> done) {
     MigrationRequest request = decode(entry.payload());
-    Result.Refused refused = request instanceof MigrationRequest.OfCopy of ? marks.admit(of) : null;
+    Result.Refused refused = request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
     if (refused != null) {
       done.accept(refused, Frontier.EMPTY);
     } else if (request instanceof MigrationRequest.Adopt(_, List<Adopted> items)) {
@@ -137,18 +137,18 @@ public final class MigrationRecords {
           keys,
           items -> {
             changes.announced(entry, keys, items, batch);
-            done.accept(new Result.CopyState(Bytes.EMPTY, Version.NONE), Frontier.EMPTY);
+            done.accept(new Result.MigrationState(Bytes.EMPTY, Version.NONE), Frontier.EMPTY);
           });
     } else {
       if (request instanceof MigrationRequest.MergeFences) {
         fences.retainAll(batch);
       }
       fences.fetch(
-          Fences.locksOf(new Operation.OfCopy(request)),
+          Fences.locksOf(new Operation.MigrationOperation(request)),
           position(entry.index()),
           () ->
               done.accept(
-                  new Result.CopyState(note(request, entry, batch), Version.NONE), Frontier.EMPTY));
+                  new Result.MigrationState(note(request, entry, batch), Version.NONE), Frontier.EMPTY));
     }
   }
 

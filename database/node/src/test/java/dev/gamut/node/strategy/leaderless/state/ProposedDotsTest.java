@@ -44,8 +44,8 @@ final class ProposedDotsTest {
   private static final NodeId D = new NodeId(3);
   private static final NodeId JOINER = new NodeId(4);
   private static final PartitionId ID = new PartitionId(7);
-  private static final Bytes PLACE = Key.of("k").place(PartitionBy.RANGE);
-  private static final Bytes ANOTHER = Key.of("m").place(PartitionBy.RANGE);
+  private static final Bytes PLACE = Key.of("k").encodedKey(PartitionBy.RANGE);
+  private static final Bytes ANOTHER = Key.of("m").encodedKey(PartitionBy.RANGE);
   private static final int ROUND_TRIPS = 8;
 
   private static final PartitionDescriptor BEFORE =
