@@ -1,11 +1,11 @@
 package dev.gamut.client;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.model.Priority;
-import dev.gamut.wire.ClientApi;
 import dev.gamut.io.Credentials;
+import dev.gamut.model.Priority;
+import dev.gamut.rpc.RoundTripEstimate;
+import dev.gamut.wire.ClientApi;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package dev.gamut.client;
 
 import dev.gamut.client.core.Reply;
-import dev.gamut.world.ClientWorld;
 import dev.gamut.io.Loop;
+import dev.gamut.world.ClientWorld;
 import dev.gamut.world.Steps;
 import java.util.HashMap;
 import java.util.Map;

@@ -80,7 +80,8 @@ public final class SnapshotSplit implements Serializable {
 
   /// Returns the part of this split that follows a key, for resuming an interrupted read.
   public SnapshotSplit after(Key key) {
-    Bytes next = new ByteWriter().raw(requireGiven(key, "key").encodedKey(source.order())).u8(0).take();
+    Bytes next =
+        new ByteWriter().raw(requireGiven(key, "key").encodedKey(source.order())).u8(0).take();
     return new SnapshotSplit(source, bounds.within(next, null));
   }
 

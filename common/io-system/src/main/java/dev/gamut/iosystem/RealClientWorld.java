@@ -1,6 +1,7 @@
 package dev.gamut.iosystem;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.network.ClientIdentity;
@@ -9,7 +10,6 @@ import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.world.ClientWorld;
-import dev.gamut.io.Credentials;
 import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.security.SecureRandom;

@@ -1,10 +1,10 @@
 package dev.gamut.world;
 
+import dev.gamut.base.RandomSource;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Connection;
 import dev.gamut.io.Credentials;
 import dev.gamut.io.Loop;
-import dev.gamut.base.RandomSource;
 import java.util.function.Consumer;
 
 /// The interfaces that a client needs, opened together.

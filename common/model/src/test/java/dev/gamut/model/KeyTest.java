@@ -122,7 +122,8 @@ final class KeyTest {
     }
     byte[] wrong = encodedKey.toByteArray();
     wrong[3] ^= 1;
-    assertThrows(MalformedException.class, () -> Key.fromEncodedKey(PartitionBy.HASH, Bytes.wrap(wrong)));
+    assertThrows(
+        MalformedException.class, () -> Key.fromEncodedKey(PartitionBy.HASH, Bytes.wrap(wrong)));
   }
 
   @Test
@@ -132,7 +133,8 @@ final class KeyTest {
       Key key = key(entropy);
       long token = entropy.nextLong();
       boolean isBehind = Long.compareUnsigned(Token.of(key.partitionKey()), token) >= 0;
-      assertEquals(isBehind, key.encodedKey(PartitionBy.HASH).compareTo(Key.encodedToken(token)) >= 0);
+      assertEquals(
+          isBehind, key.encodedKey(PartitionBy.HASH).compareTo(Key.encodedToken(token)) >= 0);
     }
     assertTrue(Key.encodedToken(-1).compareTo(Key.encodedToken(1)) > 0, "tokens are unsigned");
   }

@@ -1,8 +1,8 @@
 package dev.gamut.rpc;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.model.Catalog;
 import dev.gamut.io.Connection;
+import dev.gamut.model.Catalog;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

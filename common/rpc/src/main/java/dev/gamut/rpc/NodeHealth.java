@@ -1,7 +1,7 @@
 package dev.gamut.rpc;
 
-import dev.gamut.channel.ChannelStatus;
 import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.channel.ChannelStatus;
 import dev.gamut.resilience.CircuitBreaker;
 
 /// How a node is, seen from the end of a channel: whether it can be connected to, whether anything

@@ -1,11 +1,12 @@
 package dev.gamut.rpc;
 
-import dev.gamut.channel.ChannelStatus;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.channel.ChannelStatus;
+import dev.gamut.io.Connection;
 import dev.gamut.model.TableId;
 import dev.gamut.resilience.SharedCapacity;
 import dev.gamut.wire.MessageBatch;
@@ -13,7 +14,6 @@ import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.RoundTripReport;
 import dev.gamut.wire.SendTime;
-import dev.gamut.io.Connection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

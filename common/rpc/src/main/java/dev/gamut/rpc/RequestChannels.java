@@ -1,12 +1,12 @@
 package dev.gamut.rpc;
 
-import dev.gamut.channel.ChannelStatus;
 import dev.gamut.base.RandomSource;
-import dev.gamut.model.Catalog;
-import dev.gamut.resilience.Backoff;
+import dev.gamut.channel.ChannelStatus;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Connection;
 import dev.gamut.io.Loop;
+import dev.gamut.model.Catalog;
+import dev.gamut.resilience.Backoff;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

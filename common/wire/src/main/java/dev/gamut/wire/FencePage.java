@@ -6,7 +6,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.model.FencingTokens;
 
-/// The response to [MigrationRequest.ReadFences]: `tokens · next bytes · term varint · index varint`.
+/// The response to [MigrationRequest.ReadFences]: `tokens · next bytes · term varint · index
+/// varint`.
 ///
 /// @param next where the next page starts; empty after the last
 /// @param at the page reflects all log entries up to this one

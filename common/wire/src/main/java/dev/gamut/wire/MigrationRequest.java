@@ -193,8 +193,8 @@ public sealed interface MigrationRequest {
   /// @param state as [Result.MigrationState] has it
   record AdoptState(Copier copier, boolean isReordered, Bytes state) implements ForTarget {}
 
-  /// Notes how far the copy is, for whoever goes on with it. Answered by a [Result.MigrationState] with
-  /// what was noted last.
+  /// Notes how far the copy is, for whoever goes on with it. Answered by a [Result.MigrationState]
+  /// with what was noted last.
   ///
   /// @param progress what the next copier needs; empty to ask only
   record NoteProgress(Copier copier, Figures figures, Bytes progress) implements ForTarget {

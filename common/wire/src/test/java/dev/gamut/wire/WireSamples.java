@@ -199,10 +199,13 @@ final class WireSamples {
               bytes(entropy, 20));
       case 13 -> new MigrationRequest.Backfill(List.of(bytes(entropy, 20)), Frontier.EMPTY);
       case 12 -> new MigrationRequest.MergeFences(FencingTokens.NONE);
-      case 11 -> new MigrationRequest.Announce(copier, list(entropy.below(3), () -> bytes(entropy, 20)));
+      case 11 ->
+          new MigrationRequest.Announce(copier, list(entropy.below(3), () -> bytes(entropy, 20)));
       case 8 ->
-          new MigrationRequest.MergeOutcomes(copier, list(entropy.below(3), () -> bytes(entropy, 20)));
-      case 9 -> new MigrationRequest.ReadOutcomes(natural(entropy), positive(entropy), WriteName.NONE);
+          new MigrationRequest.MergeOutcomes(
+              copier, list(entropy.below(3), () -> bytes(entropy, 20)));
+      case 9 ->
+          new MigrationRequest.ReadOutcomes(natural(entropy), positive(entropy), WriteName.NONE);
       case 10 -> new MigrationRequest.ReadLosses();
       case 0 ->
           new MigrationRequest.LockAll(

@@ -1,5 +1,6 @@
 package dev.gamut.admin;
 
+import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -9,7 +10,6 @@ import dev.gamut.model.Member;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
-import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.wire.LongLock;
 import dev.gamut.wire.NodeStatus;
 import java.time.Duration;

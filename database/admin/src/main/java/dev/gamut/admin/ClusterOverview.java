@@ -1,5 +1,6 @@
 package dev.gamut.admin;
 
+import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Release;
 import dev.gamut.client.core.Reply;
@@ -7,7 +8,6 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.LastBackup;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
-import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.wire.LoadFigures;
 import dev.gamut.wire.LoadFigures.TableLoad;
 import dev.gamut.wire.NodeStatus;

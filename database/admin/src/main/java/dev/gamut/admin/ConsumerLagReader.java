@@ -1,5 +1,7 @@
 package dev.gamut.admin;
 
+import dev.gamut.admin.ConsumerLag.State;
+import dev.gamut.admin.SavedPositions.Cursor;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.client.core.Call;
@@ -18,8 +20,6 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableLineage;
 import dev.gamut.model.lock.LockPage;
 import dev.gamut.model.lock.LockView;
-import dev.gamut.admin.ConsumerLag.State;
-import dev.gamut.admin.SavedPositions.Cursor;
 import dev.gamut.wire.Operation.ReadChanges;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.gamut.admin;
 
+import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
@@ -10,7 +11,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.Table;
-import dev.gamut.admin.ObservedCluster.NodeReach;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;

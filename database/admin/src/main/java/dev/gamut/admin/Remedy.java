@@ -1,7 +1,7 @@
 package dev.gamut.admin;
 
-import dev.gamut.base.Text;
 import dev.gamut.admin.ObservedCluster.NodeReach;
+import dev.gamut.base.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

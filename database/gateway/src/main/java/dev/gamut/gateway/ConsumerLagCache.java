@@ -1,8 +1,8 @@
 package dev.gamut.gateway;
 
-import dev.gamut.model.Catalog;
 import dev.gamut.admin.ConsumerLagReader;
 import dev.gamut.admin.Consumers;
+import dev.gamut.model.Catalog;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;

@@ -3,7 +3,6 @@ package dev.gamut.gateway;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.gamut.base.NodeId;
 import dev.gamut.channel.ChannelStatus;
-import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.client.ChangePages;
 import dev.gamut.client.ClientOptions;
 import dev.gamut.client.Gamut;
@@ -12,6 +11,9 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
+import dev.gamut.io.Connection;
+import dev.gamut.iosystem.RealClientWorld;
+import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Flag;
@@ -23,13 +25,11 @@ import dev.gamut.model.Refusal;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.GatewayChannel;
 import dev.gamut.node.request.Access;
-import dev.gamut.iosystem.RealClientWorld;
-import dev.gamut.iosystem.tls.TlsEndpoint;
+import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
-import dev.gamut.io.Connection;
 import io.netty.channel.EventLoop;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
@@ -97,7 +97,8 @@ public final class GatewayClient implements AutoCloseable {
   }
 
   /// Connects through `world`, which is closed with the client.
-  public static Gamut connect(ServerNode node, ClientWorld world, Priority priority, ClientApi api) {
+  public static Gamut connect(
+      ServerNode node, ClientWorld world, Priority priority, ClientApi api) {
     return connect(node, world, api, config -> config.withPriority(priority));
   }
 
@@ -313,7 +314,8 @@ public final class GatewayClient implements AutoCloseable {
   /// Reads the items of a batch, each answered for itself; see [BatchRead].
   ///
   /// @param place of the request, which holds what was read as well
-  public CompletableFuture<Reply> readMany(Call.GetMany all, RequestMemoryLimiter.Reservation place) {
+  public CompletableFuture<Reply> readMany(
+      Call.GetMany all, RequestMemoryLimiter.Reservation place) {
     Gamut gamut = clients.current();
     String principal = Principal.current();
     var world =

@@ -1,5 +1,6 @@
 package dev.gamut.gateway;
 
+import dev.gamut.admin.TableText;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
@@ -13,7 +14,6 @@ import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.admin.TableText;
 import org.jspecify.annotations.Nullable;
 
 /// Says in a refusal for want of nodes how many replicas the call needs: that so many nodes answer

@@ -23,7 +23,8 @@ public final class RequestMemoryLimiter {
   /// others, however slowly they come.
   private static final long SMALL_BODY_BYTES = 64 << 10;
 
-  private static final AttributeKey<Reservation> PLACE = AttributeKey.valueOf(Reservation.class, "place");
+  private static final AttributeKey<Reservation> PLACE =
+      AttributeKey.valueOf(Reservation.class, "place");
 
   private final long bytesMax;
   private final long reservedBytes;

@@ -1,8 +1,8 @@
 package dev.gamut.node;
 
+import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.node.shard.Shard;
-import dev.gamut.io.Loop;
 import java.util.function.Supplier;
 
 /// Detects when a node has applied the catalog up to a version that a quorum has confirmed since

@@ -23,8 +23,8 @@ import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.MigrationStep;
-import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -104,7 +104,8 @@ final class CutoverSupervisor {
         table.partitions().forEach(partition -> unlock(table, partition, unlocking));
       } else if (unlocking != 0 && Set.of().equals(left.get(unlocking))) {
         // The proposal may have been lost.
-        proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, unlocking));
+        proposals.make(
+            new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, unlocking));
       }
     }
     for (Table table : latest.tables().values()) {
@@ -176,7 +177,8 @@ final class CutoverSupervisor {
     if ((slackMillis < 0 || slackMillis > LIMIT_SLACK_MILLIS)
         && !cutover.withDefaultLimit(millis).equals(cutover)) {
       proposals.make(
-          new CatalogChange.AdvanceMigration(table.id(), MigrationStep.DEFAULT_LIMIT, millis / 100 * 100));
+          new CatalogChange.AdvanceMigration(
+              table.id(), MigrationStep.DEFAULT_LIMIT, millis / 100 * 100));
     }
   }
 
@@ -345,7 +347,8 @@ final class CutoverSupervisor {
     }
     partitions.remove(partition.id());
     if (partitions.isEmpty()) {
-      proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, attempt));
+      proposals.make(
+          new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, attempt));
     }
   }
 }

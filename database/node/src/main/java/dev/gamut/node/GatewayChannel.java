@@ -3,6 +3,7 @@ package dev.gamut.node;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.Network;
 import dev.gamut.model.Table;
 import dev.gamut.node.request.Mode;
 import dev.gamut.node.shard.Shard;
@@ -11,7 +12,6 @@ import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.RedisItems;
-import dev.gamut.io.Network;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +70,8 @@ public final class GatewayChannel {
   /// Runs a task if this node leads a table of one partition that has an unfinished Redis commit.
   public void ifCommitIsPending(Table table, Runnable task) {
     PartitionId partition = table.partitions().getFirst().id();
-    Bytes marker = StoreKeys.item(table.id(), RedisItems.PENDING.encodedKey(table.spec().partitionBy()));
+    Bytes marker =
+        StoreKeys.item(table.id(), RedisItems.PENDING.encodedKey(table.spec().partitionBy()));
     Shard shard = shards.of(partition);
     shard.run(
         () -> {

@@ -2,12 +2,12 @@ package dev.gamut.node;
 
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.io.Clock;
-import dev.gamut.io.Loop;
 import java.util.function.Consumer;
 
 /// Sees to it that the catalog says of this node what its configuration says: where it is reached,

@@ -6,6 +6,7 @@ import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.Network;
 import dev.gamut.node.admission.StorePressure;
 import dev.gamut.node.causal.CausalRequests;
 import dev.gamut.node.causal.DependencyNetwork;
@@ -16,7 +17,6 @@ import dev.gamut.node.recovery.PeerAdmission;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
 import dev.gamut.wire.MessageBatch;
-import dev.gamut.io.Network;
 import java.util.List;
 
 /// Hands what comes from other nodes to the shards that it concerns; on the first loop.

@@ -1,10 +1,10 @@
 package dev.gamut.node;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.io.Loop;
 import java.util.function.Supplier;
 
 /// Accepts this node's [dev.gamut.model.PendingReplicas], so that it may start them. Repeats the

@@ -44,7 +44,8 @@ final class KeptEntriesTest {
     for (int i = 0; i < 60; i++) {
       Requests request = Requests.to(id).at(all.getFirst().epoch()).named(lone.nextName());
       assertInstanceOf(
-          Result.Written.class, lone.ask(request, Requests.put(encodedKey, "x".repeat(VALUE_SIZE))));
+          Result.Written.class,
+          lone.ask(request, Requests.put(encodedKey, "x".repeat(VALUE_SIZE))));
     }
     return Objects.requireNonNull(lone.node.shards().of(id).hosts().get(id)).entriesKeptMax();
   }

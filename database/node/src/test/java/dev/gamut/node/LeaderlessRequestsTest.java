@@ -154,7 +154,8 @@ final class LeaderlessRequestsTest {
   void aScanOfALeaderlessTablePromisesWhatOneReplicaCan() {
     Requests carts = to(table("carts", StrategyKind.LEADERLESS));
     assertApplied(
-        lone.askAt(carts.named(lone.nextName()), Requests.put(encodedKey("a"), "1"), Level.OF_TABLE));
+        lone.askAt(
+            carts.named(lone.nextName()), Requests.put(encodedKey("a"), "1"), Level.OF_TABLE));
     Operation scan = new Operation.Scan(Bytes.EMPTY, null, Bytes.EMPTY, 10, 1_000);
     assertRefused(Result.Reason.LEVEL_NOT_OFFERED, lone.askAt(carts, scan, Level.regular()));
     assertRefused(Result.Reason.LEVEL_NOT_OFFERED, lone.askAt(carts, scan, Level.atomic()));

@@ -137,7 +137,8 @@ final class NodeTest {
     assertRefused(
         Result.Reason.STALE_EPOCH,
         lone.ask(to(left).named(lone.nextName()), Requests.put(encodedKey("z"), "1")));
-    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(to(right), new Operation.Get(encodedKey("a"))));
+    assertRefused(
+        Result.Reason.STALE_EPOCH, lone.ask(to(right), new Operation.Get(encodedKey("a"))));
   }
 
   @Test
@@ -304,7 +305,8 @@ final class NodeTest {
     put("a", "1");
     assertInstanceOf(Result.Changed.class, lone.change(new CatalogChange.DropTable("t")));
     lone.loop.settle();
-    assertRefused(Result.Reason.STALE_EPOCH, lone.ask(to(left), new Operation.Get(encodedKey("a"))));
+    assertRefused(
+        Result.Reason.STALE_EPOCH, lone.ask(to(left), new Operation.Get(encodedKey("a"))));
     PartitionDescriptor again =
         lone.table(new TableSpec("t", StrategyKind.LOCAL, PartitionBy.RANGE, 1, 1, List.of()))
             .getFirst();

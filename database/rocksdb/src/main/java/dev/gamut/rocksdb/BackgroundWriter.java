@@ -1,8 +1,8 @@
 package dev.gamut.rocksdb;
 
-import dev.gamut.storage.Store.Batch;
 import dev.gamut.io.Loop;
 import dev.gamut.io.Worker;
+import dev.gamut.storage.Store.Batch;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

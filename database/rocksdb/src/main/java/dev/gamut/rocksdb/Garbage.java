@@ -1,10 +1,10 @@
 package dev.gamut.rocksdb;
 
+import dev.gamut.io.Clock;
 import dev.gamut.rocksdb.Deletions.Region;
 import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
-import dev.gamut.io.Clock;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.rocksdb.RocksDB;

@@ -1,10 +1,10 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.storage.Store.Caller;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Loop;
 import dev.gamut.io.Worker;
+import dev.gamut.storage.Store.Caller;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

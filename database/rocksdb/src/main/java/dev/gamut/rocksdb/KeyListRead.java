@@ -1,9 +1,9 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Clock;
 import dev.gamut.storage.PageBuilder;
 import dev.gamut.storage.Store.Page;
-import dev.gamut.io.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;

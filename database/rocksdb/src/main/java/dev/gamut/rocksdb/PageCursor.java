@@ -1,11 +1,11 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Clock;
 import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.PageBuilder;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
-import dev.gamut.io.Clock;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;

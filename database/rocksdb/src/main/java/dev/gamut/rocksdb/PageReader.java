@@ -1,9 +1,9 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Clock;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
-import dev.gamut.io.Clock;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,10 @@
 package dev.gamut.rocksdb;
 
 import dev.gamut.base.LogLine;
+import dev.gamut.io.Clock;
 import dev.gamut.rocksdb.Deletions.Region;
 import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Batch;
-import dev.gamut.io.Clock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

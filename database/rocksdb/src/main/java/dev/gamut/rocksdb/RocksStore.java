@@ -3,11 +3,11 @@ package dev.gamut.rocksdb;
 import static dev.gamut.base.Invariant.check;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.rocksdb.BackgroundWriter.BatchWriter;
-import dev.gamut.storage.Store;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Loop;
 import dev.gamut.io.Worker;
+import dev.gamut.rocksdb.BackgroundWriter.BatchWriter;
+import dev.gamut.storage.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package dev.gamut.rocksdb;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
+import dev.gamut.io.Worker;
 import dev.gamut.rocksdb.LostKeys.Span;
 import dev.gamut.storage.Store.Caller;
 import dev.gamut.storage.Store.Page;
 import dev.gamut.storage.Store.Range;
-import dev.gamut.io.Clock;
-import dev.gamut.io.Loop;
-import dev.gamut.io.Worker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

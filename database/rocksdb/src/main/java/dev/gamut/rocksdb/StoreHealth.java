@@ -1,8 +1,8 @@
 package dev.gamut.rocksdb;
 
-import dev.gamut.storage.Store.Condition;
 import dev.gamut.io.Loop;
 import dev.gamut.io.Worker;
+import dev.gamut.storage.Store.Condition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.gamut.server;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
-import dev.gamut.model.Catalog;
-import dev.gamut.model.Member;
+import dev.gamut.io.Connection;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.network.PeerNetwork;
+import dev.gamut.model.Catalog;
+import dev.gamut.model.Member;
 import dev.gamut.server.config.NodeConfig;
-import dev.gamut.io.Connection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.gamut.server;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.model.Member;
 import dev.gamut.iosystem.disk.DurableFile;
+import dev.gamut.model.Member;
 import dev.gamut.server.config.ConfigException;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;

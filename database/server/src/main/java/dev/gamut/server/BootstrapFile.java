@@ -1,7 +1,7 @@
 package dev.gamut.server;
 
-import dev.gamut.node.environment.Bootstrap;
 import dev.gamut.iosystem.disk.DurableFile;
+import dev.gamut.node.environment.Bootstrap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

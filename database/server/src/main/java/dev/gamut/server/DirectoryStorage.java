@@ -1,5 +1,6 @@
 package dev.gamut.server;
 
+import dev.gamut.io.Disk;
 import dev.gamut.iosystem.RealConfiguration;
 import dev.gamut.iosystem.RealWorld;
 import dev.gamut.iosystem.disk.DurableFile;
@@ -13,7 +14,6 @@ import dev.gamut.server.config.NodeConfig;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.recovery.JournalRecovery;
 import dev.gamut.storage.journal.segment.JournalConfig;
-import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
 

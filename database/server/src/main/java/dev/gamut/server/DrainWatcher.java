@@ -1,9 +1,9 @@
 package dev.gamut.server;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.gateway.redis.RedisGateway;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
-import dev.gamut.gateway.redis.RedisGateway;
 import java.time.Duration;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;

@@ -2,8 +2,8 @@ package dev.gamut.server;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
-import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.iosystem.disk.DurableFile;
+import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.wire.frame.ClusterMembership;
 import java.io.IOException;
 import java.nio.file.Files;

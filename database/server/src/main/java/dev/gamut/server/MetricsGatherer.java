@@ -1,13 +1,13 @@
 package dev.gamut.server;
 
-import dev.gamut.node.Node;
-import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.iosystem.RealWorld;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.loop.ThreadWorker;
 import dev.gamut.iosystem.loop.TrafficCounters;
 import dev.gamut.iosystem.network.PeerNetwork;
 import dev.gamut.iosystem.network.PeerNetwork.PeerMetrics;
+import dev.gamut.node.Node;
+import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.rocksdb.RocksStore;
 import dev.gamut.rocksdb.StoreMetrics;
 import dev.gamut.storage.Store;

@@ -1,17 +1,17 @@
 package dev.gamut.server;
 
 import dev.gamut.base.LogLine;
-import dev.gamut.node.recovery.OlderCopyException;
-import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
-import dev.gamut.replication.raft.message.RaftConfig;
-import dev.gamut.iosystem.loop.FatalHandler;
-import dev.gamut.iosystem.network.SiteLinks;
-import dev.gamut.server.config.NodeConfig;
-import dev.gamut.server.jobs.BackupScheduler;
-import dev.gamut.server.jobs.IndexKeeper;
 import dev.gamut.gateway.http.HttpGateway;
 import dev.gamut.gateway.http.ProbeServer;
 import dev.gamut.gateway.redis.RedisGateway;
+import dev.gamut.iosystem.loop.FatalHandler;
+import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.node.recovery.OlderCopyException;
+import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
+import dev.gamut.replication.raft.message.RaftConfig;
+import dev.gamut.server.config.NodeConfig;
+import dev.gamut.server.jobs.BackupScheduler;
+import dev.gamut.server.jobs.IndexKeeper;
 import dev.gamut.storage.StoreFailedException;
 import java.io.IOException;
 import java.time.Duration;

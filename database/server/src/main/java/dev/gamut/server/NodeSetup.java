@@ -1,12 +1,12 @@
 package dev.gamut.server;
 
+import dev.gamut.iosystem.loop.FatalHandler;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.model.Member;
 import dev.gamut.node.environment.Bootstrap;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
-import dev.gamut.iosystem.loop.FatalHandler;
-import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;

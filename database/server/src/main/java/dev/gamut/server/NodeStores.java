@@ -1,9 +1,9 @@
 package dev.gamut.server;
 
+import dev.gamut.io.Disk;
 import dev.gamut.iosystem.RealWorld;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.Journal;
-import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.gamut.server;
 
-import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.iosystem.loop.TrafficCounters;
 import dev.gamut.iosystem.network.PeerNetwork.PeerMetrics;
+import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.rocksdb.StoreMetrics;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.gamut.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
@@ -17,7 +18,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
-import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.wire.LongLock;
 import dev.gamut.wire.NodeStatus;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -19,7 +20,6 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
-import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.wire.KeyLoad;
 import dev.gamut.wire.LoadFigures;
 import dev.gamut.wire.LoadFigures.PartitionLoad;

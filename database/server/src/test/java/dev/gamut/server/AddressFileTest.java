@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.model.Member;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
-import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.config.Setting;

@@ -5,8 +5,8 @@ import static dev.gamut.base.Invariant.require;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
-import dev.gamut.storage.CopyOnWriteTree.Snapshot;
 import dev.gamut.io.Loop;
+import dev.gamut.storage.CopyOnWriteTree.Snapshot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.gamut.fuzz;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Crc32c;
@@ -11,6 +12,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.RandomSource;
 import dev.gamut.base.Version;
+import dev.gamut.gateway.ApiException;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeWitness;
 import dev.gamut.model.Condition;
@@ -21,8 +23,6 @@ import dev.gamut.model.SessionMark;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TimeToLive;
-import dev.gamut.gateway.ApiException;
-import dev.gamut.admin.ApiFormats;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;

@@ -1,15 +1,15 @@
 package dev.gamut.cli;
 
+import dev.gamut.admin.ClusterOption;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.cli.local.LocalCluster;
 import dev.gamut.cli.local.LocalNode;
 import dev.gamut.client.core.ClientConfig;
+import dev.gamut.io.Credentials;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.model.Member;
 import dev.gamut.model.Priority;
-import dev.gamut.iosystem.network.SiteLinks;
-import dev.gamut.admin.ClusterOption;
 import dev.gamut.wire.frame.Hello;
-import dev.gamut.io.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -30,7 +30,8 @@ public sealed interface MigrationCall extends Call.OfNodes {
 
   /// Lists the failover losses of a key, as [Call.GetConflicts] does. If a migration has replaced
   /// the table of a known loss, it only checks that one for later writes.
-  record RefreshLoss(String table, Reply.Conflict known, long timeoutNanos) implements MigrationCall {
+  record RefreshLoss(String table, Reply.Conflict known, long timeoutNanos)
+      implements MigrationCall {
     public RefreshLoss {
       requireGiven(table, "table");
       requireGiven(known, "known");

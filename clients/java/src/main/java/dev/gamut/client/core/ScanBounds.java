@@ -26,7 +26,9 @@ public record ScanBounds(Bytes from, @Nullable Bytes to, Bytes filter) {
       case ScanRange.Sorted(Bytes key, Bytes from, Bytes to) ->
           new ScanBounds(
               new Key(key, from).encodedKey(order),
-              to == null ? Key.of(key).encodedKey(order).prefixEnd() : new Key(key, to).encodedKey(order),
+              to == null
+                  ? Key.of(key).encodedKey(order).prefixEnd()
+                  : new Key(key, to).encodedKey(order),
               Bytes.EMPTY);
     };
   }

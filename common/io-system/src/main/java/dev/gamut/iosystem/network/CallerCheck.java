@@ -2,13 +2,13 @@ package dev.gamut.iosystem.network;
 
 import dev.gamut.base.LogLine;
 import dev.gamut.base.NodeId;
-import dev.gamut.model.User;
+import dev.gamut.io.Caller;
 import dev.gamut.iosystem.tls.CertificateHolder;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.iosystem.tls.UntrustedException;
+import dev.gamut.model.User;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
-import dev.gamut.io.Caller;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -2,11 +2,11 @@ package dev.gamut.iosystem.network;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.io.Loop;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
-import dev.gamut.io.Loop;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

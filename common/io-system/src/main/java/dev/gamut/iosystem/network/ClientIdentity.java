@@ -2,12 +2,12 @@ package dev.gamut.iosystem.network;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
+import dev.gamut.io.Connection;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
 import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.wire.frame.Versions;
-import dev.gamut.io.Connection;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 

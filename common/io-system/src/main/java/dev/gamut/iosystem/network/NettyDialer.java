@@ -2,14 +2,14 @@ package dev.gamut.iosystem.network;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.network.ClientHandshake.Failure;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
-import dev.gamut.io.Connection;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,14 +2,14 @@ package dev.gamut.iosystem.network;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Caller;
+import dev.gamut.io.Connection;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
 import dev.gamut.wire.frame.HandshakeResponse.Welcome;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
 import dev.gamut.wire.frame.NodeIdentity;
-import dev.gamut.io.Caller;
-import dev.gamut.io.Connection;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

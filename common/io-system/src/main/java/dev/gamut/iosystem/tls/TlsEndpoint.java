@@ -2,8 +2,8 @@ package dev.gamut.iosystem.tls;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
-import dev.gamut.wire.frame.Hello;
 import dev.gamut.io.Credentials;
+import dev.gamut.wire.frame.Hello;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.RandomSource;
-import dev.gamut.testing.Cases;
 import dev.gamut.io.Disk;
 import dev.gamut.io.DiskContract;
+import dev.gamut.testing.Cases;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.io.Loop;
 import dev.gamut.iosystem.RealClock;
 import dev.gamut.iosystem.network.FatalRecorder;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

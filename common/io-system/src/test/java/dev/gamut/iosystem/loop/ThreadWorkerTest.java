@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.io.Worker.Result;
 import dev.gamut.iosystem.RealClock;
 import dev.gamut.iosystem.network.FatalRecorder;
-import dev.gamut.io.Worker.Result;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

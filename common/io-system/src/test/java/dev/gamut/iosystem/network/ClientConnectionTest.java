@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
+import dev.gamut.io.Connection;
 import dev.gamut.iosystem.RealClock;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.loop.Transport;
@@ -13,7 +14,6 @@ import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.wire.frame.Versions;
-import dev.gamut.io.Connection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Credentials;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.loop.Transport;
 import dev.gamut.iosystem.tls.TlsEndpoint;
 import dev.gamut.testing.TestCertificates;
 import dev.gamut.wire.frame.FrameKind;
 import dev.gamut.wire.frame.HandshakeResponse.Refused;
-import dev.gamut.io.Connection;
-import dev.gamut.io.Credentials;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;

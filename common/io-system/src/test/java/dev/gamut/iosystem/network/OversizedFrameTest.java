@@ -3,10 +3,10 @@ package dev.gamut.iosystem.network;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Connection;
 import dev.gamut.iosystem.RealClock;
 import dev.gamut.iosystem.loop.NettyLoop;
 import dev.gamut.iosystem.loop.Transport;
-import dev.gamut.io.Connection;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.io.TempDir;

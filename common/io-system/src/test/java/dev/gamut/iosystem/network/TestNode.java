@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Network;
 import dev.gamut.iosystem.RealConfiguration;
 import dev.gamut.iosystem.RealWorld;
 import dev.gamut.iosystem.loop.Transport;
@@ -14,8 +16,6 @@ import dev.gamut.wire.frame.Hello;
 import dev.gamut.wire.frame.Hello.ConnectionRole;
 import dev.gamut.wire.frame.NodeIdentity;
 import dev.gamut.wire.frame.Versions;
-import dev.gamut.io.Connection;
-import dev.gamut.io.Network;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -60,7 +60,8 @@ public final class BaseFallback {
         for (SavedItems.Batch batch = items.next(); batch != null; batch = items.next()) {
           for (int i = 0; i < batch.items().size(); i++) {
             ExportedItem item = batch.items().get(i);
-            if (read == null || item.key().encodedKey(table.spec().partitionBy()).compareTo(read) > 0) {
+            if (read == null
+                || item.key().encodedKey(table.spec().partitionBy()).compareTo(read) > 0) {
               reader.take(item, batch.lines().get(i));
               last = item;
             }

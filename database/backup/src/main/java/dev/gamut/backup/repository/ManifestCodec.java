@@ -2,8 +2,8 @@ package dev.gamut.backup.repository;
 
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.item.ItemFields;
-import dev.gamut.backup.repository.Manifest.Migration;
 import dev.gamut.backup.repository.Manifest.Chunk;
+import dev.gamut.backup.repository.Manifest.Migration;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.SavedFences;
 import dev.gamut.backup.repository.Manifest.SavedFlag;

@@ -3,8 +3,8 @@ package dev.gamut.gateway.grpc;
 import dev.gamut.api.v1.BatchGetResponse;
 import dev.gamut.api.v1.ReadResult;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Refusal;
 import dev.gamut.gateway.ApiError;
+import dev.gamut.model.Refusal;
 import java.util.List;
 
 /// The answer to a batch of reads, which every client takes: by default they refuse a message of

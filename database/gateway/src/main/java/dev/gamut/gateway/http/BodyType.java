@@ -2,10 +2,10 @@ package dev.gamut.gateway.http;
 
 import com.linecorp.armeria.common.MediaType;
 import dev.gamut.base.Bytes;
+import dev.gamut.gateway.ApiException;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.Value;
-import dev.gamut.gateway.ApiException;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 

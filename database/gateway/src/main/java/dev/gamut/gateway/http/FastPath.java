@@ -164,7 +164,8 @@ final class FastPath {
         signIn == null
             ? null
             : signIn.principal(headers, connection.channel(), connection.sslSession());
-    RequestMemoryLimiter.Reservation place = signIn != null && principal == null ? null : memory.enter();
+    RequestMemoryLimiter.Reservation place =
+        signIn != null && principal == null ? null : memory.enter();
     if (place == null) {
       return null;
     }

@@ -1,15 +1,15 @@
 package dev.gamut.gateway.http;
 
+import dev.gamut.admin.ApiFormats;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
+import dev.gamut.gateway.ApiException;
 import dev.gamut.model.Condition;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limits;
 import dev.gamut.model.TimeToLive;
 import dev.gamut.model.Value;
-import dev.gamut.gateway.ApiException;
-import dev.gamut.admin.ApiFormats;
 import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.server.DecoratingHttpServiceFunction;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.gamut.model.Refusal;
 import dev.gamut.gateway.ApiError;
+import dev.gamut.model.Refusal;
 import java.util.function.BooleanSupplier;
 
 /// Rejects everything but health checks on a node that was declared lost, because its users and

@@ -1,10 +1,10 @@
 package dev.gamut.gateway.http;
 
-import dev.gamut.model.Refusal;
+import dev.gamut.gateway.ApiError;
 import dev.gamut.iosystem.tls.TlsEndpoint;
+import dev.gamut.model.Refusal;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.TlsConfig;
-import dev.gamut.gateway.ApiError;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

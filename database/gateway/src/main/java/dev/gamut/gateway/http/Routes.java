@@ -14,7 +14,6 @@ import com.linecorp.armeria.server.SimpleDecoratingHttpService;
 import dev.gamut.api.v1.GamutGrpc;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Refusal;
 import dev.gamut.gateway.ApiError;
 import dev.gamut.gateway.GatewayClient;
 import dev.gamut.gateway.IdempotencyKey;
@@ -27,6 +26,7 @@ import dev.gamut.gateway.grpc.GrpcErrors;
 import dev.gamut.gateway.grpc.GrpcMethods;
 import dev.gamut.gateway.grpc.LateGrpcService;
 import dev.gamut.gateway.grpc.StandardServices;
+import dev.gamut.model.Refusal;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -187,7 +187,8 @@ final class Routes {
   }
 
   /// Gives the place free when the answer is sent or broken off.
-  private static HttpResponse leaving(HttpResponse response, RequestMemoryLimiter.Reservation place) {
+  private static HttpResponse leaving(
+      HttpResponse response, RequestMemoryLimiter.Reservation place) {
     var _ =
         response
             .whenComplete()

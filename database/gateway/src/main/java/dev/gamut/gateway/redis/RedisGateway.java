@@ -2,9 +2,9 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.LogLine;
-import dev.gamut.node.request.Access;
 import dev.gamut.iosystem.loop.Transport;
 import dev.gamut.iosystem.tls.TlsEndpoint;
+import dev.gamut.node.request.Access;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.RedisConfig;

@@ -2,13 +2,13 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RepeatFilter;
+import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.redis.Tuning;
 import dev.gamut.redis.cluster.RedisService;
 import dev.gamut.redis.command.CommandTable;
 import dev.gamut.server.ServerNode;
 import dev.gamut.server.config.MemoryPlan;
 import dev.gamut.server.config.RedisConfig;
-import dev.gamut.gateway.RequestMemoryLimiter;
 import io.netty.channel.EventLoop;
 import java.util.Collection;
 import java.util.Collections;

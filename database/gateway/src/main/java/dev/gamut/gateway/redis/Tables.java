@@ -2,6 +2,8 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.gateway.ApiError;
+import dev.gamut.gateway.GatewayClient;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
@@ -15,8 +17,6 @@ import dev.gamut.redis.optimistic.TableClient;
 import dev.gamut.redis.protocol.RedisError;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.server.ServerNode;
-import dev.gamut.gateway.ApiError;
-import dev.gamut.gateway.GatewayClient;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.RequestRules;
 import io.netty.channel.EventLoop;

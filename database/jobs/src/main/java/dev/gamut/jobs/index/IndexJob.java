@@ -15,8 +15,8 @@ import dev.gamut.client.core.index.IndexHorizon;
 import dev.gamut.client.core.index.IndexRows;
 import dev.gamut.client.core.index.IndexState;
 import dev.gamut.jobs.lease.JobContext;
-import dev.gamut.jobs.lease.TableReader;
 import dev.gamut.jobs.lease.JobLease;
+import dev.gamut.jobs.lease.TableReader;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
@@ -155,7 +155,8 @@ final class IndexJob {
   void follow(ChangePosition position, long known) {
     knownMillis = known;
     askRows(
-        new Call.Get(worker.rows.name(), IndexRows.HORIZON, ReadTerms.within(JobLease.TIMEOUT_NANOS)),
+        new Call.Get(
+            worker.rows.name(), IndexRows.HORIZON, ReadTerms.within(JobLease.TIMEOUT_NANOS)),
         reply -> {
           try {
             horizon = IndexHorizon.of(reply instanceof Reply.Read read ? read.item() : null);

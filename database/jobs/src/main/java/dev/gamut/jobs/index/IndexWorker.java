@@ -43,9 +43,7 @@ public final class IndexWorker {
     this.index = index;
     this.work =
         new LeasedJob(
-            context,
-            GlobalIndex.lockOf(rows.name()),
-            turn -> new IndexJob(this, turn).begin());
+            context, GlobalIndex.lockOf(rows.name()), turn -> new IndexJob(this, turn).begin());
   }
 
   /// Takes calls for the indexed table alone: once it is gone another may have its name.

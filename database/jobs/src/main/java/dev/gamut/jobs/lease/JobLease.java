@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// From when a node holds the lock for some [LeasedJob] until it has lost it. What it writes should have
-/// the lock's token, so that it cannot undo what the next holder has written.
+/// From when a node holds the lock for some [LeasedJob] until it has lost it. What it writes should
+/// have the lock's token, so that it cannot undo what the next holder has written.
 public final class JobLease {
   private static final long MILLI = 1_000_000;
   public static final long TIMEOUT_NANOS = 5_000 * MILLI;

@@ -43,7 +43,8 @@ public final class TablePages {
               int permille =
                   rows.isEmpty()
                       ? from.permille()
-                      : permille(table, rows.getLast().key().encodedKey(table.spec().partitionBy()));
+                      : permille(
+                          table, rows.getLast().key().encodedKey(table.spec().partitionBy()));
               done.accept(rows, from.with(rows.size(), permille, page.resume(), List.of()));
             });
   }

@@ -2,8 +2,8 @@ package dev.gamut.jobs.migration;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.client.core.Reply;
-import dev.gamut.jobs.lease.TableReader;
 import dev.gamut.jobs.lease.JobLease;
+import dev.gamut.jobs.lease.TableReader;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Cutover;
 import org.jspecify.annotations.Nullable;

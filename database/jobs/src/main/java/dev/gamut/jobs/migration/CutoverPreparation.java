@@ -1,9 +1,9 @@
 package dev.gamut.jobs.migration;
 
 import dev.gamut.base.PartitionId;
-import dev.gamut.jobs.migration.PartRequests.Answer;
 import dev.gamut.jobs.lease.JobContext;
 import dev.gamut.jobs.lease.JobLease;
+import dev.gamut.jobs.migration.PartRequests.Answer;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Table;
 import dev.gamut.wire.CatalogChange.MigrationStep;

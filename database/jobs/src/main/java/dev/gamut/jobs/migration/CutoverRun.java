@@ -7,8 +7,8 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.PartitionId;
-import dev.gamut.jobs.migration.PartRequests.Answer;
 import dev.gamut.jobs.lease.JobContext;
+import dev.gamut.jobs.migration.PartRequests.Answer;
 import dev.gamut.model.Cutover;
 import dev.gamut.model.Cutover.Step;
 import dev.gamut.model.LossReports;
@@ -121,7 +121,9 @@ final class CutoverRun {
     copying.change(
         MigrationStep.REPORT_FAILURE,
         step.ordinal(),
-        () -> copying.change(MigrationStep.EXTEND_BUDGET, 2 * failed.budgetMillis(), copying::failed));
+        () ->
+            copying.change(
+                MigrationStep.EXTEND_BUDGET, 2 * failed.budgetMillis(), copying::failed));
   }
 
   /// Goes on in a moment, if there is time.
@@ -301,7 +303,8 @@ final class CutoverRun {
   private void open() {
     enter(Step.OPEN);
     MigrationRequest open =
-        new MigrationRequest.Open(copying.writer.nextStep(), attempt, copying.watchUntilMillis(latest));
+        new MigrationRequest.Open(
+            copying.writer.nextStep(), attempt, copying.watchUntilMillis(latest));
     requests.ask(
         MigrationPart.of(copy),
         _ -> open,

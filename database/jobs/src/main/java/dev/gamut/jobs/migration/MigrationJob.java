@@ -10,12 +10,12 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableChange;
-import dev.gamut.jobs.migration.PartRequests.Answer;
 import dev.gamut.jobs.lease.Backfill;
 import dev.gamut.jobs.lease.BuildProgress;
+import dev.gamut.jobs.lease.JobLease;
 import dev.gamut.jobs.lease.TablePages;
 import dev.gamut.jobs.lease.TableReader;
-import dev.gamut.jobs.lease.JobLease;
+import dev.gamut.jobs.migration.PartRequests.Answer;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Cutover;
@@ -129,7 +129,9 @@ final class MigrationJob implements Backfill.Target {
     whenInPlace(
         () ->
             leftOver.load(
-                () -> writer.note(worker.copy, MigrationRequest.Figures.NONE, Bytes.EMPTY, this::goOn)));
+                () ->
+                    writer.note(
+                        worker.copy, MigrationRequest.Figures.NONE, Bytes.EMPTY, this::goOn)));
   }
 
   /// Answers with the catalog and the table in it, as long as this is its copy.

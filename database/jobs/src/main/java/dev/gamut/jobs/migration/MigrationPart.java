@@ -32,7 +32,8 @@ record MigrationPart(Table table, PartitionDescriptor partition, @Nullable NodeI
         .toList();
   }
 
-  private static List<MigrationPart> of(Table table, PartitionDescriptor partition, List<NodeId> nodes) {
+  private static List<MigrationPart> of(
+      Table table, PartitionDescriptor partition, List<NodeId> nodes) {
     return partition.isLeaderless()
         ? nodes.stream().map(node -> new MigrationPart(table, partition, node)).toList()
         : List.of(new MigrationPart(table, partition, null));
@@ -42,6 +43,7 @@ record MigrationPart(Table table, PartitionDescriptor partition, @Nullable NodeI
   Call ask(MigrationRequest request, long timeoutNanos) {
     return new TableBoundCall(
         table.id(),
-        new MigrationCall.SendRequest(table.name(), partition.id(), replica, request, timeoutNanos));
+        new MigrationCall.SendRequest(
+            table.name(), partition.id(), replica, request, timeoutNanos));
   }
 }

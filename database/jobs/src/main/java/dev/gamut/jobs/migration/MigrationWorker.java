@@ -47,7 +47,8 @@ public final class MigrationWorker {
     this.original = original;
     this.copy = copy;
     this.work =
-        new LeasedJob(surroundings, "copy/" + copy.id(), turn -> new MigrationJob(this, turn).begin());
+        new LeasedJob(
+            surroundings, "copy/" + copy.id(), turn -> new MigrationJob(this, turn).begin());
   }
 
   /// Takes calls for one of the two tables alone: once it is gone another may have its name.

@@ -59,7 +59,9 @@ final class MigrationWriter {
         first.ask(note, JobLease.TIMEOUT_NANOS),
         reply ->
             done.accept(
-                reply instanceof Reply.Part(Result.MigrationState state) ? state.state() : Bytes.EMPTY));
+                reply instanceof Reply.Part(Result.MigrationState state)
+                    ? state.state()
+                    : Bytes.EMPTY));
   }
 
   /// Has a table hold these from now on; null for nothing.
@@ -68,7 +70,8 @@ final class MigrationWriter {
     List<Adopted> additions = new ArrayList<>();
     items.forEach(
         (key, item) -> {
-          List<Adopted> parts = new Adopted(key.encodedKey(table.spec().partitionBy()), item).split();
+          List<Adopted> parts =
+              new Adopted(key.encodedKey(table.spec().partitionBy()), item).split();
           replacements.add(new Adopted(parts.getFirst().encodedKey(), parts.getFirst().item()));
           additions.addAll(parts.subList(1, parts.size()));
         });
@@ -82,7 +85,8 @@ final class MigrationWriter {
 
   /// Adds the states of keys to the change feed of an opened table.
   void announce(Table table, List<Key> keys, Runnable then) {
-    List<Bytes> encodedKeys = keys.stream().map(key -> key.encodedKey(table.spec().partitionBy())).toList();
+    List<Bytes> encodedKeys =
+        keys.stream().map(key -> key.encodedKey(table.spec().partitionBy())).toList();
     int sizeMin = turn.context().entryBytes() / ANNOUNCED_COUNT_MAX;
     send(
         table,

@@ -43,7 +43,8 @@ final class OutcomeTransfer {
     Runnable finished = FenceTransfer.afterCalls(2, then);
     sendPages(finished);
     JobLease turn = copying.turn;
-    copying.fences.finish(new PartRequests(turn, () -> JobLease.TIMEOUT_NANOS, turn::end), finished);
+    copying.fences.finish(
+        new PartRequests(turn, () -> JobLease.TIMEOUT_NANOS, turn::end), finished);
   }
 
   /// Sends the pages that were added since the last call.

@@ -20,8 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// Sends a request to many [MigrationPart]s concurrently. The first failure aborts the whole sequence of
-/// requests: no further callback runs.
+/// Sends a request to many [MigrationPart]s concurrently. The first failure aborts the whole
+/// sequence of requests: no further callback runs.
 final class PartRequests {
   private final JobLease turn;
   private final LongSupplier timeoutNanos;
@@ -74,7 +74,9 @@ final class PartRequests {
 
   /// Calls `done` once all parts have responded.
   void ask(
-      List<MigrationPart> parts, Function<MigrationPart, MigrationRequest> request, Consumer<List<Answer>> done) {
+      List<MigrationPart> parts,
+      Function<MigrationPart, MigrationRequest> request,
+      Consumer<List<Answer>> done) {
     List<Answer> answers = new ArrayList<>();
     for (MigrationPart part : parts) {
       if (isOver()) {

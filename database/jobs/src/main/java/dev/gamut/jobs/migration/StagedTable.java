@@ -69,7 +69,8 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
     byPartition.forEach(
         (index, all) -> {
           for (List<Adopted> entry : entries(all)) {
-            calls.addAll(ask(table.partitions().get(index), new MigrationRequest.Adopt(LOADING, entry)));
+            calls.addAll(
+                ask(table.partitions().get(index), new MigrationRequest.Adopt(LOADING, entry)));
           }
         });
     return calls;
@@ -93,7 +94,8 @@ public record StagedTable(Table table, int entryBytes, long timeoutNanos) {
   public List<Call> saveProgress(long items, int permille, Bytes progress) {
     var figures = new MigrationRequest.Figures(items, permille, 0, 0);
     return ask(
-        table.partitions().getFirst(), new MigrationRequest.NoteProgress(LOADING, figures, progress));
+        table.partitions().getFirst(),
+        new MigrationRequest.NoteProgress(LOADING, figures, progress));
   }
 
   /// Returns the call that answers with the saved progress; empty if there is none.

@@ -1,11 +1,11 @@
 package dev.gamut.node.admission;
 
 import dev.gamut.base.LogLine;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
 import dev.gamut.model.TableId;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Result;
-import dev.gamut.io.Clock;
-import dev.gamut.io.Loop;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

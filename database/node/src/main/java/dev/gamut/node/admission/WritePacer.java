@@ -2,9 +2,9 @@ package dev.gamut.node.admission;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.PartitionId;
-import dev.gamut.model.Priority;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Loop;
+import dev.gamut.model.Priority;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;

@@ -73,7 +73,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
               table,
               found -> QuorumChanges.alter(catalog, version, found, altered));
       case CatalogChange.MigrateTable(TableSpec wanted) -> copy(catalog, entry, wanted);
-      case CatalogChange.AdvanceMigration step -> made(TableMigrations.proceed(catalog, entry, step));
+      case CatalogChange.AdvanceMigration step ->
+          made(TableMigrations.proceed(catalog, entry, step));
       case CatalogChange.RenameTable(String from, String to) ->
           TableRenames.rename(catalog, entry, from, to);
       case CatalogChange.PrepareNameChange step -> TableHistories.prepare(catalog, entry, step);

@@ -11,6 +11,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.Loop;
 import dev.gamut.model.CausalPast;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
@@ -30,7 +31,6 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.io.Loop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +121,8 @@ public final class CausalRequests {
         first.run(() -> prepare(call));
       } else if (isPrepare(request)) {
         router.accept(new Tracked(call, withReceipt(request), CausalPast.EMPTY), from);
-      } else if (request.operation() instanceof Operation.MigrationOperation(MigrationRequest.LockAll _)) {
+      } else if (request.operation()
+          instanceof Operation.MigrationOperation(MigrationRequest.LockAll _)) {
         router.accept(new Locking(call), from);
       } else {
         router.accept(call, from);

@@ -4,8 +4,8 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.wire.MessageBatch;
 import dev.gamut.io.Network;
+import dev.gamut.wire.MessageBatch;
 import java.util.function.Consumer;
 
 /// Starts every peer frame with the tail of this node's [Dependencies], while it has any. No write

@@ -8,6 +8,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.TestMode;
+import dev.gamut.io.Connection;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.TableId;
 import dev.gamut.node.connection.ClientConnections.ConnectionHost;
@@ -26,7 +27,6 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.SendTime;
 import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowDetails.Wait;
-import dev.gamut.io.Connection;
 import org.jspecify.annotations.Nullable;
 
 /// A client's connection: requests come in frames, and the answers of a turn leave in one.

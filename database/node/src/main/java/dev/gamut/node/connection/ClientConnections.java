@@ -2,12 +2,12 @@ package dev.gamut.node.connection;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import dev.gamut.node.admission.LoadSampler;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.NodeCall;
-import dev.gamut.io.Connection;
-import dev.gamut.io.Loop;
 import java.util.IdentityHashMap;
 
 /// The clients that are connected to a shard.

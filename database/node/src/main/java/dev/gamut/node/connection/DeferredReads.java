@@ -2,11 +2,11 @@ package dev.gamut.node.connection;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Buggify.RarePath;
+import dev.gamut.io.Connection;
 import dev.gamut.node.connection.ClientConnections.ConnectionHost;
 import dev.gamut.node.request.RequestChain;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
-import dev.gamut.io.Connection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;

@@ -2,13 +2,13 @@ package dev.gamut.node.environment;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.RandomSource;
-import dev.gamut.node.strategy.replica.ReplicaObserver;
-import dev.gamut.storage.Store;
-import dev.gamut.storage.journal.RecoveredJournal;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Connection;
 import dev.gamut.io.Loop;
 import dev.gamut.io.Network;
+import dev.gamut.node.strategy.replica.ReplicaObserver;
+import dev.gamut.storage.Store;
+import dev.gamut.storage.journal.RecoveredJournal;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 package dev.gamut.node.forwarding;
 
 import dev.gamut.base.PartitionId;
-import dev.gamut.rpc.ChannelRequest;
 import dev.gamut.model.Priority;
 import dev.gamut.model.TableId;
+import dev.gamut.rpc.ChannelRequest;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Operation;

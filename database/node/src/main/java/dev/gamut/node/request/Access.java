@@ -4,6 +4,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Text;
+import dev.gamut.io.Caller;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Flag;
@@ -22,11 +23,10 @@ import dev.gamut.model.lock.LockRequest;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.MigrationRequest;
-import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindLatestWrite;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
@@ -36,10 +36,10 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.TransactionRequest.Batch;
 import dev.gamut.wire.TransactionRequest.Commit;
 import dev.gamut.wire.TransactionRequest.Step;
-import dev.gamut.io.Caller;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -356,7 +356,8 @@ public final class Access {
 
   /// A hold with a scope reveals nothing of the partition that it is sent to, and delays only
   /// transactions that involve the scope.
-  private Result.@Nullable Refused ofCut(User user, PartitionId partition, Operation.SnapshotOperation step) {
+  private Result.@Nullable Refused ofCut(
+      User user, PartitionId partition, Operation.SnapshotOperation step) {
     if (!step.isScoped() || step.step().opensView()) {
       return of(user, Right.READ, partition);
     }

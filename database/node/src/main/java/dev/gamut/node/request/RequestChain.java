@@ -2,6 +2,7 @@ package dev.gamut.node.request;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
+import dev.gamut.io.Caller;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
@@ -19,7 +20,6 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
-import dev.gamut.io.Caller;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -55,7 +55,8 @@ public final class RestoreCheck {
   }
 
   /// Rejects a client's request that replicas of release 0.5.0 could not read from the log.
-  public static Result.@Nullable Refused checkVersion(MigrationRequest request, ClusterVersion version) {
+  public static Result.@Nullable Refused checkVersion(
+      MigrationRequest request, ClusterVersion version) {
     boolean needsUpgrade =
         request instanceof MigrationRequest.MergeFences
             || request instanceof MigrationRequest.ReadFences
@@ -105,7 +106,8 @@ public final class RestoreCheck {
   /// Returns whether a request is one that a restore sends to a staged table. It comes from a user,
   /// unlike the same request in a conversion, so replicas must not receive it unchecked.
   static boolean isLoad(MigrationRequest request) {
-    return request instanceof MigrationRequest.ForTarget && !(request instanceof MigrationRequest.Announce);
+    return request instanceof MigrationRequest.ForTarget
+        && !(request instanceof MigrationRequest.Announce);
   }
 
   /// Returns the privilege with which a user may send a request, or null if only nodes may.

@@ -1,6 +1,7 @@
 package dev.gamut.node.shard;
 
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.Caller;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
@@ -9,7 +10,6 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.node.request.Access;
 import dev.gamut.node.request.MigratedPartitions;
 import dev.gamut.wire.Request;
-import dev.gamut.io.Caller;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.gamut.node.shard;
 
+import dev.gamut.io.Loop;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.storage.journal.Journal;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package dev.gamut.node.shard;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Loop;
 import dev.gamut.node.admission.DiskDelay;
 import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.Store;
-import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

@@ -199,7 +199,9 @@ public final class DerivedEntries {
     if (encodedKey == null && spec != null && unmarkedFrom == null) {
       out.bool(true);
     }
-    batch.put(StoreKeys.progress(partition, id()), (encodedKey == null ? out : out.raw(encodedKey)).take());
+    batch.put(
+        StoreKeys.progress(partition, id()),
+        (encodedKey == null ? out : out.raw(encodedKey)).take());
   }
 
   void load(Bytes progress) {

@@ -12,9 +12,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.FenceRecords.Header;
 import dev.gamut.storage.ReadAhead;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.FencePage.Position;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RedisItems;
 import dev.gamut.wire.TransactionRequest;
@@ -87,8 +87,10 @@ public final class Fences {
       case Operation.OfTransaction(TransactionRequest.Decide it) -> locksOf(it.steps());
       case Operation.MigrationOperation(MigrationRequest.MergeFences it) ->
           List.copyOf(it.tokens().tokens().keySet());
-      case Operation.MigrationOperation(MigrationRequest.AdoptState it) -> locksOfPages(List.of(it.state()));
-      case Operation.MigrationOperation(MigrationRequest.MergeOutcomes it) -> locksOfPages(it.pages());
+      case Operation.MigrationOperation(MigrationRequest.AdoptState it) ->
+          locksOfPages(List.of(it.state()));
+      case Operation.MigrationOperation(MigrationRequest.MergeOutcomes it) ->
+          locksOfPages(it.pages());
       default -> List.of();
     };
   }
@@ -150,7 +152,8 @@ public final class Fences {
   void fetch(Command command, LogEntry entry, Store.Batch batch, Runnable done) {
     // After a read, every change must have a position.
     if (command.retainsFences()
-        || command.operation() instanceof Operation.MigrationOperation(MigrationRequest.ReadFences _)) {
+        || command.operation()
+            instanceof Operation.MigrationOperation(MigrationRequest.ReadFences _)) {
       retainAll(batch);
     }
     fetch(locksOf(command.operation()), new Position(entry.term(), entry.index()), done);
@@ -279,7 +282,9 @@ public final class Fences {
         bytes += records.key(each.lock()).length() + Long.BYTES;
       }
     }
-    return bytes <= Math.min(request.sizeMax(), MigrationRequest.ReadFences.SIZE_MAX) ? changes : null;
+    return bytes <= Math.min(request.sizeMax(), MigrationRequest.ReadFences.SIZE_MAX)
+        ? changes
+        : null;
   }
 
   private String fault(String lock, long token, @Nullable Seen seen) {

@@ -15,10 +15,10 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
 import dev.gamut.node.statemachine.InheritedWrites.Rule;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.MigrationRequest.Adopted;
 import dev.gamut.wire.MigrationRequest.LossSummary;
-import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest.TransactionId;
@@ -133,7 +133,8 @@ public final class MigrationSteps {
   }
 
   void apply(MigrationRequest request, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
-    Result.Refused refused = request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
+    Result.Refused refused =
+        request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
     if (refused != null) {
       done.result(refused);
       return;
@@ -141,7 +142,8 @@ public final class MigrationSteps {
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     switch (request) {
       case MigrationRequest.LockAll asked -> done.result(lock(asked, version));
-      case MigrationRequest.Converge _, MigrationRequest.Backfill _ -> done.result(new Result.Missing());
+      case MigrationRequest.Converge _, MigrationRequest.Backfill _ ->
+          done.result(new Result.Missing());
       case MigrationRequest.UnlockAll(long attempt) -> {
         unlock(attempt);
         done.result(new Result.Missing());

@@ -102,7 +102,9 @@ public final class MigrationWatch {
         untilKey,
         until ->
             answer.accept(
-                until == null ? new Result.Missing() : new Result.MigrationState(Bytes.EMPTY, latest)));
+                until == null
+                    ? new Result.Missing()
+                    : new Result.MigrationState(Bytes.EMPTY, latest)));
   }
 
   public void load(Runnable done) {

@@ -92,7 +92,9 @@ public final class RedisLocks {
             return;
           }
           List<Bytes> skips =
-              List.of(RedisItems.HAS_SKIPS.encodedKey(order), RedisItems.skipOf(locked).encodedKey(order));
+              List.of(
+                  RedisItems.HAS_SKIPS.encodedKey(order),
+                  RedisItems.skipOf(locked).encodedKey(order));
           readExisting(
               skips,
               batch,

@@ -247,7 +247,8 @@ public final class TableStateMachine implements StateMachine {
               case Operation.Write write when readsItem(write) -> List.of(write.encodedKey());
               case Operation.OfTransaction(var request) ->
                   transactions.itemsToRead(request, command);
-              case Operation.MigrationOperation(MigrationRequest.Adopt adopt) -> copying.itemsToRead(adopt.items());
+              case Operation.MigrationOperation(MigrationRequest.Adopt adopt) ->
+                  copying.itemsToRead(adopt.items());
               default -> List.of();
             });
     List<Bytes> tokens = fences.keysToRead(Fences.locksOf(command.operation()));

@@ -228,7 +228,8 @@ public final class TransactionLocks {
     }
     Set<TransactionId> found = new TreeSet<>();
     boolean isOfItems =
-        !(operation instanceof Operation.ReadChanges || operation instanceof Operation.SnapshotOperation);
+        !(operation instanceof Operation.ReadChanges
+            || operation instanceof Operation.SnapshotOperation);
     if (ofAll != null && (isOfItems || operation.equals(FeedEnd.REQUEST))) {
       found.add(ofAll);
     }

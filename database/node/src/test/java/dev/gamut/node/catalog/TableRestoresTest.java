@@ -39,8 +39,8 @@ import dev.gamut.node.peer.PeerReleases;
 import dev.gamut.node.request.RestoreCheck;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Envelope;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.RestoreStep;
@@ -250,7 +250,8 @@ final class TableRestoresTest {
     Item item = Item.of(new Version(HybridTime.ofMillis(1_000), new Dot(origin, 1)), value);
     return new Operation.MigrationOperation(
         new MigrationRequest.Adopt(
-            new MigrationRequest.Copier(0, 0, 0), List.of(new MigrationRequest.Adopted(KEY, item))));
+            new MigrationRequest.Copier(0, 0, 0),
+            List.of(new MigrationRequest.Adopted(KEY, item))));
   }
 
   @Test

@@ -3,8 +3,8 @@ package dev.gamut.node.peer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.io.StepLoop;
+import dev.gamut.replication.raft.message.RaftConfig;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -29,14 +29,14 @@ import dev.gamut.model.lock.LocksTable;
 import dev.gamut.wire.BackupChange;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.MigrationStep;
-import dev.gamut.wire.MigrationRequest;
-import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindLatestWrite;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.RestoreStep;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -192,11 +192,17 @@ final class AccessSamples {
             Need.CLUSTER));
     all.add(new Sample(new CatalogChange.RemoveUser("eve"), Need.CLUSTER));
     all.add(new Sample(new CatalogChange.CountFrom(1, 1, 1), Need.CLUSTER));
-    all.add(new Sample(new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of()), Need.READ));
-    all.add(new Sample(new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of(PARTITION)), Need.READ));
-    all.add(new Sample(new Operation.SnapshotOperation(1, SnapshotStep.OPEN, List.of()), Need.READ));
     all.add(
-        new Sample(new Operation.SnapshotOperation(1, SnapshotStep.OPEN_FOR_BACKUP, List.of(PARTITION)), Need.READ));
+        new Sample(new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of()), Need.READ));
+    all.add(
+        new Sample(
+            new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of(PARTITION)), Need.READ));
+    all.add(
+        new Sample(new Operation.SnapshotOperation(1, SnapshotStep.OPEN, List.of()), Need.READ));
+    all.add(
+        new Sample(
+            new Operation.SnapshotOperation(1, SnapshotStep.OPEN_FOR_BACKUP, List.of(PARTITION)),
+            Need.READ));
     all.add(new Sample(new Operation.ReadView(PARTITION, 1, Bytes.EMPTY, 1, 1), Need.READ));
     all.add(new Sample(new Operation.CloseView(PARTITION, 1), Need.READ));
     all.add(
@@ -242,13 +248,18 @@ final class AccessSamples {
     all.add(new Sample(new CatalogChange.MigrateTable(carts()), Need.ADMINISTER));
     all.add(
         new Sample(
-            new CatalogChange.AdvanceMigration(new TableId(1), MigrationStep.CANCEL, 0), Need.ADMINISTER));
-    all.add(
-        new Sample(new CatalogChange.AdvanceMigration(new TableId(1), MigrationStep.REPLACE, 3), Need.NODE));
-    all.add(new Sample(new Operation.MigrationOperation(new MigrationRequest.UnlockAll(3)), Need.NODE));
+            new CatalogChange.AdvanceMigration(new TableId(1), MigrationStep.CANCEL, 0),
+            Need.ADMINISTER));
     all.add(
         new Sample(
-            new Operation.MigrationOperation(new MigrationRequest.Adopt(new MigrationRequest.Copier(1, 1, 1), List.of())),
+            new CatalogChange.AdvanceMigration(new TableId(1), MigrationStep.REPLACE, 3),
+            Need.NODE));
+    all.add(
+        new Sample(new Operation.MigrationOperation(new MigrationRequest.UnlockAll(3)), Need.NODE));
+    all.add(
+        new Sample(
+            new Operation.MigrationOperation(
+                new MigrationRequest.Adopt(new MigrationRequest.Copier(1, 1, 1), List.of())),
             Need.NODE));
     all.add(new Sample(new Operation.ScanStored(Bytes.EMPTY, 1, 1), Need.NODE));
   }

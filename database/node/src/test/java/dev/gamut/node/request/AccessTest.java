@@ -18,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.Caller;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
@@ -37,7 +38,6 @@ import dev.gamut.node.Requests;
 import dev.gamut.node.request.AccessSamples.Need;
 import dev.gamut.node.request.AccessSamples.Sample;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.KeyLoad;
 import dev.gamut.wire.NodeStatus;
@@ -47,8 +47,8 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowRequest;
 import dev.gamut.wire.SlowTable;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.io.Caller;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -211,7 +211,8 @@ final class AccessTest {
             new Operation.SnapshotOperation(1, SnapshotStep.OPEN, own),
             new Operation.SnapshotOperation(1, SnapshotStep.OPEN_FOR_BACKUP, own),
             new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of()),
-            new Operation.SnapshotOperation(1, SnapshotStep.HOLD, List.of(PARTITION, UNKNOWN_PARTITION)))) {
+            new Operation.SnapshotOperation(
+                1, SnapshotStep.HOLD, List.of(PARTITION, UNKNOWN_PARTITION)))) {
       assertNotNull(access(false).check(reader, request(other, "", UNKNOWN_PARTITION)));
     }
   }

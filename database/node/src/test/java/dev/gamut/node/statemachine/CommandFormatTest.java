@@ -11,8 +11,8 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.wire.CatalogChange;
-import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Operation;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.HexFormat;
@@ -57,7 +57,8 @@ final class CommandFormatTest {
   void format11IsWrittenAndReadAsInItsSample() throws MalformedException {
     String sample = "0b02002e090000000000000001";
     Command command =
-        new Command(2, OperationId.NONE, new Operation.SnapshotOperation(9, SnapshotStep.OPEN, List.of()));
+        new Command(
+            2, OperationId.NONE, new Operation.SnapshotOperation(9, SnapshotStep.OPEN, List.of()));
     assertEquals(sample, command.encode().toHex());
     assertEquals(command, Command.decode(Bytes.wrap(HexFormat.of().parseHex(sample))));
   }

@@ -11,6 +11,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.Condition;
 import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Key;
@@ -24,12 +25,11 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.SnapshotInstaller;
 import dev.gamut.storage.SnapshotReader;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.FencePage;
 import dev.gamut.wire.FencePage.Position;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +80,8 @@ final class FencesTest {
     }
 
     FencePage read(Position after, int sizeMax, Bytes from) throws MalformedException {
-      var request = new Operation.MigrationOperation(new MigrationRequest.ReadFences(after, sizeMax, from));
+      var request =
+          new Operation.MigrationOperation(new MigrationRequest.ReadFences(after, sizeMax, from));
       return FencePage.decode(((Result.MigrationState) apply(index + 1, request)).state());
     }
 

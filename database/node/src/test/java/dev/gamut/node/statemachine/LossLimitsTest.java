@@ -8,6 +8,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
@@ -22,7 +23,6 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -156,7 +156,8 @@ final class LossLimitsTest {
     write(2, put(id(20_002), "c"));
     apply(2, had(4, put(id(20_000), "b")).asLost());
     apply(2, had(5, put(id(20_001), "lost")).asLost());
-    assertEquals(List.of(encodedKey("lost")), losses().stream().map(LostValue::encodedKey).toList());
+    assertEquals(
+        List.of(encodedKey("lost")), losses().stream().map(LostValue::encodedKey).toList());
   }
 
   @Test
@@ -169,7 +170,8 @@ final class LossLimitsTest {
     restart();
     apply(1_002, had(2, put(OperationId.NONE, "a")).asLost());
     apply(1_002, had(3, put(OperationId.NONE, "lost")).asLost());
-    assertEquals(List.of(encodedKey("lost")), losses().stream().map(LostValue::encodedKey).toList());
+    assertEquals(
+        List.of(encodedKey("lost")), losses().stream().map(LostValue::encodedKey).toList());
   }
 
   @Test

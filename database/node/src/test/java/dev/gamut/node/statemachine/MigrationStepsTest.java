@@ -13,6 +13,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Item;
 import dev.gamut.model.Key;
@@ -35,7 +36,6 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.TransactionId;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -151,7 +151,8 @@ final class MigrationStepsTest {
 
   private Result adopt(long step, String key, @Nullable Item item) {
     return copy.apply(
-        new MigrationRequest.Adopt(new Copier(20, step, 5), List.of(new Adopted(encodedKey(key), item))));
+        new MigrationRequest.Adopt(
+            new Copier(20, step, 5), List.of(new Adopted(encodedKey(key), item))));
   }
 
   @Test
@@ -196,7 +197,8 @@ final class MigrationStepsTest {
   void nothingIsWrittenToALockedPartitionUntilTheAttemptIsTakenBack() {
     original.put(1, "a", "before");
     assertInstanceOf(
-        Result.MigrationState.class, original.apply(new MigrationRequest.LockAll(30, 100, WriteName.NONE)));
+        Result.MigrationState.class,
+        original.apply(new MigrationRequest.LockAll(30, 100, WriteName.NONE)));
     assertEquals(TransactionLocks.LOCKED, original.put(2, "a", "meanwhile"));
     original.restart();
     assertEquals(TransactionLocks.LOCKED, original.put(2, "a", "meanwhile"));
@@ -212,7 +214,8 @@ final class MigrationStepsTest {
     assertEquals(Result.Reason.BAD_REQUEST, ((Result.Refused) late).reason());
     assertInstanceOf(Result.Written.class, original.put(1, "a", "after"));
     assertInstanceOf(
-        Result.MigrationState.class, original.apply(new MigrationRequest.LockAll(31, 100, WriteName.NONE)));
+        Result.MigrationState.class,
+        original.apply(new MigrationRequest.LockAll(31, 100, WriteName.NONE)));
   }
 
   @Test
@@ -243,7 +246,8 @@ final class MigrationStepsTest {
     original.apply(name(1), new Operation.Put(encodedKey("a"), newer, Value.text("newer")));
     handOver();
     Condition older = new Condition.Fenced("door", 7, ALWAYS);
-    Result late = copy.apply(name(2), new Operation.Put(encodedKey("a"), older, Value.text("older")));
+    Result late =
+        copy.apply(name(2), new Operation.Put(encodedKey("a"), older, Value.text("older")));
     Result.Refused rejected =
         assertInstanceOf(Result.Refused.class, late, "a stale token is rejected");
     assertEquals(Result.Reason.FENCED, rejected.reason());
@@ -289,7 +293,8 @@ final class MigrationStepsTest {
     Partition lagging = new Partition(4, TableCopy.inPlaceOf(replaced, copy.table, 1, 5));
     Operation.Read read = new Operation.Get(encodedKey("a"));
     assertFalse(lagging.machine.copying().answers(read), "serves reads from a partial copy");
-    lagging.applyToBatch(OperationId.NONE, new Operation.MigrationOperation(new MigrationRequest.Open(COPIER, 30)));
+    lagging.applyToBatch(
+        OperationId.NONE, new Operation.MigrationOperation(new MigrationRequest.Open(COPIER, 30)));
     assertFalse(lagging.machine.copying().answers(read), "the store lacks the last batch");
     lagging.writeBatch();
     assertTrue(lagging.machine.copying().answers(read));

@@ -8,6 +8,7 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.OperationId;
@@ -24,7 +25,6 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -97,7 +97,8 @@ final class ReleasedPrepareTest {
     return (Result.MigrationState)
         apply(
             OperationId.NONE,
-            new Operation.MigrationOperation(new MigrationRequest.ReadOutcomes(after, 1 << 20, WriteName.NONE)));
+            new Operation.MigrationOperation(
+                new MigrationRequest.ReadOutcomes(after, 1 << 20, WriteName.NONE)));
   }
 
   private static boolean hasPrepare(Result.MigrationState page) {

@@ -12,6 +12,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
@@ -27,7 +28,6 @@ import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -172,7 +172,8 @@ final class ReusedOperationIdTest {
     assertEquals(both, apply(9, 2, alone(again)));
     assertReused(apply(9, 2, alone(FIRST)));
     assertReused(
-        apply(9, 1, new Operation.Update(encodedKey("n"), ALWAYS, Change.add("count", 2), 1 << 20)));
+        apply(
+            9, 1, new Operation.Update(encodedKey("n"), ALWAYS, Change.add("count", 2), 1 << 20)));
   }
 
   private static Operation alone(Operation write) {

@@ -13,6 +13,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.Acknowledgement;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
@@ -30,7 +31,6 @@ import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -356,7 +356,11 @@ final class SingleLeaderStateMachineTest {
     Condition always = new Condition.Always();
     var step =
         new TransactionRequest.Step(
-            0, DESCRIPTOR.table(), encodedKey("b"), always, new Operation.Delete(encodedKey("b"), always));
+            0,
+            DESCRIPTOR.table(),
+            encodedKey("b"),
+            always,
+            new Operation.Delete(encodedKey("b"), always));
     write(
         2,
         new Command(
@@ -365,7 +369,9 @@ final class SingleLeaderStateMachineTest {
             new Operation.OfTransaction(
                 new TransactionRequest.Decide(List.of(step), List.of(), 0, List.of()))));
     for (int i = 0; i <= 10_000; i++) {
-      write(2, new Command(1, id(5 + i), new Operation.Delete(encodedKey(i == 0 ? "a" : "x"), always)));
+      write(
+          2,
+          new Command(1, id(5 + i), new Operation.Delete(encodedKey(i == 0 ? "a" : "x"), always)));
     }
     restart();
     apply(2, had(4, put(id(1), "a")).asLost());

@@ -11,6 +11,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.Change;
 import dev.gamut.model.Condition;
 import dev.gamut.model.DocumentChange;
@@ -25,7 +26,6 @@ import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -89,7 +89,9 @@ final class TableStateMachineTest {
     Outcome stale =
         apply(
             new Operation.Put(
-                encodedKey("a"), new Condition.VersionIs(version(1)), Value.bytes(Bytes.utf8("late"))));
+                encodedKey("a"),
+                new Condition.VersionIs(version(1)),
+                Value.bytes(Bytes.utf8("late"))));
     assertEquals(new Outcome.Rejected(version(5)), stale, "the last of two changes");
     apply(new Operation.Delete(encodedKey("a"), new Condition.Always()));
     assertFalse(put("a", new Condition.Present()), "deleted in this batch");
@@ -116,7 +118,9 @@ final class TableStateMachineTest {
 
   private static Operation swap(String expected) {
     return new Operation.Put(
-        encodedKey("a"), new Condition.ValueIs(Value.document(expected)), Value.document("{\"n\": 1}"));
+        encodedKey("a"),
+        new Condition.ValueIs(Value.document(expected)),
+        Value.document("{\"n\": 1}"));
   }
 
   @Test
@@ -125,7 +129,8 @@ final class TableStateMachineTest {
     assertInstanceOf(Outcome.Rejected.class, apply(swap("{\"n\":2}")));
     assertInstanceOf(Outcome.Applied.class, apply(swap("{\"n\":1.0}")));
     Condition same = new Condition.ValueIs(Value.document("{\"n\":1.0}"));
-    Operation fenced = new Operation.Delete(encodedKey("a"), new Condition.Fenced("backup", 1, same));
+    Operation fenced =
+        new Operation.Delete(encodedKey("a"), new Condition.Fenced("backup", 1, same));
     assertInstanceOf(Outcome.Applied.class, apply(fenced));
   }
 

@@ -1,10 +1,10 @@
 package dev.gamut.node.strategy;
 
+import dev.gamut.io.Loop;
+import dev.gamut.io.StepLoop;
 import dev.gamut.storage.BufferingStore;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
-import dev.gamut.io.Loop;
-import dev.gamut.io.StepLoop;
 import java.util.function.BooleanSupplier;
 
 /// A node's store on a disk that takes one round of simulated time for any number of concurrent

@@ -1,10 +1,10 @@
 package dev.gamut.redis.cluster;
 
+import dev.gamut.io.Loop;
 import dev.gamut.redis.command.BlockingCommands;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.command.RedisCommand;
 import dev.gamut.redis.protocol.Resp;
-import dev.gamut.io.Loop;
 import org.jspecify.annotations.Nullable;
 
 /// A job that a connection has submitted to the [RedisService]. Its fields are confined to the

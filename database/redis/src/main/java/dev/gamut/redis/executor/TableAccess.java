@@ -324,7 +324,9 @@ final class TableAccess {
     PartitionBy order = table.spec().partitionBy();
     return new ItemSource.Page(
         page.rows(),
-        InternalKeys.isInternal(last) ? InternalKeys.end(order) : last.encodedKey(order).successor());
+        InternalKeys.isInternal(last)
+            ? InternalKeys.end(order)
+            : last.encodedKey(order).successor());
   }
 
   private Reply.Page scan(ScanRange range, SliceScan.Slice slice, int count, boolean isKeysOnly) {

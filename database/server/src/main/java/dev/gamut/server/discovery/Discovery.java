@@ -1,6 +1,7 @@
 package dev.gamut.server.discovery;
 
 import dev.gamut.base.LogLine;
+import dev.gamut.gateway.http.ProbeServer;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.network.UninitializedPort;
 import dev.gamut.iosystem.network.UninitializedPort.Probe;
@@ -11,7 +12,6 @@ import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.config.NodeOptions;
 import dev.gamut.server.config.TlsConfig;
-import dev.gamut.gateway.http.ProbeServer;
 import dev.gamut.wire.frame.Hello;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -1,12 +1,13 @@
 package dev.gamut.server.embedded;
 
 import dev.gamut.base.Text;
-import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
-import dev.gamut.replication.raft.message.RaftConfig;
+import dev.gamut.gateway.http.HttpGateway;
 import dev.gamut.iosystem.RealConfiguration;
 import dev.gamut.iosystem.RealWorld;
 import dev.gamut.iosystem.loop.FatalHandler;
 import dev.gamut.iosystem.network.SiteLinks;
+import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
+import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.server.DirectoryStorage;
 import dev.gamut.server.NodeSetup;
 import dev.gamut.server.NodeStorage;
@@ -16,7 +17,6 @@ import dev.gamut.server.config.MemberAddress;
 import dev.gamut.server.config.NodeConfig;
 import dev.gamut.server.jobs.BackupScheduler;
 import dev.gamut.server.jobs.IndexKeeper;
-import dev.gamut.gateway.http.HttpGateway;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
 import dev.gamut.storage.journal.segment.JournalConfig;

@@ -1,8 +1,8 @@
 package dev.gamut.server.embedded;
 
 import dev.gamut.base.Invariant;
-import dev.gamut.iosystem.disk.FileDisk;
 import dev.gamut.io.Disk;
+import dev.gamut.iosystem.disk.FileDisk;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package dev.gamut.server.jobs;
 
+import dev.gamut.admin.BackupHealth;
 import dev.gamut.backup.archive.RepositoryProbe;
 import dev.gamut.backup.archive.RepositoryProbe.Failure;
 import dev.gamut.backup.storage.S3Storage;
@@ -7,7 +8,6 @@ import dev.gamut.base.LogLine;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupState;
 import dev.gamut.server.ServerNode;
-import dev.gamut.admin.BackupHealth;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;

@@ -1,19 +1,19 @@
 package dev.gamut.server.jobs;
 
-import dev.gamut.gateway.GatewayClient;
 import dev.gamut.backup.BackupException;
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.archive.ScheduleHost;
 import dev.gamut.backup.archive.ScheduleRun;
-import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.client.DistributedLock;
 import dev.gamut.client.Gamut;
 import dev.gamut.client.GamutException;
 import dev.gamut.client.HeldLock;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Reply;
+import dev.gamut.gateway.GatewayClient;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.Priority;
+import dev.gamut.rpc.RoundTripEstimate;
 import dev.gamut.server.ServerNode;
 import java.time.Duration;
 import java.util.List;

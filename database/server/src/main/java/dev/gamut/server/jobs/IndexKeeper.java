@@ -1,11 +1,11 @@
 package dev.gamut.server.jobs;
 
-import dev.gamut.gateway.GatewayClient;
 import dev.gamut.client.Gamut;
+import dev.gamut.gateway.GatewayClient;
+import dev.gamut.gateway.GatewayClient.Principal;
 import dev.gamut.jobs.runner.JobRunner;
 import dev.gamut.model.Priority;
 import dev.gamut.server.ServerNode;
-import dev.gamut.gateway.GatewayClient.Principal;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.world.ClientWorld;
 

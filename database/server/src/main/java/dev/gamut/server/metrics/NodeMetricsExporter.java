@@ -1,5 +1,6 @@
 package dev.gamut.server.metrics;
 
+import dev.gamut.admin.BackupHealth;
 import dev.gamut.base.DurationHistogram;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupState;
@@ -17,7 +18,6 @@ import dev.gamut.node.request.Mode;
 import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.request.TableTimes;
 import dev.gamut.node.strategy.replica.ReplicaEvent;
-import dev.gamut.admin.BackupHealth;
 import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.NodeStatus.PeerStatus;
 import dev.gamut.wire.NodeStatus.ReplicaStatus;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.linecorp.armeria.common.ResponseHeaders;
-import dev.gamut.model.Refusal;
 import dev.gamut.gateway.ApiError;
+import dev.gamut.model.Refusal;
 import io.grpc.Status;
 import java.util.EnumSet;
 import java.util.Set;

@@ -3,8 +3,8 @@ package dev.gamut.gateway.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.model.ChangePosition;
 import dev.gamut.gateway.http.RealGateway.Sent;
+import dev.gamut.model.ChangePosition;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;

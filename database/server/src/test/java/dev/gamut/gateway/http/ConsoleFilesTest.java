@@ -3,8 +3,8 @@ package dev.gamut.gateway.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.server.config.TlsConfig;
 import dev.gamut.gateway.http.RealGateway.Sent;
+import dev.gamut.server.config.TlsConfig;
 import dev.gamut.testing.TestCertificates;
 import java.io.IOException;
 import java.net.http.HttpResponse;

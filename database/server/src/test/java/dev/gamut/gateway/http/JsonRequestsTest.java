@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
+import dev.gamut.gateway.ApiException;
 import dev.gamut.model.JsonSyntax;
 import dev.gamut.model.Value;
-import dev.gamut.gateway.ApiException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import tools.jackson.core.JacksonException;

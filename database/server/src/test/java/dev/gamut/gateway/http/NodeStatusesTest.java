@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Reply;
-import dev.gamut.model.Member;
 import dev.gamut.gateway.http.NodeStatuses.Told;
+import dev.gamut.model.Member;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;

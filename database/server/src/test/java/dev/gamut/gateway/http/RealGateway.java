@@ -1,9 +1,9 @@
 package dev.gamut.gateway.http;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
-import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.server.BootstrapFile;
 import dev.gamut.server.DirectoryStorage;
 import dev.gamut.server.NodeSetup;

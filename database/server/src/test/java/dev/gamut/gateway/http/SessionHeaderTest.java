@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gamut.model.SessionToken;
 import dev.gamut.gateway.http.RealGateway.Sent;
+import dev.gamut.model.SessionToken;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;

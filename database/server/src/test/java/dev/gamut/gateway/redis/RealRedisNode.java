@@ -2,9 +2,9 @@ package dev.gamut.gateway.redis;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.Gamut;
+import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
-import dev.gamut.iosystem.network.SiteLinks;
 import dev.gamut.server.BootstrapFile;
 import dev.gamut.server.DirectoryStorage;
 import dev.gamut.server.NodeSetup;

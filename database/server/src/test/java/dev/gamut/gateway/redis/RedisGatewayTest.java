@@ -6,14 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.admin.TableDifference;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Text;
 import dev.gamut.client.Table;
+import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.model.Key;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
-import dev.gamut.admin.TableDifference;
-import dev.gamut.gateway.RequestMemoryLimiter;
 import dev.gamut.wire.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Path;

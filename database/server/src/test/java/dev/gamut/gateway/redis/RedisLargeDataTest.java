@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gamut.admin.TableDifference;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.Call;
@@ -21,7 +22,6 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.redis.data.InternalKeys;
-import dev.gamut.admin.TableDifference;
 import dev.gamut.wire.CatalogChange;
 import java.io.EOFException;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package dev.gamut.storage.journal;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Worker;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.GroupLog;
 import dev.gamut.storage.journal.segment.JournalIndex;
@@ -9,7 +10,6 @@ import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.RecordReader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentSet;
-import dev.gamut.io.Worker;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.gamut.storage.journal;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Loop;
 import dev.gamut.storage.journal.segment.BatchBuffer;
 import dev.gamut.storage.journal.segment.GroupLog.LogConsumer;
 import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.storage.journal.segment.Segment;
-import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

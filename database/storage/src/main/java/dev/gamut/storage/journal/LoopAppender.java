@@ -6,11 +6,11 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Defect;
 import dev.gamut.base.Invariant;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.Loop;
 import dev.gamut.storage.journal.segment.BatchBuffer;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.JournalConfig;
 import dev.gamut.storage.journal.segment.RecordKind;
-import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 
 /// A loop's side of the journal: encodes records into the batch of the turn, and keeps what is to

@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Defect;
 import dev.gamut.base.RandomSource;
+import dev.gamut.io.Disk;
 import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.disk.MemoryDisk;
 import dev.gamut.storage.journal.segment.JournalReadException;
 import dev.gamut.testing.Cases;
-import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.gamut.commands.faults;
 
 import dev.gamut.base.Text;
-import dev.gamut.contract.check.Guarantee;
-import dev.gamut.contract.check.Report;
-import dev.gamut.contract.check.Violation;
 import dev.gamut.commands.faults.client.RedisDriver;
 import dev.gamut.commands.faults.workload.Findings;
 import dev.gamut.commands.verify.ReportFormat;
+import dev.gamut.contract.check.Guarantee;
+import dev.gamut.contract.check.Report;
+import dev.gamut.contract.check.Violation;
 import dev.gamut.iosystem.program.Programs.Folders;
 import java.io.IOException;
 import java.nio.file.Files;

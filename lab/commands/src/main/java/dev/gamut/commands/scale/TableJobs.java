@@ -2,8 +2,8 @@ package dev.gamut.commands.scale;
 
 import dev.gamut.base.Text;
 import dev.gamut.client.ReadOptions;
-import dev.gamut.model.StrategyKind;
 import dev.gamut.iosystem.program.Programs.Folders;
+import dev.gamut.model.StrategyKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

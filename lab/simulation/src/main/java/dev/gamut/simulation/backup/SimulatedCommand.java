@@ -7,8 +7,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.RandomSource;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ClientConfig;
-import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Defects;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.client.core.call.ClientCore;
@@ -84,7 +84,12 @@ final class SimulatedCommand implements ClusterClient, ProgressListener {
   private static boolean savesProgress(Call call) {
     return (call instanceof TableBoundCall(_, Call bound) ? bound : call)
             instanceof
-            MigrationCall.SendRequest(_, _, _, MigrationRequest.NoteProgress(_, _, Bytes progress), _)
+            MigrationCall.SendRequest(
+                _,
+                _,
+                _,
+                MigrationRequest.NoteProgress(_, _, Bytes progress),
+                _)
         && !progress.isEmpty();
   }
 

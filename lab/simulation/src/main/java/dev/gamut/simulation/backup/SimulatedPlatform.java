@@ -1,8 +1,8 @@
 package dev.gamut.simulation.backup;
 
 import dev.gamut.backup.Platform;
-import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.io.Loop;
+import dev.gamut.simulation.world.SimulatedProcess;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -143,7 +143,8 @@ final class TableOperator {
     if (wanted.strategy() == before.spec().strategy()) {
       return;
     }
-    CatalogChange copy = new CatalogChange.MigrateTable(CopyRules.plannedFor(before, wanted, catalog));
+    CatalogChange copy =
+        new CatalogChange.MigrateTable(CopyRules.plannedFor(before, wanted, catalog));
     commands.run(
         "migrate to " + wanted,
         command -> {

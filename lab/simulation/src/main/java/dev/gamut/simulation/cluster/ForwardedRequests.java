@@ -3,6 +3,7 @@ package dev.gamut.simulation.cluster;
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
+import dev.gamut.io.Connection;
 import dev.gamut.model.Outcome;
 import dev.gamut.simulation.invariant.CarriedDeadlines;
 import dev.gamut.simulation.world.SimulatedWorld;
@@ -11,7 +12,6 @@ import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SendTime;
-import dev.gamut.io.Connection;
 
 /// Watches the interface through which nodes pass requests on, and counts those that were carried
 /// out: a campaign in which none was has proved nothing of it.

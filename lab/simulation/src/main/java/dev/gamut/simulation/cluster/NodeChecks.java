@@ -1,13 +1,13 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import dev.gamut.simulation.invariant.ResponseCheck;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.storage.disk.DiskFault;
-import dev.gamut.io.Connection;
-import dev.gamut.io.Loop;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.regex.Pattern;

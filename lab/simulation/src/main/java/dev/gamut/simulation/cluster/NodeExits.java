@@ -1,6 +1,7 @@
 package dev.gamut.simulation.cluster;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Disk;
 import dev.gamut.model.Catalog;
 import dev.gamut.node.NodeRemovedException;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -8,7 +9,6 @@ import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.StorageImage;
 import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.journal.segment.JournalReadException;
-import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.gamut.simulation.cluster;
 
+import dev.gamut.io.BatonSteps;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SimulationSpeed;
 import dev.gamut.simulation.event.Stopwatch;
 import dev.gamut.simulation.workload.RunParameters;
-import dev.gamut.io.BatonSteps;
 import org.jspecify.annotations.Nullable;
 
 /// Measures the speed of the simulator: five nodes at a hundred operations a second and no faults,

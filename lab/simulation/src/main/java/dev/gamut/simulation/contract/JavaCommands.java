@@ -171,7 +171,9 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
       } else if (!found.table().id().equals(before.id())) {
         return Result.of(Status.OK, "");
       } else if (!TableCopy.takesLatest(found.table().spec())) {
-        change(new CatalogChange.AdvanceMigration(before.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));
+        change(
+            new CatalogChange.AdvanceMigration(
+                before.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));
       }
       sleep.accept(POLL_TIME.toNanos());
       // A suspension of all machines for days counts as one slow poll.

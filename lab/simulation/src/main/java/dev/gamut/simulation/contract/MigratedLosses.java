@@ -128,7 +128,9 @@ final class MigratedLosses {
       List<Reply.Conflict> newest = list(name, before.key(), 1);
       Invariant.check(newest.size() == 1, "a list of lost values obeys its limit: %s", newest);
       check(before, find(before, ofKey));
-      check(before, find(before, conflicts(new MigrationCall.RefreshLoss(name, before, TIMEOUT_NANOS))));
+      check(
+          before,
+          find(before, conflicts(new MigrationCall.RefreshLoss(name, before, TIMEOUT_NANOS))));
     }
   }
 

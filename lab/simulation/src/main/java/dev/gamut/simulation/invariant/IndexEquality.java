@@ -97,7 +97,8 @@ public record IndexEquality(StoredReplicas replicas) {
               entries
                   .entriesOf(item)
                   .earlier()
-                  .forEach((entry, earlier) -> wanted.put(Bytes.concat(entry, encodedKey), earlier)));
+                  .forEach(
+                      (entry, earlier) -> wanted.put(Bytes.concat(entry, encodedKey), earlier)));
       if (!held.equals(wanted)) {
         return Text.format("has %s in %s, and items for %s", held, index, wanted);
       }

@@ -1,6 +1,7 @@
 package dev.gamut.simulation.overload;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Connection;
 import dev.gamut.node.admission.AdmissionConfig;
 import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.simulation.cluster.Messages;
@@ -9,7 +10,6 @@ import dev.gamut.simulation.world.SimulatedLoop;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.simulation.world.SimulatedWorld;
 import dev.gamut.simulation.world.TappedConnections;
-import dev.gamut.io.Connection;
 import java.util.function.IntConsumer;
 
 /// Nodes whose loops need their time for every request.

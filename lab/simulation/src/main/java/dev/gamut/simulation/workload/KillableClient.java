@@ -2,12 +2,12 @@ package dev.gamut.simulation.workload;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.client.core.call.ClientCore;
+import dev.gamut.io.Connection;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.nemesis.ClientNemesis;
 import dev.gamut.simulation.pairs.Feature;
 import dev.gamut.simulation.workload.LogicalProcess.Seat;
 import dev.gamut.simulation.world.TappedConnections;
-import dev.gamut.io.Connection;
 import java.util.function.Supplier;
 
 /// The client of one application or background worker, which [ClientNemesis] can kill without the

@@ -9,8 +9,8 @@ import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/// Converts the tables of one workload continually. [TableMigrator] runs the copy jobs, but its
-/// own conversions are spread over too many tables to reach these often.
+/// Converts the tables of one workload continually. [TableMigrator] runs the copy jobs, but its own
+/// conversions are spread over too many tables to reach these often.
 final class MigrationLoop extends Operator {
   private static final long LEASE_MILLIS = 2_000;
 

@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A caller that numbers its transactions and single writes, and retries them while
-/// [TableMigrator] converts their tables. Now and then it reuses an id for a different request.
+/// A caller that numbers its transactions and single writes, and retries them while [TableMigrator]
+/// converts their tables. Now and then it reuses an id for a different request.
 ///
 /// Each request adds 1 to keys that no other request uses. So a retry is never refused as a reused
 /// id, a request is never reported as both committed and aborted, a different request is never

@@ -117,7 +117,9 @@ final class OperatorTables extends LogicalProcess {
     }
     for (Table table : catalog.userTables()) {
       if (isOwn(catalog, table) && catalog.copyOf(table) != null) {
-        change(new CatalogChange.AdvanceMigration(table.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));
+        change(
+            new CatalogChange.AdvanceMigration(
+                table.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));
         return "liveness: an accepted conversion does not complete: " + table;
       }
     }

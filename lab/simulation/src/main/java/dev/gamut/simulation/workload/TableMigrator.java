@@ -70,7 +70,9 @@ final class TableMigrator extends Operator {
       }
     } else {
       boolean cancels = entropy.below(100) < CANCEL_PERCENT / (load.isFocused() ? 4 : 1);
-      proceed(table, cancels ? CatalogChange.MigrationStep.CANCEL : CatalogChange.MigrationStep.TAKE_LATEST);
+      proceed(
+          table,
+          cancels ? CatalogChange.MigrationStep.CANCEL : CatalogChange.MigrationStep.TAKE_LATEST);
     }
   }
 

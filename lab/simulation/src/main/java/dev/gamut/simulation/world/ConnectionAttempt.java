@@ -1,9 +1,9 @@
 package dev.gamut.simulation.world;
 
+import dev.gamut.io.Caller;
 import dev.gamut.simulation.event.Event;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.TraceEvent;
-import dev.gamut.io.Caller;
 import java.util.List;
 
 /// One attempt to connect: a request on its way, then the acceptance or refusal on its way back; or

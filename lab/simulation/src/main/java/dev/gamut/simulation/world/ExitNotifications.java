@@ -1,10 +1,10 @@
 package dev.gamut.simulation.world;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Network;
 import dev.gamut.simulation.event.Event;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.TraceEvent;
-import dev.gamut.io.Network;
 
 /// What the other nodes learn when a process ends and its machine does not: their connections
 /// break, they dial again soon, and the machine refuses. Whoever a cut keeps from it, or who comes

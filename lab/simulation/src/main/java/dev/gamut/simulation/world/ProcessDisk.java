@@ -1,9 +1,9 @@
 package dev.gamut.simulation.world;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.io.Disk;
 import dev.gamut.simulation.event.ProcessEnded;
 import dev.gamut.simulation.event.Trace;
-import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package dev.gamut.simulation.world;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.WallTime;
-import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.io.Clock;
+import dev.gamut.simulation.event.SeededRandom;
 import org.jspecify.annotations.Nullable;
 
 /// The clocks of one machine. Monotonic time is virtual time at a rate near 1, from another start

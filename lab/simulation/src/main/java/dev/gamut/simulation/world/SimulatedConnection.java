@@ -1,9 +1,9 @@
 package dev.gamut.simulation.world;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.simulation.event.TraceEvent;
 import dev.gamut.io.Caller;
 import dev.gamut.io.Connection;
+import dev.gamut.simulation.event.TraceEvent;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package dev.gamut.simulation.world;
 
 import dev.gamut.base.RandomSource;
+import dev.gamut.io.Disk;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.storage.disk.DiskFault;
 import dev.gamut.storage.disk.DiskFaults;
 import dev.gamut.storage.disk.MemoryDisk;
-import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.gamut.simulation.world;
 
 import dev.gamut.base.Invariant;
+import dev.gamut.io.Loop;
 import dev.gamut.simulation.event.Event;
 import dev.gamut.simulation.event.EventHeap;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.TraceEvent;
-import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,11 +1,11 @@
 package dev.gamut.simulation.world;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Loop;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.Trace;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
-import dev.gamut.io.Loop;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

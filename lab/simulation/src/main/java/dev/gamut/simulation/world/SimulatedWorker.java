@@ -1,12 +1,12 @@
 package dev.gamut.simulation.world;
 
+import dev.gamut.io.Loop;
+import dev.gamut.io.Worker;
 import dev.gamut.simulation.event.Event;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.ProcessEnded;
 import dev.gamut.simulation.event.SeededRandom;
 import dev.gamut.simulation.event.TraceEvent;
-import dev.gamut.io.Loop;
-import dev.gamut.io.Worker;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -139,7 +139,8 @@ final class ChangeCaptureTest {
 
     private void add(Table table, Bytes encodedKey, Item item) throws IOException {
       try {
-        String key = Key.fromEncodedKey(table.spec().partitionBy(), encodedKey).partitionKey().toUtf8();
+        String key =
+            Key.fromEncodedKey(table.spec().partitionBy(), encodedKey).partitionKey().toUtf8();
         copy.compute(
             key, (_, _) -> item.siblings().isEmpty() ? null : item.single().value().asText());
       } catch (MalformedException e) {

@@ -64,8 +64,7 @@ final class CutoverTest {
   }
 
   private List<String> lostValues(@Nullable Key key) {
-    Reply reply =
-        cluster.call(new Call.GetConflicts("t", key, 10, MigratingCluster.TIMEOUT_NANOS));
+    Reply reply = cluster.call(new Call.GetConflicts("t", key, 10, MigratingCluster.TIMEOUT_NANOS));
     return assertInstanceOf(Reply.Conflicts.class, reply, reply::toString).conflicts().stream()
         .map(each -> each.key() + "=" + each.lost().value().asText())
         .toList();

@@ -73,8 +73,7 @@ final class FalseDependenciesTest extends CausalScenario {
   }
 
   private static Call.Part put(String table, String key) {
-    return new Call.Part(
-        table, Key.of(key), ALWAYS, MigratingCluster.put(table, key, "v", ALWAYS));
+    return new Call.Part(table, Key.of(key), ALWAYS, MigratingCluster.put(table, key, "v", ALWAYS));
   }
 
   private void transact(User user, String home, Call.Part... others) {

@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.model.ChangePosition;
@@ -111,7 +111,8 @@ final class MigratedFeedTest {
     List<NetworkPartition> cuts = new ArrayList<>();
     sites.workerReplies =
         (call, reply) -> {
-          if (!(call instanceof TableBoundCall(_, MigrationCall.SendRequest ask)) || !cuts.isEmpty()) {
+          if (!(call instanceof TableBoundCall(_, MigrationCall.SendRequest ask))
+              || !cuts.isEmpty()) {
             return reply;
           }
           if (ask.request() instanceof MigrationRequest.LockAll lock
@@ -241,7 +242,9 @@ final class MigratedFeedTest {
     }
     ChangePosition saved = mirror.catchUp(near, ChangePosition.START);
     Table before = sites.begin(target);
-    sites.change(new CatalogChange.AdvanceMigration(before.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));
+    sites.change(
+        new CatalogChange.AdvanceMigration(
+            before.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));
     assertTrue(sites.isReplacedWithin(before, 30));
 
     Reply.Changes page = assertInstanceOf(Reply.Changes.class, mirror.poll(sites.client, saved));

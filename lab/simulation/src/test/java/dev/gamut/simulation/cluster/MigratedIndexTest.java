@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.client.core.Call;
-import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.PageRequest;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;

@@ -65,7 +65,8 @@ final class MigratedPagesTest {
       reader.next(keys.size());
       assertEquals(keys, reader.keys.stream().sorted().toList());
     }
-    Comparator<String> byHash = Comparator.comparing(key -> Key.of(key).encodedKey(PartitionBy.HASH));
+    Comparator<String> byHash =
+        Comparator.comparing(key -> Key.of(key).encodedKey(PartitionBy.HASH));
     assertEquals(keys.stream().sorted(byHash).toList(), readers.getFirst().keys);
 
     // Release 0.5.0 reads formats 1 to 3. Only a read that spans a reordering needs another.

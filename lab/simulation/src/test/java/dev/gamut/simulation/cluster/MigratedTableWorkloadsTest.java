@@ -88,7 +88,8 @@ final class MigratedTableWorkloadsTest {
               && found.spec().strategy() == target.strategy()) {
             secondsConverted++;
           } else {
-            operator.submit(new Call.Change(new CatalogChange.MigrateTable(target), SECOND), _ -> {});
+            operator.submit(
+                new Call.Change(new CatalogChange.MigrateTable(target), SECOND), _ -> {});
           }
         });
   }

@@ -11,9 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
-import dev.gamut.rpc.ChannelConfig;
-import dev.gamut.rpc.ChannelRequest;
-import dev.gamut.rpc.RequestChannels;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
@@ -21,6 +18,7 @@ import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.WriteTerms;
+import dev.gamut.io.Loop;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Condition;
 import dev.gamut.model.CopyRules;
@@ -38,6 +36,9 @@ import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TableSwap;
 import dev.gamut.resilience.CircuitBreaker;
+import dev.gamut.rpc.ChannelConfig;
+import dev.gamut.rpc.ChannelRequest;
+import dev.gamut.rpc.RequestChannels;
 import dev.gamut.simulation.event.LinkProfile;
 import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.wire.CatalogChange;
@@ -47,7 +48,6 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 import dev.gamut.wire.RestoreStep;
 import dev.gamut.wire.Result;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -309,7 +309,8 @@ final class NameChangesTest {
         CopyRules.plannedFor(cluster.table("t"), TABLE.withPartitions(2), cluster.catalog());
     cluster.change(prepare("rename"));
     cluster.create(TABLE);
-    assertInstanceOf(Reply.Failed.class, cluster.tryChange(new CatalogChange.MigrateTable(planned)));
+    assertInstanceOf(
+        Reply.Failed.class, cluster.tryChange(new CatalogChange.MigrateTable(planned)));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Disk.SyncFailedException;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.node.NodeRemovedException;
@@ -13,7 +14,6 @@ import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SimulationFailure;
 import dev.gamut.simulation.world.SimulatedMachine;
 import dev.gamut.simulation.world.SimulatedWorld;
-import dev.gamut.io.Disk.SyncFailedException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -342,7 +342,9 @@ final class RestoreScenario {
     try {
       for (ChangeRecord.ItemChange change : ChangeRecord.decode(encoded.record()).changes()) {
         keys.add(
-            Key.fromEncodedKey(table.spec().partitionBy(), change.encodedKey()).partitionKey().toUtf8());
+            Key.fromEncodedKey(table.spec().partitionBy(), change.encodedKey())
+                .partitionKey()
+                .toUtf8());
       }
     } catch (MalformedException e) {
       throw new IllegalStateException(e);

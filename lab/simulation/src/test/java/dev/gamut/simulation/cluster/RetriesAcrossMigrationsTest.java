@@ -40,8 +40,7 @@ final class RetriesAcrossMigrationsTest {
 
   private final MigratingCluster cluster = new MigratingCluster(3);
   private final Reply.Granted client =
-      (Reply.Granted)
-          cluster.call(new Call.GrantClient(3_600_000, MigratingCluster.TIMEOUT_NANOS));
+      (Reply.Granted) cluster.call(new Call.GrantClient(3_600_000, MigratingCluster.TIMEOUT_NANOS));
   private final List<Sent> sent = new ArrayList<>();
 
   /// @param others different requests that the same partition decides
@@ -331,8 +330,7 @@ final class RetriesAcrossMigrationsTest {
     ThreeSites sites = new ThreeSites();
     sites.create(hashed(TableSpec.leaderless("a"), 1));
     var granted =
-        (Reply.Granted)
-            sites.call(new Call.GrantClient(3_600_000, MigratingCluster.TIMEOUT_NANOS));
+        (Reply.Granted) sites.call(new Call.GrantClient(3_600_000, MigratingCluster.TIMEOUT_NANOS));
     OperationId id = new OperationId(granted.client(), 1, 1, granted.expires());
     long sentNanos = sites.world.nowNanos();
     Reply first = sites.call(new Call.Named(put("k", "one"), id, AttemptAge.first(0)));
@@ -372,8 +370,7 @@ final class RetriesAcrossMigrationsTest {
     cluster.machine(new NodeId(3)).pause(60 * MigratingCluster.SECOND);
     cluster.change(new CatalogChange.DropTable("a"));
     cluster.create(hashed(TableSpec.consensus("a"), 1));
-    Call put =
-        new Call.Put("a", Key.of("k"), Value.text("v"), ALWAYS, 2 * MigratingCluster.SECOND);
+    Call put = new Call.Put("a", Key.of("k"), Value.text("v"), ALWAYS, 2 * MigratingCluster.SECOND);
 
     Reply reply =
         cluster.call(new Call.Named(put, new OperationId(client.client(), 1, 1, client.expires())));

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.call.ClientCore;
-import dev.gamut.simulation.world.SimulatedProcess;
 import dev.gamut.io.Connection;
 import dev.gamut.io.Loop;
+import dev.gamut.simulation.world.SimulatedProcess;
 import org.junit.jupiter.api.Test;
 
 final class RoundTripReportTest {

@@ -53,7 +53,8 @@ final class ScriptedMigrations {
     CatalogChange change =
         starts
             ? new CatalogChange.MigrateTable(wanted)
-            : new CatalogChange.AdvanceMigration(table.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0);
+            : new CatalogChange.AdvanceMigration(
+                table.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0);
     next += starts ? 1 : 0;
     client.submit(new Call.Change(change, TIMEOUT_NANOS), _ -> poll());
   }

@@ -143,8 +143,7 @@ final class SiteFailureTest {
 
   private static void assertWritable(MigratingCluster cluster, String table) {
     for (int i = 0; i < 30; i++) {
-      Reply reply =
-          cluster.call(MigratingCluster.put(table, "k" + i, "v", new Condition.Always()));
+      Reply reply = cluster.call(MigratingCluster.put(table, "k" + i, "v", new Condition.Always()));
       assertTrue(reply instanceof Reply.Written(Outcome.Applied _, _), reply::toString);
     }
   }

@@ -80,7 +80,8 @@ final class TransactionFailoverTest {
         };
     var original = cluster.begin(spec.withPartitions(2)).id();
     cluster.change(
-        new CatalogChange.AdvanceMigration(original, CatalogChange.MigrationStep.EXTEND_BUDGET, 3_000));
+        new CatalogChange.AdvanceMigration(
+            original, CatalogChange.MigrationStep.EXTEND_BUDGET, 3_000));
     assertTrue(
         cluster.world.runUntil(() -> locks.size() >= 3, cluster.world.nowNanos() + 60 * SECOND));
     cluster.copier.machine().pause(600 * SECOND);

@@ -76,7 +76,8 @@ final class RedisAvailabilityTest {
                     : spec(mode.equals("consensus") ? "semi-sync" : "consensus");
             assertInstanceOf(
                 Reply.Changed.class,
-                it.admin.await(new Call.Change(new CatalogChange.MigrateTable(wanted), 20 * SECOND)));
+                it.admin.await(
+                    new Call.Change(new CatalogChange.MigrateTable(wanted), 20 * SECOND)));
           }
           List<Gateway> healthy = List.of(it.after(failing), it.after(it.after(failing)));
           long faultNanos = it.world.nowNanos() + migratedMillis * 1_000_000L;

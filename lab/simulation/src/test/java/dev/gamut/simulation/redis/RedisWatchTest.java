@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Loop;
 import dev.gamut.node.Node;
 import dev.gamut.redis.RedisHost;
 import dev.gamut.redis.command.Job;
 import dev.gamut.redis.protocol.Resp;
 import dev.gamut.simulation.redis.RedisScenario.Gateway;
-import dev.gamut.io.Loop;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

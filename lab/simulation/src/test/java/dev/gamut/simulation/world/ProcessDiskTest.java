@@ -3,11 +3,11 @@ package dev.gamut.simulation.world;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.gamut.io.Disk;
+import dev.gamut.io.DiskContract;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.ProcessEnded;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.io.Disk;
-import dev.gamut.io.DiskContract;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Disk;
+import dev.gamut.io.Loop;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.storage.Store;
-import dev.gamut.io.Disk;
-import dev.gamut.io.Loop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

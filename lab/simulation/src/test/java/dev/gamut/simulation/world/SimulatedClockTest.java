@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
 import dev.gamut.base.WallTime;
+import dev.gamut.io.Loop;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

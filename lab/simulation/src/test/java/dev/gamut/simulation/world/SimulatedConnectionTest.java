@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Connection;
+import dev.gamut.io.Loop;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SeededRandom;
-import dev.gamut.io.Connection;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Invariant;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Clock;
+import dev.gamut.io.Loop;
 import dev.gamut.simulation.event.FaultKind;
 import dev.gamut.simulation.event.FaultMix;
 import dev.gamut.simulation.event.SimulationFailure;
-import dev.gamut.io.Clock;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.simulation.event.FaultKind;
-import dev.gamut.simulation.event.FaultMix;
-import dev.gamut.simulation.event.SimulationFailure;
 import dev.gamut.io.Disk;
 import dev.gamut.io.Loop;
 import dev.gamut.io.Worker;
+import dev.gamut.simulation.event.FaultKind;
+import dev.gamut.simulation.event.FaultMix;
+import dev.gamut.simulation.event.SimulationFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

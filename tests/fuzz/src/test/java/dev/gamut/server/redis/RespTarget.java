@@ -3,13 +3,13 @@ package dev.gamut.server.redis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.gamut.gateway.redis.RespReader;
-import dev.gamut.gateway.redis.RespWriter;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.RandomSource;
 import dev.gamut.fuzz.FuzzTarget;
 import dev.gamut.fuzz.Inputs;
+import dev.gamut.gateway.redis.RespReader;
+import dev.gamut.gateway.redis.RespWriter;
 import dev.gamut.model.ModelSamples;
 import dev.gamut.redis.protocol.Resp;
 import io.netty.buffer.ByteBuf;

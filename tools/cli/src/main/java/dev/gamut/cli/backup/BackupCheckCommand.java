@@ -6,10 +6,10 @@ import dev.gamut.backup.repository.ArchiveCheck;
 import dev.gamut.backup.repository.BackupSelector;
 import dev.gamut.backup.repository.BackupSelector.Selection;
 import dev.gamut.backup.repository.Backups;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.Region;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.Tracking;
 import dev.gamut.backup.storage.BackupStorage;
 import dev.gamut.backup.storage.Concurrently;
@@ -270,7 +270,8 @@ final class BackupCheckCommand extends RepositoryCommand {
     for (int i = 0; i < changes.size(); i++) {
       if (!areIntact.get(i)) {
         checkedChanges.remove(changes.get(i));
-        found.add("table " + table.name() + ": " + changes.get(i).file() + " is missing or damaged");
+        found.add(
+            "table " + table.name() + ": " + changes.get(i).file() + " is missing or damaged");
       }
     }
     return itemsRead - before;

@@ -2,8 +2,8 @@ package dev.gamut.cli.backup;
 
 import dev.gamut.backup.ClusterClient;
 import dev.gamut.backup.repository.BackupSelector.Selection;
-import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.Chunks;
+import dev.gamut.backup.repository.Manifest.TableBackup;
 import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.backup.restore.RestoreRun;
 import dev.gamut.backup.restore.TableFit;

@@ -1,5 +1,6 @@
 package dev.gamut.cli.backup;
 
+import dev.gamut.admin.BackupScheduleView;
 import dev.gamut.base.JsonFields;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
@@ -13,7 +14,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.BackupSchedule;
 import dev.gamut.model.BackupState;
 import dev.gamut.model.Catalog;
-import dev.gamut.admin.BackupScheduleView;
 import dev.gamut.wire.BackupChange;
 import java.time.Instant;
 import java.time.ZoneId;

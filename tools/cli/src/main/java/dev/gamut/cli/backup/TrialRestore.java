@@ -2,9 +2,9 @@ package dev.gamut.cli.backup;
 
 import dev.gamut.backup.item.ExportedItem;
 import dev.gamut.backup.item.KeptValue;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.Manifest.TableBackup;
-import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.SavedItems;
 import dev.gamut.backup.restore.ClusterRestore;
 import dev.gamut.backup.restore.RestoreCalls;

@@ -1,5 +1,6 @@
 package dev.gamut.cli.certificate;
 
+import dev.gamut.admin.ClusterOption;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
@@ -8,7 +9,6 @@ import dev.gamut.cli.DataOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.certificate.CertificateFolder.Held;
-import dev.gamut.admin.ClusterOption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

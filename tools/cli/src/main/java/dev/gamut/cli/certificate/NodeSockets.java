@@ -1,7 +1,7 @@
 package dev.gamut.cli.certificate;
 
-import dev.gamut.iosystem.tls.Pem;
 import dev.gamut.io.Credentials;
+import dev.gamut.iosystem.tls.Pem;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Socket;

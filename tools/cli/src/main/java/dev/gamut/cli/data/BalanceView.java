@@ -1,5 +1,7 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.admin.PartitionView;
+import dev.gamut.admin.PartitionView.Backlog;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
@@ -8,8 +10,6 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.Table;
-import dev.gamut.admin.PartitionView;
-import dev.gamut.admin.PartitionView.Backlog;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;

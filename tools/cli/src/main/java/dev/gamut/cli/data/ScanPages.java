@@ -1,5 +1,6 @@
 package dev.gamut.cli.data;
 
+import dev.gamut.admin.PartitionView;
 import dev.gamut.backup.item.ItemFields;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
@@ -23,7 +24,6 @@ import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableIdentity;
-import dev.gamut.admin.PartitionView;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

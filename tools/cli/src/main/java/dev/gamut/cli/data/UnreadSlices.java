@@ -53,6 +53,7 @@ final class UnreadSlices {
   boolean contains(Key key) {
     Bytes encodedKey = key.encodedKey(order);
     Map.Entry<Bytes, @Nullable Bytes> slice = ends.floorEntry(encodedKey);
-    return slice != null && (slice.getValue() == null || encodedKey.compareTo(slice.getValue()) < 0);
+    return slice != null
+        && (slice.getValue() == null || encodedKey.compareTo(slice.getValue()) < 0);
   }
 }

@@ -1,5 +1,8 @@
 package dev.gamut.cli.diagnosis;
 
+import dev.gamut.admin.ConsumerLagReader;
+import dev.gamut.admin.ObservedCluster;
+import dev.gamut.admin.ObservedCluster.NodeReach;
 import dev.gamut.base.NodeId;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.TcpClient;
@@ -10,9 +13,6 @@ import dev.gamut.client.core.Call;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
-import dev.gamut.admin.ConsumerLagReader;
-import dev.gamut.admin.ObservedCluster;
-import dev.gamut.admin.ObservedCluster.NodeReach;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

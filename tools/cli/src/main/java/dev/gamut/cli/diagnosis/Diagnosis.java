@@ -1,5 +1,10 @@
 package dev.gamut.cli.diagnosis;
 
+import dev.gamut.admin.Demand;
+import dev.gamut.admin.Demand.Cause;
+import dev.gamut.admin.ObservedCluster;
+import dev.gamut.admin.PartitionView;
+import dev.gamut.admin.Remedy;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -10,11 +15,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Refusal;
 import dev.gamut.model.Table;
-import dev.gamut.admin.Demand;
-import dev.gamut.admin.Demand.Cause;
-import dev.gamut.admin.ObservedCluster;
-import dev.gamut.admin.PartitionView;
-import dev.gamut.admin.Remedy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumSet;

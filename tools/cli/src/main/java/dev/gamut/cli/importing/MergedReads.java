@@ -67,7 +67,8 @@ final class MergedReads implements AutoCloseable {
     Bytes encodedKey = key.encodedKey(table.spec().partitionBy());
     return client
         .submit(
-            new BackupCall.ScanReplicas(table.id(), encodedKey, skipped, List.of(), 1, 1, timeoutNanos))
+            new BackupCall.ScanReplicas(
+                table.id(), encodedKey, skipped, List.of(), 1, 1, timeoutNanos))
         .thenApply(reply -> item(key, reply));
   }
 

@@ -1,5 +1,6 @@
 package dev.gamut.cli.index;
 
+import dev.gamut.admin.PartitionView;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
@@ -13,7 +14,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.IndexSpec;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.admin.PartitionView;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.gamut.cli.local;
 
+import dev.gamut.admin.HotSpots;
+import dev.gamut.admin.ObservedCluster;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
 import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.diagnosis.ClusterObserver;
-import dev.gamut.admin.HotSpots;
-import dev.gamut.admin.ObservedCluster;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

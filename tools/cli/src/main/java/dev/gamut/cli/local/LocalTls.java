@@ -2,9 +2,9 @@ package dev.gamut.cli.local;
 
 import dev.gamut.cli.certificate.CertificateFolder;
 import dev.gamut.cli.certificate.NodeSockets;
+import dev.gamut.io.Credentials;
 import dev.gamut.server.config.NodeConfigFile;
 import dev.gamut.server.config.TlsConfig;
-import dev.gamut.io.Credentials;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package dev.gamut.cli.local;
 
+import dev.gamut.admin.NodeNotes;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ConnectionOptions;
 import dev.gamut.cli.ExitCode;
@@ -7,7 +8,6 @@ import dev.gamut.cli.OutputOptions;
 import dev.gamut.cli.TcpClient;
 import dev.gamut.cli.diagnosis.ClusterObserver;
 import dev.gamut.cli.local.StatusCommand.ClusterView;
-import dev.gamut.admin.NodeNotes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

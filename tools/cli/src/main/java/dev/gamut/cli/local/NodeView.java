@@ -1,11 +1,11 @@
 package dev.gamut.cli.local;
 
+import dev.gamut.admin.ClusterHealth;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
 import dev.gamut.cli.local.Startup.Health;
 import dev.gamut.client.core.Reply;
 import dev.gamut.server.config.MemberAddress;
-import dev.gamut.admin.ClusterHealth;
 import dev.gamut.wire.NodeStatus;
 import java.io.IOException;
 import java.time.Duration;

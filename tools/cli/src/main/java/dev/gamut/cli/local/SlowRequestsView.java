@@ -1,11 +1,11 @@
 package dev.gamut.cli.local;
 
+import dev.gamut.admin.SlowRequests;
 import dev.gamut.base.Text;
 import dev.gamut.cli.data.Replies;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
-import dev.gamut.admin.SlowRequests;
 import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowDetails.Wait;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.gamut.cli.table;
 
+import dev.gamut.admin.SiteSpread;
+import dev.gamut.admin.TableText;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
@@ -22,8 +24,6 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
-import dev.gamut.admin.SiteSpread;
-import dev.gamut.admin.TableText;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -267,7 +267,8 @@ final class AlterCommand extends DataCommand.OfTable {
   /// Applies the options that a running conversion takes.
   private void adjust(MigrationRun run, Table table) throws InterruptedException {
     if (maxPauseSeconds != null) {
-      run.proceed(table, CatalogChange.MigrationStep.LIMIT_BUDGET, Math.round(maxPauseSeconds * 1_000));
+      run.proceed(
+          table, CatalogChange.MigrationStep.LIMIT_BUDGET, Math.round(maxPauseSeconds * 1_000));
     }
     if (force && table.spec().acknowledgement().canLose()) {
       run.proceed(table, CatalogChange.MigrationStep.ACCEPT_LOSS);

@@ -1,5 +1,9 @@
 package dev.gamut.cli.table;
 
+import dev.gamut.admin.MigrationView;
+import dev.gamut.admin.PartitionView;
+import dev.gamut.admin.TableDifference;
+import dev.gamut.admin.TableText;
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.Text;
@@ -11,10 +15,6 @@ import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Key;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
-import dev.gamut.admin.MigrationView;
-import dev.gamut.admin.PartitionView;
-import dev.gamut.admin.TableDifference;
-import dev.gamut.admin.TableText;
 import dev.gamut.wire.KeyLoad;
 import dev.gamut.wire.LoadSplit;
 import dev.gamut.wire.NodeStatus;

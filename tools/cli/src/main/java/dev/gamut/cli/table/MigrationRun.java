@@ -1,5 +1,7 @@
 package dev.gamut.cli.table;
 
+import dev.gamut.admin.MigrationView;
+import dev.gamut.admin.TableText;
 import dev.gamut.base.Text;
 import dev.gamut.cli.CommandException;
 import dev.gamut.cli.ExitCode;
@@ -15,8 +17,6 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
-import dev.gamut.admin.MigrationView;
-import dev.gamut.admin.TableText;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.MigrationStep;
 import java.util.HashSet;
@@ -71,7 +71,8 @@ final class MigrationRun {
       return;
     }
     client.change(
-        new Call.Change(new CatalogChange.AdvanceMigration(table.id(), step, argument), timeoutNanos));
+        new Call.Change(
+            new CatalogChange.AdvanceMigration(table.id(), step, argument), timeoutNanos));
   }
 
   /// Whether a node of release 0.4.0 began the conversion. It rejects the later steps.
@@ -146,7 +147,8 @@ final class MigrationRun {
   }
 
   /// Returns the progress of a conversion, or null once the copy has replaced the table.
-  private @Nullable MigrationView view(Catalog catalog, TableId before) throws InterruptedException {
+  private @Nullable MigrationView view(Catalog catalog, TableId before)
+      throws InterruptedException {
     Table table = catalog.table(name);
     if (table != null && before.equals(TableCopy.replaced(table.spec()))) {
       return null;

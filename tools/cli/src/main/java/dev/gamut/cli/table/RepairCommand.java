@@ -1,5 +1,6 @@
 package dev.gamut.cli.table;
 
+import dev.gamut.admin.TableText;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
@@ -13,7 +14,6 @@ import dev.gamut.client.core.Reply;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.RebuildSafety;
 import dev.gamut.model.Table;
-import dev.gamut.admin.TableText;
 import dev.gamut.wire.NodeStatus;
 import java.util.ArrayList;
 import java.util.HashMap;

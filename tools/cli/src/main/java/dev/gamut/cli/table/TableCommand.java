@@ -1,5 +1,9 @@
 package dev.gamut.cli.table;
 
+import dev.gamut.admin.DegradationView;
+import dev.gamut.admin.PartitionView;
+import dev.gamut.admin.SiteSpread;
+import dev.gamut.admin.TableText;
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.NameSuggestions;
 import dev.gamut.base.NodeId;
@@ -24,10 +28,6 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOption;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
-import dev.gamut.admin.DegradationView;
-import dev.gamut.admin.PartitionView;
-import dev.gamut.admin.SiteSpread;
-import dev.gamut.admin.TableText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.gamut.cli.user;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.cli.CommandException;
-import dev.gamut.model.User;
 import dev.gamut.io.Credentials;
+import dev.gamut.model.User;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

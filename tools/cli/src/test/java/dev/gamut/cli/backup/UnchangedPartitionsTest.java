@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.backup.read.BackupRun;
 import dev.gamut.backup.read.IncrementalReads;
+import dev.gamut.backup.repository.ChunkWriter;
+import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.KnownPartitions;
 import dev.gamut.backup.repository.Manifest;
 import dev.gamut.backup.repository.ManifestCodec;
-import dev.gamut.backup.repository.ChunkWriter;
-import dev.gamut.backup.repository.Chunks;
 import dev.gamut.backup.repository.TestRepository;
 import dev.gamut.base.Bytes;
 import dev.gamut.cli.ConnectionOptions;

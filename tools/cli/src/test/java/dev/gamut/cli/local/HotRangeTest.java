@@ -135,7 +135,8 @@ final class HotRangeTest {
     List<String> keys = List.copyOf(written);
     dev.gamut.model.Table table = Objects.requireNonNull(gamut.catalog().table(name));
     int[] counts = new int[table.partitions().size()];
-    keys.forEach(key -> counts[table.indexOf(Key.of(key).encodedKey(table.spec().partitionBy()))]++);
+    keys.forEach(
+        key -> counts[table.indexOf(Key.of(key).encodedKey(table.spec().partitionBy()))]++);
     double busiest = IntStream.of(counts).max().orElseThrow();
     return new Load(keys.size() * 1_000_000_000L / MEASURE_NANOS, busiest / keys.size());
   }

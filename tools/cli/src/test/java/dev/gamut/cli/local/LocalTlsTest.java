@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.gamut.cli.local.ServeCommand.NodeJvm;
-import dev.gamut.server.config.TlsConfig;
 import dev.gamut.io.Credentials;
+import dev.gamut.server.config.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

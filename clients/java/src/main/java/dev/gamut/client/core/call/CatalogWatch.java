@@ -1,11 +1,11 @@
 package dev.gamut.client.core.call;
 
 import dev.gamut.base.Bytes;
-import dev.gamut.rpc.RequestChannel;
-import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.rpc.RequestChannel;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;

@@ -70,7 +70,8 @@ record GlobalCursor(
   /// Returns whether an earlier page, in the other key order, covered an entry of a document.
   private boolean hasPassed(Bytes entry, Key key) {
     return !other.isEmpty()
-        && rows.encodedKey(IndexRows.row(entry, PageToken.inOtherOrder(table, key))).compareTo(other)
+        && rows.encodedKey(IndexRows.row(entry, PageToken.inOtherOrder(table, key)))
+                .compareTo(other)
             < 0;
   }
 

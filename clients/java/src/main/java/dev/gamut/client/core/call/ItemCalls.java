@@ -87,7 +87,8 @@ final class ItemCalls {
             ofTable(terms.resolvedFor(table.table().spec(), true), table),
             (given, once) -> {
               Operation get = new Operation.Get(encodedKey);
-              dispatcher.submit(table.spec(encodedKey, get, given, once.deadlineNanos()), once.done());
+              dispatcher.submit(
+                  table.spec(encodedKey, get, given, once.deadlineNanos()), once.done());
             });
       }
       case Call.Named named -> writeNamed(asked, named, table);
@@ -256,7 +257,10 @@ final class ItemCalls {
         TableSpec spec = table.table().spec();
         Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(spec);
         yield new Operation.Update(
-            table.encodedKey(key), condition, change, sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
+            table.encodedKey(key),
+            condition,
+            change,
+            sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax);
       }
       case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + write);
       case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + write);

@@ -13,14 +13,14 @@ import dev.gamut.client.core.call.SnapshotPlan.Partition;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.CatalogView.TableView;
 import dev.gamut.client.core.operation.OperationDispatcher;
+import dev.gamut.io.Loop;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Level;
 import dev.gamut.model.PauseLimit;
 import dev.gamut.model.Table;
-import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.io.Loop;
+import dev.gamut.wire.SnapshotStep;
 import dev.gamut.world.Steps;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -283,7 +283,9 @@ final class SnapshotRun {
               submit(
                   each,
                   new Operation.SnapshotOperation(
-                      0, SnapshotStep.RELEASE, List.of(viewed.contains(each.id()) ? each.id() : any)),
+                      0,
+                      SnapshotStep.RELEASE,
+                      List.of(viewed.contains(each.id()) ? each.id() : any)),
                   start + (plan.outage(each.descriptor()) == null ? timeoutNanos : STEP_NANOS),
                   reply -> {
                     probeNanos =
@@ -333,14 +335,18 @@ final class SnapshotRun {
           scope.isEmpty()
               ? List.of()
               : reachable(plan.all().stream().filter(Partition::canHold).toList());
-      check(homes, send(homes, unused -> new Operation.SnapshotOperation(cut, SnapshotStep.HOLD, scope)));
+      check(
+          homes,
+          send(homes, unused -> new Operation.SnapshotOperation(cut, SnapshotStep.HOLD, scope)));
       Runnable release =
           () ->
               check(
                   homes,
                   send(
                       homes,
-                      unused -> new Operation.SnapshotOperation(cut, SnapshotStep.RELEASE, scope.subList(0, 1))));
+                      unused ->
+                          new Operation.SnapshotOperation(
+                              cut, SnapshotStep.RELEASE, scope.subList(0, 1))));
       boolean isLate = Defect.OPEN_VIEWS_LATE.isPlanted();
       if (isLate) {
         release.run();
@@ -351,7 +357,8 @@ final class SnapshotRun {
               viewed,
               each -> {
                 boolean isHeld = each.canHold() && !failures.containsKey(each.id());
-                return new Operation.SnapshotOperation(isHeld && !isLate ? cut : 0, open, List.of(each.id()));
+                return new Operation.SnapshotOperation(
+                    isHeld && !isLate ? cut : 0, open, List.of(each.id()));
               });
       if (!isLate) {
         release.run();

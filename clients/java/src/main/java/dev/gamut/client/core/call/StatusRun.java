@@ -1,12 +1,12 @@
 package dev.gamut.client.core.call;
 
-import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.ErrorMessages;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Member;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;

@@ -6,8 +6,8 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.Invariant;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ConfinedCall;
-import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Failure;
+import dev.gamut.client.core.MigrationCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SliceScan;
 import dev.gamut.client.core.operation.ErrorMessages;
@@ -52,7 +52,8 @@ final class UnsplitTables {
       }
       case Call.Scan unused -> readUncut(asked, table, new Reply.Page(List.of(), null));
       case SliceScan unused -> readUncut(asked, table, new Reply.Page(List.of(), null));
-      case MigrationCall.ScanStored unused -> readUncut(asked, table, new Reply.Page(List.of(), null));
+      case MigrationCall.ScanStored unused ->
+          readUncut(asked, table, new Reply.Page(List.of(), null));
       case Call.Query(var unused, IndexRange range, var unused2, var unused3)
           when table.index(range.index()) == null ->
           asked.answer(ErrorMessages.noSuchIndex(range.index(), table));
@@ -61,7 +62,12 @@ final class UnsplitTables {
       case Call.ReadChanges read when read.waitMillis() == ConfirmedRead.WAIT ->
           readUncut(asked, table, new Reply.PartitionChanges(List.of(), read.after(), false, ""));
       case Call.ReadChanges read -> asked.answer(ChangesRun.noPartition(table, read.partition()));
-      case MigrationCall.SendRequest(var unused, var partition, var unused2, var unused3, var unused4) ->
+      case MigrationCall.SendRequest(
+              var unused,
+              var partition,
+              var unused2,
+              var unused3,
+              var unused4) ->
           asked.answer(ChangesRun.noPartition(table, partition));
       case Call.ChooseLeader unused -> readUncut(asked, table, new Reply.Changed(0));
       case MigrationCall.RefreshLoss unused ->

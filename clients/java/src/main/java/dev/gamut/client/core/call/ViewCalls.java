@@ -2,7 +2,6 @@ package dev.gamut.client.core.call;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
-import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
@@ -10,6 +9,7 @@ import dev.gamut.client.core.ViewAddress;
 import dev.gamut.client.core.operation.CatalogView;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Key;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadViewChanges;
 import dev.gamut.wire.Result;

@@ -4,8 +4,6 @@ import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.NodeId;
-import dev.gamut.rpc.RequestChannel;
-import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -17,9 +15,11 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.wire.SnapshotStep;
+import dev.gamut.rpc.RequestChannel;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.SnapshotStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -169,7 +169,8 @@ final class ViewRead extends TimedTask {
     if (partition == null || routes == null) {
       return;
     }
-    Operation step = new Operation.SnapshotOperation(0, SnapshotStep.RELEASE, List.of(partition.id()));
+    Operation step =
+        new Operation.SnapshotOperation(0, SnapshotStep.RELEASE, List.of(partition.id()));
     ReadTerms terms = new ReadTerms(Level.linearizable(), false, deadlineNanos - dispatcher.now());
     PendingOperation probe =
         dispatcher.prepare(

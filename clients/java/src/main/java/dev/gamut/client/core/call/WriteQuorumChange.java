@@ -3,13 +3,13 @@ package dev.gamut.client.core.call;
 import static java.util.Objects.requireNonNull;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.AdminCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Table;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.CatalogChange;
 import java.util.Collections;
 import java.util.List;

@@ -2,12 +2,12 @@ package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.MalformedException;
-import dev.gamut.rpc.RequestChannel;
-import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
+import dev.gamut.rpc.RequestChannel;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.gamut.client.core.operation;
 
-import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Reply;
+import dev.gamut.rpc.TimedTask;
 
 /// Something that can go on only with a catalog newer than the moment at which it asked.
 public abstract class CatalogWaiter extends TimedTask {

@@ -2,9 +2,9 @@ package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.HybridTime;
-import dev.gamut.rpc.TimedTask;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.WriteName;
+import dev.gamut.rpc.TimedTask;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import java.util.ArrayList;

@@ -2,13 +2,13 @@ package dev.gamut.client.core.operation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.AttemptAge;
 import dev.gamut.client.core.Call;
 import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.Reply;
 import dev.gamut.client.core.SiteScope;
 import dev.gamut.model.NameGeneration;
+import dev.gamut.rpc.RequestChannel;
 import java.util.List;
 import java.util.Objects;
 

@@ -1,12 +1,12 @@
 package dev.gamut.client.core.operation;
 
-import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.SessionView;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;

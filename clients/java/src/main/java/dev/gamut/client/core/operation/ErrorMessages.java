@@ -2,7 +2,6 @@ package dev.gamut.client.core.operation;
 
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.Text;
-import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Failure.Reason;
 import dev.gamut.client.core.Reply;
@@ -14,6 +13,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableSpec;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import java.util.Collection;

@@ -1,9 +1,6 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.NodeId;
-import dev.gamut.rpc.DeadlineQueue;
-import dev.gamut.rpc.RequestChannel;
-import dev.gamut.rpc.RequestChannels;
 import dev.gamut.client.core.ClientConfig;
 import dev.gamut.client.core.ReadTerms;
 import dev.gamut.client.core.Reply;
@@ -12,6 +9,9 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.TableId;
 import dev.gamut.resilience.RetryBudget;
 import dev.gamut.resilience.SharedCapacity;
+import dev.gamut.rpc.DeadlineQueue;
+import dev.gamut.rpc.RequestChannel;
+import dev.gamut.rpc.RequestChannels;
 import dev.gamut.wire.ClientApi;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;

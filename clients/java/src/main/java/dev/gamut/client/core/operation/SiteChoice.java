@@ -1,10 +1,10 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Buggify.Limit;
-import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.Reply;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.Operation;
 import java.util.ArrayList;
 import java.util.List;

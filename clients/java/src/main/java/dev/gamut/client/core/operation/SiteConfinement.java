@@ -2,12 +2,12 @@ package dev.gamut.client.core.operation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.gamut.rpc.RequestChannel;
 import dev.gamut.client.core.ConfinedCall;
 import dev.gamut.client.core.SiteScope;
 import dev.gamut.model.Level;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Table;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestShape;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.gamut.client.core.operation;
 
 import dev.gamut.base.Buggify.RarePath;
-import dev.gamut.rpc.ChannelConfig;
-import dev.gamut.rpc.RequestChannel;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.resilience.LatencyEstimate;
 import dev.gamut.resilience.RetryBudget;
+import dev.gamut.rpc.ChannelConfig;
+import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import org.jspecify.annotations.Nullable;

@@ -47,7 +47,8 @@ final class FeedFormatsTest {
   @Test
   void anAnnouncementIsWrittenAsInItsSample() {
     ByteWriter out = new ByteWriter();
-    new MigrationRequest.Announce(new MigrationRequest.Copier(1, 2, 3), List.of(Bytes.utf8("k"))).write(out);
+    new MigrationRequest.Announce(new MigrationRequest.Copier(1, 2, 3), List.of(Bytes.utf8("k")))
+        .write(out);
     assertEquals("0c01020301016b", out.take().toHex());
   }
 

@@ -5,13 +5,13 @@ import static java.time.Duration.ofSeconds;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Loop;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.raft.log.Entry;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.replication.raft.message.RaftMessage.AppendEntries;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -4,6 +4,7 @@ import static java.time.Duration.ofMillis;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.ClusterVersion;
+import dev.gamut.io.Loop;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
@@ -26,7 +27,6 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
 import dev.gamut.wire.TransactionRequest;
-import dev.gamut.io.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

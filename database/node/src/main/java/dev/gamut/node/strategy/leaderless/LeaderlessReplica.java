@@ -264,7 +264,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   /// Takes what a copy of the table is about; false for all else.
   private boolean isOfCopy(NodeCall call) {
-    if (call.request().operation() instanceof Operation.MigrationOperation(MigrationRequest request)) {
+    if (call.request().operation()
+        instanceof Operation.MigrationOperation(MigrationRequest request)) {
       copying.handle(call, request);
       return true;
     }

@@ -13,13 +13,13 @@ import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
-import dev.gamut.node.statemachine.MigrationSteps;
-import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.statemachine.Fences;
+import dev.gamut.node.statemachine.InheritedWrites;
+import dev.gamut.node.statemachine.MigrationSteps;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
-import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.leaderless.state.ForgottenWrites;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
+import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -31,8 +31,8 @@ import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The part of a leaderless replica that answers whoever copies a table ([MigrationRequest]): it takes
-/// the items of a copy, or comes to rest for the switch to one.
+/// The part of a leaderless replica that answers whoever copies a table ([MigrationRequest]): it
+/// takes the items of a copy, or comes to rest for the switch to one.
 final class MigrationParticipant {
   private static final long LOOK_NANOS = 1_000_000;
 
@@ -63,7 +63,8 @@ final class MigrationParticipant {
       Runnable seenMore,
       Runnable converge) {}
 
-  MigrationParticipant(ReplicaHost host, PartitionDescriptor descriptor, Shared replica, CutoverGate gate) {
+  MigrationParticipant(
+      ReplicaHost host, PartitionDescriptor descriptor, Shared replica, CutoverGate gate) {
     this.host = host;
     this.replica = replica;
     this.gate = gate;

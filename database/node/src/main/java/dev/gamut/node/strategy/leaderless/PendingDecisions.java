@@ -2,10 +2,10 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Loop;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.paxos.AcceptorGarbageCollection.GarbageCollectionEvent.Held;
 import dev.gamut.replication.paxos.Ballot;
-import dev.gamut.io.Loop;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;

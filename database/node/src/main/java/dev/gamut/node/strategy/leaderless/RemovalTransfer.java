@@ -10,8 +10,8 @@ import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LogRecord;
-import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.FencePage.Position;
+import dev.gamut.wire.MigrationRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

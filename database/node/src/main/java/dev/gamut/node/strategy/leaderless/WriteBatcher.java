@@ -2,12 +2,12 @@ package dev.gamut.node.strategy.leaderless;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.Loop;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.Leaderless;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.wire.Operation;
-import dev.gamut.io.Loop;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

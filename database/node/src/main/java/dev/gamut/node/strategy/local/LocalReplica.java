@@ -15,8 +15,8 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.Command;
-import dev.gamut.node.statemachine.MigrationSteps;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.statemachine.MigrationSteps;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.TransactionLocks;
 import dev.gamut.node.statemachine.Transactions;
@@ -126,7 +126,8 @@ public final class LocalReplica implements Replica {
           serve(call, read);
         }
       }
-      case Operation.Write _, Operation.KeepChanges _, Operation.MigrationOperation _ -> arrive(call);
+      case Operation.Write _, Operation.KeepChanges _, Operation.MigrationOperation _ ->
+          arrive(call);
       case Operation.OfTransaction(TransactionRequest request) ->
           transactions.handle(call, request);
       case CatalogChange _, Operation.NodeRead _, Operation.NewestCatalog _, Operation.OfLocks _ ->

@@ -14,9 +14,9 @@ import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.replica.OpenViews.OpenView;
 import dev.gamut.storage.Store;
-import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.SnapshotStep;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -91,7 +91,8 @@ public final class ViewOpener {
 
   /// Opens a standby view if the last entry in the store requests one.
   public void applied(LogEntry entry, PartitionDescriptor partition) {
-    if (Command.opensView(entry) && Command.of(entry).operation() instanceof Operation.SnapshotOperation of) {
+    if (Command.opensView(entry)
+        && Command.of(entry).operation() instanceof Operation.SnapshotOperation of) {
       viewEntries++;
       long millis = entry.time().millis();
       if (host.views().mayBeInUse(of.cut(), host.wallMillis() - millis)) {
@@ -101,7 +102,10 @@ public final class ViewOpener {
   }
 
   private void open(
-      NodeCall call, Operation.SnapshotOperation of, PartitionDescriptor partition, List<PartitionId> homes) {
+      NodeCall call,
+      Operation.SnapshotOperation of,
+      PartitionDescriptor partition,
+      List<PartitionId> homes) {
     String backupUser =
         of.step() == SnapshotStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
     if (!host.views().hasRoomFor(partition.id(), backupUser)) {
@@ -127,7 +131,11 @@ public final class ViewOpener {
           }
         };
     log.accept(
-        OwnCall.of(host, partition, new Operation.SnapshotOperation(id, SnapshotStep.OPEN, List.of()), logged));
+        OwnCall.of(
+            host,
+            partition,
+            new Operation.SnapshotOperation(id, SnapshotStep.OPEN, List.of()),
+            logged));
   }
 
   /// A full disk must not prevent a snapshot.
@@ -163,7 +171,11 @@ public final class ViewOpener {
   }
 
   private void respond(
-      NodeCall call, Operation.SnapshotOperation of, long id, OpenView view, List<PartitionId> homes) {
+      NodeCall call,
+      Operation.SnapshotOperation of,
+      long id,
+      OpenView view,
+      List<PartitionId> homes) {
     if (!of.isScoped()) {
       // A client of release 0.4.0 does not expect details.
       call.answer(new Result.ViewResult(host.self(), id, view.millis, null), null);

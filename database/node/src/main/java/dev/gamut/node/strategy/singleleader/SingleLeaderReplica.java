@@ -160,7 +160,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       case Operation.GetConflicts lost ->
           machine.readLosses(lost, result -> call.answer(result, null));
       case Operation.Write _ when view.leadingTerm() != 0 -> write(call);
-      case Operation.MigrationOperation(MigrationRequest.LockAll _) -> log.handle(countLocking(call));
+      case Operation.MigrationOperation(MigrationRequest.LockAll _) ->
+          log.handle(countLocking(call));
       case Operation.OfTransaction(TransactionRequest request)
           when view.leadingTerm() != 0 && acknowledgement.canLose() && isTwoPhase(request) ->
           write(countLocking(call));

@@ -3,6 +3,7 @@ package dev.gamut.node.strategy.transaction;
 import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.Loop;
 import dev.gamut.model.PauseLimit;
 import dev.gamut.model.TransactionTables;
 import dev.gamut.node.apply.JudgedStep;
@@ -12,10 +13,9 @@ import dev.gamut.node.statemachine.Transactions;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ViewOpener;
-import dev.gamut.wire.SnapshotStep;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
-import dev.gamut.io.Loop;
+import dev.gamut.wire.SnapshotStep;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -170,7 +170,8 @@ final class DecisionHold implements ViewOpener.Cuts {
   }
 
   @Override
-  public void serve(NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
+  public void serve(
+      NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
     Hold hold = holds.get(of.cut());
     if (hold == null) {
       if (of.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {

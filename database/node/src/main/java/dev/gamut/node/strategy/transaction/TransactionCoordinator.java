@@ -8,6 +8,7 @@ import dev.gamut.base.Defect;
 import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.PartitionId;
 import dev.gamut.base.Version;
+import dev.gamut.io.Loop;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
@@ -26,7 +27,6 @@ import dev.gamut.wire.TransactionRequest;
 import dev.gamut.wire.TransactionRequest.KeyUse;
 import dev.gamut.wire.TransactionRequest.Step;
 import dev.gamut.wire.TransactionRequest.TransactionId;
-import dev.gamut.io.Loop;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -198,7 +198,8 @@ public final class TransactionCoordinator {
   }
 
   /// Serves it, see [ViewOpener.Cuts].
-  public void serve(NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
+  public void serve(
+      NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
     followLeadership();
     hold.serve(call, of, view);
   }

@@ -3,11 +3,11 @@ package dev.gamut.node.strategy.consensus;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gamut.base.NodeId;
+import dev.gamut.io.StepLoop;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.replication.raft.message.RaftEffect;
 import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.storage.MemoryStore;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,13 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.NodeId;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.Partitions;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.node.strategy.LoneReplicaHost;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.storage.Store;
-import dev.gamut.io.StepLoop;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,7 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.base.PartitionId;
+import dev.gamut.io.StepLoop;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.node.Partitions;
@@ -25,7 +26,6 @@ import dev.gamut.replication.raft.message.RaftMessage;
 import dev.gamut.storage.MemoryStore;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
-import dev.gamut.io.StepLoop;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

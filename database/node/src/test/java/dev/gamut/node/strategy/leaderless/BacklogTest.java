@@ -19,7 +19,8 @@ final class BacklogTest {
   private void fillBacklog() {
     home.store.stall(true);
     for (int i = 0; i < 50; i++) {
-      Operation put = Requests.put(Key.of("k" + i).encodedKey(PartitionBy.RANGE), "v".repeat(100_000));
+      Operation put =
+          Requests.put(Key.of("k" + i).encodedKey(PartitionBy.RANGE), "v".repeat(100_000));
       home.replica()
           .handle(new Asked(Requests.to(LoneHome.ID).asks(put, Level.OF_TABLE), new ArrayList<>()));
     }

@@ -37,7 +37,8 @@ final class LeaderlessLogTest {
   void closingAReplicaRejectsOnlyTheRequestsThatAwaitItsLog() {
     LoneHome home = new LoneHome(LoneHome.table(1, 1));
     List<Result> results = new ArrayList<>();
-    Operation lock = new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 1_000, WriteName.NONE));
+    Operation lock =
+        new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 1_000, WriteName.NONE));
     Replica replica = home.replica();
     replica.handle(OwnCall.of(home.host, replica.descriptor(), lock, results::add));
     home.pass();

@@ -34,9 +34,9 @@ import dev.gamut.replication.leaderless.message.LeaderlessMessage.ItemResponse;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage.RetryLookupRequest;
 import dev.gamut.wire.Attempts;
 import dev.gamut.wire.ClientApi;
-import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Intent;
+import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.RequestShape;
@@ -152,7 +152,8 @@ final class RetryAgeTest {
 
   @Test
   void aWriteThatACutoverHasDelayedIsReturnedToItsClient() {
-    Operation lock = new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE));
+    Operation lock =
+        new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE));
     home.replica().handle(OwnCall.of(home.host, home.replica().descriptor(), lock, _ -> {}));
     home.replica().handle(call(put(0)));
     pass(2);

@@ -47,7 +47,9 @@ final class WriteAcknowledgmentTest {
   }
 
   private static List<Result> lock(LoneHome home) {
-    return send(home, new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE)));
+    return send(
+        home,
+        new Operation.MigrationOperation(new MigrationRequest.LockAll(1, 2_048, WriteName.NONE)));
   }
 
   private static void assertApplied(List<Result> responses) {

@@ -142,7 +142,10 @@ final class MerkleTreeTest {
   void whatIsNotWrittenYetDoesNotCount() {
     tree = built();
     List<Long> before = tree.groups();
-    write(tree, encodedKey(1), new Item(List.of(sibling(Value.bytes(Bytes.utf8("v")))), Frontier.EMPTY));
+    write(
+        tree,
+        encodedKey(1),
+        new Item(List.of(sibling(Value.bytes(Bytes.utf8("v")))), Frontier.EMPTY));
     assertEquals(before, tree.groups());
     assertEquals(0, tree.keys());
     tree.written();
@@ -176,7 +179,8 @@ final class MerkleTreeTest {
             new Item.Sibling(version, Value.bytes(Bytes.utf8("w"))),
             new Item.Sibling(version, Value.document("v")));
     for (Item.Sibling sibling : changed) {
-      assertNotEquals(hash, ItemHashes.of(encodedKey(1), new Item(List.of(sibling), Frontier.EMPTY)));
+      assertNotEquals(
+          hash, ItemHashes.of(encodedKey(1), new Item(List.of(sibling), Frontier.EMPTY)));
     }
     assertNotEquals(hash, ItemHashes.of(encodedKey(2), new Item(List.of(one), Frontier.EMPTY)));
   }
@@ -184,7 +188,10 @@ final class MerkleTreeTest {
   @Test
   void whereTwoDifferIsFound() {
     for (int key = 0; key < 2_000; key++) {
-      write(tree, encodedKey(key), new Item(List.of(sibling(Value.bytes(Bytes.EMPTY))), Frontier.EMPTY));
+      write(
+          tree,
+          encodedKey(key),
+          new Item(List.of(sibling(Value.bytes(Bytes.EMPTY))), Frontier.EMPTY));
     }
     MerkleTree whole = built();
     items.remove(encodedKey(17));

@@ -1,6 +1,7 @@
 package dev.gamut.storage.journal.recovery;
 
 import dev.gamut.base.Bytes;
+import dev.gamut.io.Disk;
 import dev.gamut.storage.journal.recovery.SegmentImage.ImageBuffer;
 import dev.gamut.storage.journal.recovery.SegmentSearch.Found;
 import dev.gamut.storage.journal.segment.Format;
@@ -14,7 +15,6 @@ import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
 import dev.gamut.storage.journal.segment.SegmentPool;
 import dev.gamut.storage.journal.segment.SegmentSet;
-import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package dev.gamut.storage.journal.recovery;
 
 import dev.gamut.base.Text;
+import dev.gamut.io.Disk;
 import dev.gamut.storage.journal.recovery.SegmentImage.ImageBuffer;
 import dev.gamut.storage.journal.segment.Format;
 import dev.gamut.storage.journal.segment.Format.SegmentHeader;
 import dev.gamut.storage.journal.segment.Segment;
 import dev.gamut.storage.journal.segment.SegmentFiles;
-import dev.gamut.io.Disk;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -35,6 +35,7 @@ public record Repartition(String name, List<String> tables, List<String> strateg
       int count = (now.partitionCount() + random.nextInt(PARTITIONS_MAX - 1)) % PARTITIONS_MAX + 1;
       partitioning = "hash --partitions " + count;
     }
-    StrategyMigration.run(round, table, "--strategy " + strategy + " --partition-by " + partitioning);
+    StrategyMigration.run(
+        round, table, "--strategy " + strategy + " --partition-by " + partitioning);
   }
 }

@@ -1,8 +1,8 @@
 package dev.gamut.commands.faults.client;
 
 import dev.gamut.cli.certificate.NodeSockets;
-import dev.gamut.iosystem.tls.Pem;
 import dev.gamut.io.Credentials;
+import dev.gamut.iosystem.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

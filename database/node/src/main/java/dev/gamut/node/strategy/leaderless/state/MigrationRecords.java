@@ -12,21 +12,21 @@ import dev.gamut.model.FencingTokens;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Token;
-import dev.gamut.node.statemachine.MigrationMarks;
 import dev.gamut.node.statemachine.DeduplicationTable;
+import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.statemachine.InheritedWrites.Rule;
-import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.LogEntry;
+import dev.gamut.node.statemachine.MigrationMarks;
 import dev.gamut.node.statemachine.MigrationWatch;
 import dev.gamut.node.statemachine.StateLoader;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.replication.leaderless.merkle.MerkleTree;
 import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.storage.Store;
+import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.MigrationRequest.Adopted;
-import dev.gamut.wire.FencePage.Position;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
 import java.util.HashMap;
@@ -37,8 +37,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /// Applies what the log of a leaderless replica has of the replacement of a table by a copy
-/// ([MigrationRequest]). Such a record has format 3, beside [LogRecord]'s format 1: `format u8 = 3 ·
-/// request`.
+/// ([MigrationRequest]). Such a record has format 3, beside [LogRecord]'s format 1: `format u8 = 3
+/// · request`.
 ///
 /// Each replica of a copy gets every item by itself. The items keep the dots that they had, and a
 /// replica has *seen* all dots of their origins up to the last one that came. So to the protocol
@@ -118,7 +118,8 @@ public final class MigrationRecords {
   /// @param done gets the result, and the dots that are seen by it
   void apply(LogEntry entry, Store.Batch batch, BiConsumer<Result, Frontier> done) {
     MigrationRequest request = decode(entry.payload());
-    Result.Refused refused = request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
+    Result.Refused refused =
+        request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
     if (refused != null) {
       done.accept(refused, Frontier.EMPTY);
     } else if (request instanceof MigrationRequest.Adopt(_, List<Adopted> items)) {
@@ -148,7 +149,8 @@ public final class MigrationRecords {
           position(entry.index()),
           () ->
               done.accept(
-                  new Result.MigrationState(note(request, entry, batch), Version.NONE), Frontier.EMPTY));
+                  new Result.MigrationState(note(request, entry, batch), Version.NONE),
+                  Frontier.EMPTY));
     }
   }
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 final class MigrationRecordsTest {
   private static final MigrationRequest.Copier COPIER = new MigrationRequest.Copier(17, 4, 300);
 
-  private static void assertStored(String sample, MigrationRequest request) throws MalformedException {
+  private static void assertStored(String sample, MigrationRequest request)
+      throws MalformedException {
     Bytes stored = Bytes.wrap(HexFormat.of().parseHex(sample));
     assertEquals(sample, HexFormat.of().formatHex(MigrationRecords.encode(request).toByteArray()));
     assertTrue(MigrationRecords.isOne(stored));
@@ -54,7 +55,8 @@ final class MigrationRecordsTest {
   void progress() throws MalformedException {
     MigrationRequest.Figures figures = new MigrationRequest.Figures(1, 2, 3, 4);
     assertStored(
-        "03051104ac02010203040170", new MigrationRequest.NoteProgress(COPIER, figures, Bytes.utf8("p")));
+        "03051104ac02010203040170",
+        new MigrationRequest.NoteProgress(COPIER, figures, Bytes.utf8("p")));
   }
 
   @Test
@@ -64,7 +66,8 @@ final class MigrationRecordsTest {
 
   @Test
   void earlierWrites() throws MalformedException {
-    assertStored("03041104ac02010173", new MigrationRequest.AdoptState(COPIER, true, Bytes.utf8("s")));
+    assertStored(
+        "03041104ac02010173", new MigrationRequest.AdoptState(COPIER, true, Bytes.utf8("s")));
   }
 
   @Test
