@@ -2,9 +2,9 @@ package dev.gamut.commands.simulate;
 
 import dev.gamut.base.Text;
 import dev.gamut.commands.simulate.SimulateCommand.Experiment;
-import dev.gamut.simulation.levels.LevelsRun;
-import dev.gamut.simulation.levels.Measured;
-import dev.gamut.simulation.levels.Situation;
+import dev.gamut.tutorial.levels.LevelsRun;
+import dev.gamut.tutorial.levels.Measured;
+import dev.gamut.tutorial.levels.Situation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
