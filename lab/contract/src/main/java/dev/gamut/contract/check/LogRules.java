@@ -78,8 +78,14 @@ final class LogRules {
         && first(poll).feedStart() < write.start
         && write.isOk()
         && write.mayHaveWritten()
+        && isDurableAt(write, poll)
         && !timeline.ranDuring(
             write.start, first(poll).end(), Request.Verb.DROP, Request.Verb.RESTORE);
+  }
+
+  /// A lost disk can have held the only copy of a write, even if the table has more by now.
+  private boolean isDurableAt(Access write, Exchange poll) {
+    return poll.end() < timeline.durability().protectedUntil(write.call);
   }
 
   /// Checks that a delete between two consecutive values is delivered.
@@ -94,6 +100,7 @@ final class LogRules {
       for (Access delete : accesses.of(key)) {
         if (delete.kind == Access.Kind.DELETE
             && delete.isOk()
+            && isDurableAt(delete, poll)
             && previous != null
             && put != null
             && previous.end < delete.start

@@ -133,6 +133,27 @@ final class CommandRulesTest {
   }
 
   @Test
+  void aFeedMayMissOnlyWritesWhoseCopiesWereLost() {
+    assertEquals(List.of(), feedAfterMigration(true).violations());
+    assertEquals(
+        Report.Verdict.VIOLATED, feedAfterMigration(false).verdict(Guarantee.CHANGE_FEEDS));
+  }
+
+  private static Report feedAfterMigration(boolean isDiskLost) {
+    Script local = new Script("strategy=local", "replicas=1");
+    local.put("a");
+    if (isDiskLost) {
+      local.loseDisk();
+    }
+    Map<String, String> replicated = Map.of("strategy", "consensus", "replicas", "3");
+    local.add(
+        new Request.Command("t", Verb.MIGRATE, replicated), Result.confirmed(List.of()), null);
+    local.put("b");
+    local.readAll(Path.FEED, "", local.item("b"));
+    return local.check();
+  }
+
+  @Test
   void aSizeLimitGovernsOnlyLaterWrites() {
     script.put("large");
     script.command(Verb.ALTER, Map.of("maxValueSize", "4"));
