@@ -33,10 +33,14 @@
     <module>database/jobs</module>
     <module>database/redis</module>
     <module>database/backup</module>
+    <module>database/admin</module>
+    <module>database/gateway</module>
     <module>database/server</module>
     <module>integrations/openfeature</module>
     <module>integrations/opentelemetry</module>
     <module>integrations/testkit</module>
+    <module>tools/sql</module>
+    <module>tools/importing</module>
     <module>tools/cli</module>
     <module>lab/checker</module>
     <module>lab/contract</module>
@@ -44,10 +48,15 @@
     <module>lab/mutation</module>
     <module>lab/bench</module>
     <module>lab/ycsb</module>
+    <module>lab/tutorial</module>
     <module>lab/commands</module>
     <module>tests/integration</module>
     <module>tests/fuzz</module>
     <module>clients/bom</module>
+    <module>clients/bom/world</module>
+    <module>clients/bom/real</module>
+    <module>clients/bom/channel</module>
+    <module>clients/bom/protocol</module>
     <module>tests/architecture</module>
   </modules>
 

@@ -130,6 +130,16 @@
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
+        <artifactId>gamut-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-gateway</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
         <artifactId>gamut-server</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -165,12 +175,48 @@
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
+        <artifactId>gamut-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-importing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
         <artifactId>gamut-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.gamut</groupId>
+        <artifactId>gamut-tutorial</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
         <artifactId>gamut-commands</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <!-- Former names, which are relocated. -->
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-world</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-real</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-channel</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gamut</groupId>
+        <artifactId>gamut-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>
       <!-- Parts of these in two versions do not work together. -->

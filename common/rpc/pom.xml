@@ -12,6 +12,7 @@
 
   <properties>
     <java.release>${client.java.release}</java.release>
+    <!-- The released name, which applications on the module path may require. -->
     <module.name>dev.gamut.channel</module.name>
   </properties>
 

@@ -11,7 +11,7 @@
   <description>The replication protocols as deterministic state machines: Raft, leaderless quorums and Paxos.</description>
 
   <properties>
-    <module.name>dev.gamut.protocol</module.name>
+    <module.name>dev.gamut.replication</module.name>
     <surefire.compiler/>
     <forkCount>2</forkCount>
   </properties>

@@ -8,10 +8,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>gamut-commands</artifactId>
-  <description>The commands that simulate, check, benchmark and demonstrate Gamut.</description>
+  <description>The commands that simulate, check and benchmark Gamut.</description>
 
   <properties>
-    <module.name>dev.gamut.lab</module.name>
+    <module.name>dev.gamut.commands</module.name>
     <libraries.phase>package</libraries.phase>
     <forkCount>2</forkCount>
   </properties>
@@ -64,6 +64,11 @@
     </dependency>
     <dependency>
       <groupId>dev.gamut</groupId>
+      <artifactId>gamut-tutorial</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.gamut</groupId>
       <artifactId>gamut-bench</artifactId>
       <version>${project.version}</version>
     </dependency>
@@ -90,42 +95,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <!-- `gamut lab` runs the shop of the examples, from the same source. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>shop</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <compileSourceRoots>
-                <compileSourceRoot>${project.basedir}/../../examples/shop/src/main/java</compileSourceRoot>
-              </compileSourceRoots>
-              <includes>
-                <include>shop/Shop.java</include>
-              </includes>
-              <!-- As users compile it, without the checks for Gamut's own code. -->
-              <compilerArgs combine.self="override">
-                <arg>-Xlint:all</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>de.thetaphi</groupId>
-        <artifactId>forbiddenapis</artifactId>
-        <configuration>
-          <excludes combine.children="append">
-            <!-- An example: its text is for people, in their own form. -->
-            <exclude>shop/**</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
       <plugin>
         <!-- What ./gamut runs: the jars of this module's dependencies, side by side. -->
         <groupId>org.apache.maven.plugins</groupId>

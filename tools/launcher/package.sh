@@ -64,7 +64,8 @@ copy_sources() {
   (cd "$home" && tar -cf "$staging/sources" --exclude target --exclude node_modules --exclude dist \
     --exclude __pycache__ --exclude '.*_cache' --exclude .venv \
     LICENSE NOTICE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs ./examples deploy \
-    clients/python clients/typescript clients/go mvnw .mvn pom.xml ./*/*/pom.xml ./*/*/src/main)
+    clients/python clients/typescript clients/go clients/bom mvnw .mvn pom.xml \
+    ./*/*/pom.xml ./*/*/src/main)
   tar -xf "$staging/sources" -C "$folder"
 }
 

@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.gamut.architecture.Sources.Source;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
@@ -12,6 +17,37 @@ import org.junit.jupiter.api.Test;
 final class LayoutRules {
   private static final Pattern MODULE_FILE = Pattern.compile("[^/]+/[^/]+/src/main/.*");
   private static final Pattern QUOTED_NAME = Pattern.compile("\"(dev\\.gamut(?:\\.\\w+)+)\\.*\"");
+
+  private static final Pattern INTERNAL_SOURCE =
+      Pattern.compile("((?:common|database|tools|lab)/([^/]+))/src/main/java/dev/gamut/(\\w+)/.*");
+
+  /// The packages in which modules retain the types that appear in released signatures.
+  static final Map<String, String> RELEASED_PACKAGES = Map.of("io", "world", "rpc", "channel");
+
+  private static final Pattern RELEASED_TYPE =
+      Pattern.compile(".*/(world/ClientWorld|world/Steps|channel/ChannelStatus)\\.java");
+
+  @Test
+  void aModuleHasOneNameForItsDirectoryArtifactAndPackage() {
+    Set<String> mismatches = new TreeSet<>();
+    Map<String, String> names = new TreeMap<>();
+    for (Source source : Sources.java()) {
+      Matcher path = INTERNAL_SOURCE.matcher(source.path());
+      if (path.matches() && !RELEASED_TYPE.matcher(source.path()).matches()) {
+        names.put(path.group(1) + "/pom.xml", path.group(2));
+        if (!path.group(3).equals(path.group(2).replace("-", ""))) {
+          mismatches.add(source.path());
+        }
+      }
+    }
+    for (Source pom : Sources.all()) {
+      String name = names.get(pom.path());
+      if (name != null && !pom.lines().contains("  <artifactId>gamut-" + name + "</artifactId>")) {
+        mismatches.add(pom.path());
+      }
+    }
+    assertEquals(Set.of(), mismatches);
+  }
 
   /// `./gamut` looks for changes in `*/*/src/main`, and would run stale code for any other path.
   @Test

@@ -4,6 +4,10 @@ import com.sun.source.tree.ClassTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.LineMap;
 import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.ReturnTree;
+import com.sun.source.tree.StatementTree;
+import com.sun.source.tree.SwitchExpressionTree;
+import com.sun.source.tree.SwitchTree;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.SourcePositions;
 import com.sun.source.util.TreeScanner;
@@ -22,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class Methods {
   private Methods() {}
 
-  /// Lines a method, by `path#name`; of overloads the longest.
+  /// Returns the lines of each method by `path#name`, or of the longest overload. It omits methods
+  /// that end in a switch after at most one other statement, because they grow with their cases.
   static Map<String, Integer> lines(List<Source> sources) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     Map<String, Integer> lines = new TreeMap<>();
@@ -40,6 +45,16 @@ final class Methods {
       }
     }
     return lines;
+  }
+
+  private static boolean isSwitch(MethodTree method) {
+    List<? extends StatementTree> body =
+        method.getBody() == null ? List.of() : method.getBody().getStatements();
+    return !body.isEmpty()
+        && body.size() <= 2
+        && (body.getLast() instanceof SwitchTree
+            || (body.getLast() instanceof ReturnTree result
+                && result.getExpression() instanceof SwitchExpressionTree));
   }
 
   private static final class Measure extends TreeScanner<@Nullable Void, @Nullable String> {
@@ -70,7 +85,7 @@ final class Methods {
       LineMap map = unit.getLineMap();
       long start = positions.getStartPosition(unit, method);
       long end = positions.getEndPosition(unit, method);
-      if (end > start) {
+      if (end > start && !isSwitch(method)) {
         int count = (int) (map.getLineNumber(end) - map.getLineNumber(start) + 1);
         lines.merge(path + "#" + type + "." + method.getName(), count, Math::max);
       }

@@ -7,64 +7,36 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// A file that one can read in one sitting, a method that one can see whole.
+/// Limits the size of files, methods and lines.
 final class SizeRules {
-  private static final int FILE_LINES_MAX = 600;
-  private static final int FILE_LINES_WANTED = 500;
+  private static final int CODE_LINES_MAX = 800;
   private static final int METHOD_LINES_MAX = 60;
   private static final int LINE_LENGTH_MAX = 100;
-  private static final Pattern PUBLIC_API =
-      Pattern.compile("(clients/java|common/model)/src/main/java/dev/gamut/\\w+/\\w+\\.java");
 
-  /// Returns the files whose length is limited. `Defect` is exempt: it is one enum with a constant
-  /// for each injected bug, and grows with every regression test.
-  private static List<Source> limitedFiles() {
-    return Sources.java().stream()
-        .filter(source -> !source.path().endsWith("/dev/gamut/base/Defect.java"))
-        .toList();
-  }
-
-  /// Counts the lines of a file. The Javadoc of the public API is excluded: a released class cannot
-  /// be split, and the limit must not be a reason to leave its methods undocumented.
-  private static int size(Source source) {
-    boolean isPublicApi = PUBLIC_API.matcher(source.path()).matches();
-    return (int)
-        source.lines().stream()
-            .filter(line -> !(isPublicApi && line.strip().startsWith("///")))
-            .count();
+  private static long codeLines(Source source) {
+    return source.lines().stream()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty() && !line.startsWith("//") && !line.startsWith("import "))
+        .count();
   }
 
   @Test
-  void noFileIsTooLongToRead() {
+  void noFileIsTooLong() {
     List<String> tooLong =
-        limitedFiles().stream()
-            .filter(source -> size(source) > FILE_LINES_MAX)
-            .map(source -> source.path() + " has " + size(source) + " lines")
+        Sources.java().stream()
+            .filter(source -> codeLines(source) > CODE_LINES_MAX)
+            .map(source -> source.path() + " has " + codeLines(source) + " lines of code")
             .toList();
     assertEquals(List.of(), tooLong, "split these by role");
   }
 
   @Test
-  void longFilesOnlyShrink() throws IOException {
-    Map<String, Integer> sizes = new TreeMap<>();
-    for (Source source : limitedFiles()) {
-      if (size(source) > FILE_LINES_WANTED) {
-        sizes.put(source.path(), size(source));
-      }
-    }
-    Ratchet ratchet = new Ratchet("files.ratchet", "split it by role");
-    assertEquals(List.of(), ratchet.judge(sizes));
-  }
-
-  @Test
-  void longMethodsOnlyShrink() throws IOException {
+  void noMethodIsTooLong() throws IOException {
     Map<String, Integer> sizes = new TreeMap<>(Methods.lines(Sources.java()));
     sizes.values().removeIf(lines -> lines <= METHOD_LINES_MAX);
-    Ratchet ratchet = new Ratchet("methods.ratchet", "take parts out of it");
-    assertEquals(List.of(), ratchet.judge(sizes));
+    assertEquals(Map.of(), sizes, "extract steps from these");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.gamut.bench.comparison;
 
 import static dev.gamut.base.Invariant.require;
+import static dev.gamut.bench.report.Rounding.rounded;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
@@ -296,9 +297,9 @@ public final class Comparison {
     Map<String, Object> toMap() {
       return JsonFields.of(
           "leaseSeconds", lease.toMillis() / 1e3,
-          "medianSeconds", Measured.rounded(median(), 1000),
-          "lowestSeconds", Measured.rounded(seconds.getFirst(), 1000),
-          "highestSeconds", Measured.rounded(seconds.getLast(), 1000));
+          "medianSeconds", rounded(median(), 1000),
+          "lowestSeconds", rounded(seconds.getFirst(), 1000),
+          "highestSeconds", rounded(seconds.getLast(), 1000));
     }
 
     private double median() {

@@ -1,5 +1,7 @@
 package dev.gamut.bench.comparison;
 
+import static dev.gamut.bench.report.Rounding.rounded;
+
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.bench.ClosedLoop.LoadPlan;
@@ -87,10 +89,10 @@ public record ComparisonReport(
     Measured gamut = first(row, true);
     Measured peer = first(row, false);
     if (gamut != null) {
-      fields.put("gamut", Measured.rounded(gamut.perSecond(), 1));
+      fields.put("gamut", rounded(gamut.perSecond(), 1));
     }
     if (peer != null) {
-      fields.put("peer", Measured.rounded(peer.perSecond(), 1));
+      fields.put("peer", rounded(peer.perSecond(), 1));
     }
     Map<String, Double> ratios = ratios(row);
     if (!ratios.isEmpty()) {
@@ -133,8 +135,7 @@ public record ComparisonReport(
           && peer != null
           && peer.perSecond() > 0
           && peer.failures() + entry.getValue().failures() == 0) {
-        ratios.put(
-            entry.getKey(), Measured.rounded(entry.getValue().perSecond() / peer.perSecond(), 100));
+        ratios.put(entry.getKey(), rounded(entry.getValue().perSecond() / peer.perSecond(), 100));
       }
     }
     return ratios;
@@ -291,10 +292,6 @@ public record ComparisonReport(
       fields.put("failures", failures);
       firstFailure.ifPresent(text -> fields.put("firstFailure", text));
       return fields;
-    }
-
-    public static double rounded(double value, double parts) {
-      return Math.round(value * parts) / parts;
     }
 
     /// One measured round of one system.

@@ -1,7 +1,8 @@
 package dev.gamut.bench.comparison;
 
+import static dev.gamut.bench.report.Rounding.rounded;
+
 import dev.gamut.base.Text;
-import dev.gamut.bench.comparison.ComparisonReport.Measured;
 import dev.gamut.bench.host.ThreadCpu.Role;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -31,7 +32,7 @@ public record CpuBreakdown(Map<Role, Double> seconds, long operations) {
   /// Returns a role's share of the CPU time, rounded to one decimal.
   double percent(Role role) {
     double total = seconds.values().stream().mapToDouble(Double::doubleValue).sum();
-    return total == 0 ? 0 : Measured.rounded(100 * seconds.getOrDefault(role, 0.0) / total, 10);
+    return total == 0 ? 0 : rounded(100 * seconds.getOrDefault(role, 0.0) / total, 10);
   }
 
   /// Returns a warning if the nodes were still compiling.
@@ -72,7 +73,7 @@ public record CpuBreakdown(Map<Role, Double> seconds, long operations) {
   private Map<String, Double> micros(Function<Role, String> group) {
     Map<String, Double> micros = new LinkedHashMap<>();
     seconds.forEach((role, used) -> micros.merge(group.apply(role), used, Double::sum));
-    micros.replaceAll((_, used) -> Measured.rounded(used * 1e6 / Math.max(1, operations), 10));
+    micros.replaceAll((_, used) -> rounded(used * 1e6 / Math.max(1, operations), 10));
     return micros;
   }
 }

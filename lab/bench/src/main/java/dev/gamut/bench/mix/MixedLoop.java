@@ -1,7 +1,7 @@
 package dev.gamut.bench.mix;
 
 import static dev.gamut.base.Invariant.require;
-import static dev.gamut.bench.comparison.ComparisonReport.Measured.rounded;
+import static dev.gamut.bench.report.Rounding.rounded;
 
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;

@@ -1,10 +1,11 @@
 package dev.gamut.bench.ycsb;
 
+import static dev.gamut.bench.report.Rounding.rounded;
+
 import dev.gamut.base.JsonFields;
 import dev.gamut.base.Text;
 import dev.gamut.bench.comparison.Comparison;
 import dev.gamut.bench.comparison.ComparisonReport.Contestant;
-import dev.gamut.bench.comparison.ComparisonReport.Measured;
 import dev.gamut.bench.comparison.SystemUnderTest;
 import dev.gamut.bench.comparison.SystemUnderTest.SystemUnavailableException;
 import dev.gamut.bench.host.Host;
@@ -42,8 +43,7 @@ public final class YcsbComparison {
     Optional<Double> ratio() {
       List<YcsbResult> all = List.copyOf(results.values());
       return all.size() == 2 && all.getLast().perSecond() > 0 && !hasFailures()
-          ? Optional.of(
-              Measured.rounded(all.getFirst().perSecond() / all.getLast().perSecond(), 100))
+          ? Optional.of(rounded(all.getFirst().perSecond() / all.getLast().perSecond(), 100))
           : Optional.empty();
     }
 

@@ -1,7 +1,8 @@
 package dev.gamut.bench.ycsb;
 
+import static dev.gamut.bench.report.Rounding.rounded;
+
 import dev.gamut.base.JsonFields;
-import dev.gamut.bench.comparison.ComparisonReport.Measured;
 import dev.gamut.bench.host.StealTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,10 +48,10 @@ record YcsbResult(
 
   Map<String, Object> toMap() {
     return JsonFields.of(
-        "perSecond", Measured.rounded(perSecond, 1),
+        "perSecond", rounded(perSecond, 1),
         "failures", failures,
-        "clientCpuMicros", Measured.rounded(clientCpuMicros, 10),
-        "serverCpuMicros", Measured.rounded(serverCpuMicros, 10),
+        "clientCpuMicros", rounded(clientCpuMicros, 10),
+        "serverCpuMicros", rounded(serverCpuMicros, 10),
         "stealPercent", steal.percent(),
         "latencies", latencies.stream().map(Latency::toMap).toList());
   }

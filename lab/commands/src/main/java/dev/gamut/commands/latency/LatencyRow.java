@@ -1,6 +1,6 @@
 package dev.gamut.commands.latency;
 
-import static dev.gamut.bench.comparison.ComparisonReport.Measured.rounded;
+import static dev.gamut.bench.report.Rounding.rounded;
 
 import dev.gamut.base.Text;
 import java.util.LinkedHashMap;
