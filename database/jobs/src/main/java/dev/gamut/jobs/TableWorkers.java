@@ -9,9 +9,9 @@ import dev.gamut.jobs.migration.MigrationWorker;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.internal.TableState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -87,7 +87,7 @@ public final class TableWorkers {
 
   /// A migration runs the index workers of its target, unless its worker is of release 0.5.0.
   private static boolean isIndexedByMigration(Catalog catalog, Table table) {
-    return TableCopy.isCopy(table.spec())
+    return TableState.of(table).isTarget()
         && !TableRestore.isStaged(table.spec())
         && catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }

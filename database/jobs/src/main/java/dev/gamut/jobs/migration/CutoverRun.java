@@ -15,8 +15,8 @@ import dev.gamut.model.LossReports;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Result;
@@ -92,7 +92,7 @@ final class CutoverRun {
   private void begun(Table table) {
     original = table;
     cutover = Cutover.of(table.spec());
-    attempt = TableCopy.switching(table.spec());
+    attempt = TableState.of(table).cutoverAttempt();
     untilNanos = surroundings.nowNanos() + Cutover.budgetNanos(table.spec());
     if (attempt == 0 || !copying.maySwitch(table)) {
       requests.abort();

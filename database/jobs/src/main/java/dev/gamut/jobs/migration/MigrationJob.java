@@ -28,6 +28,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableIdentity;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.CatalogChange.MigrationStep;
 import dev.gamut.wire.MigrationRequest;
@@ -144,7 +145,7 @@ final class MigrationJob implements Backfill.Target {
           Table now = catalog == null ? null : catalog.table(worker.original.id());
           if (catalog == null
               || now == null
-              || !worker.copy.id().equals(TableCopy.copy(now.spec()))) {
+              || !worker.copy.id().equals(TableState.of(now).target())) {
             // It has the place, or was cancelled.
             turn.end();
           } else {
@@ -152,7 +153,7 @@ final class MigrationJob implements Backfill.Target {
             clusterVersion = catalog.clusterVersion();
             fences.follow(clusterVersion, now);
             LossReports.sources(catalog, now).stream()
-                .filter(each -> TableCopy.isReplaced(each.spec()))
+                .filter(each -> TableState.of(each).isReplaced())
                 .forEach(this::watchFor);
             done.accept(catalog, now);
           }
@@ -163,7 +164,7 @@ final class MigrationJob implements Backfill.Target {
   private void whenInPlace(Runnable then) {
     look(
         (catalog, table) -> {
-          if (TableCopy.switching(table.spec()) != 0) {
+          if (TableState.of(table).isCuttingOver()) {
             turn.pause(() -> whenInPlace(then));
           } else {
             writer.knows(catalog);
@@ -376,7 +377,7 @@ final class MigrationJob implements Backfill.Target {
   }
 
   private void switchIfReady(Catalog catalog, Table table) {
-    if (!maySwitch(table) || TableCopy.unlocking(table.spec()) != 0) {
+    if (!maySwitch(table) || TableState.of(table).isUnlocking()) {
       later(RETRY_NANOS);
     } else if (transferred == null) {
       targetIndexes.check(
@@ -430,7 +431,7 @@ final class MigrationJob implements Backfill.Target {
 
   /// Whether nothing is known that an attempt would have to wait for.
   boolean maySwitch(Table table) {
-    return (!hasLeftOver() || TableCopy.takesLatest(table.spec()))
+    return (!hasLeftOver() || TableState.of(table).takesLatest())
         && table.partitions().stream().noneMatch(TableCopy::isChangingReplicas);
   }
 

@@ -9,6 +9,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +42,7 @@ public final class MigrationWorker {
   private final LeasedJob work;
 
   public MigrationWorker(JobContext surroundings, Catalog catalog, Table original, Table copy) {
-    TableId others = TableCopy.leftOverIn(copy.spec());
+    TableId others = TableState.of(copy).leftOverTable();
     this.leftOver = others == null ? null : catalog.table(others);
     this.surroundings = surroundings;
     this.original = original;

@@ -23,6 +23,7 @@ import dev.gamut.commands.bench.TableTarget;
 import dev.gamut.commands.bench.TableTarget.ItemOptions;
 import dev.gamut.commands.capacity.CapacityReport.Step;
 import dev.gamut.wire.NodeStatus;
+import dev.gamut.wire.report.NodeReport;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -301,10 +302,7 @@ public final class CapacityCommand implements Callable<Integer> {
       }
 
       private static double busy(NodeStatus status) {
-        return Math.max(
-                status.figures().getOrDefault(NodeStatus.LOOP_BUSY, 0L),
-                status.figures().getOrDefault(NodeStatus.DISK_BUSY, 0L))
-            / 100.0;
+        return NodeReport.of(status).busyPercent() / 100.0;
       }
 
       /// Ends the questions, and returns what came of them.

@@ -2,7 +2,7 @@ package dev.gamut.commands.scale;
 
 import dev.gamut.base.Text;
 import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -67,7 +67,7 @@ final class Reclamation {
   private void awaitReplacedTablesDropped() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + REPLACED_TIMEOUT.toNanos();
     while (testbed.gamut().catalog().tables().values().stream()
-        .anyMatch(table -> TableCopy.isReplaced(table.spec()))) {
+        .anyMatch(table -> TableState.of(table).isReplaced())) {
       if (System.nanoTime() - deadline >= 0) {
         throw new IOException("the old table of a conversion was not dropped; see gamut status");
       }

@@ -19,8 +19,8 @@ import dev.gamut.model.Right;
 import dev.gamut.model.SessionToken;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockAnswer;
@@ -170,7 +170,7 @@ record JavaCommands(Gamut gamut, Duration deadline, LongSupplier nanoTime, LongC
         polls -= deadline.dividedBy(POLL_TIME);
       } else if (!found.table().id().equals(before.id())) {
         return Result.of(Status.OK, "");
-      } else if (!TableCopy.takesLatest(found.table().spec())) {
+      } else if (!TableState.of(found.table()).takesLatest()) {
         change(
             new CatalogChange.AdvanceMigration(
                 before.id(), CatalogChange.MigrationStep.TAKE_LATEST, 0));

@@ -11,10 +11,10 @@ import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -60,7 +60,7 @@ public final class CatalogRules {
       return "too few nodes remain for its replicas";
     }
     if (spec.strategy() == StrategyKind.LOCAL
-        && !TableCopy.isReplaced(spec)
+        && !TableState.of(spec).isReplaced()
         && table.partitions().stream()
             .anyMatch(partition -> !takesReplicas(catalog, partition.replicas().getFirst()))) {
       return "a local table is on a node that is leaving";
@@ -81,23 +81,23 @@ public final class CatalogRules {
     if (!owner.spec().strategy().ordersWrites() || owner.spec().changesMillis() == 0) {
       return "a global index has no ordered change feed";
     }
-    return rows.spec().ttlMillis() == 0 && TableCopy.copy(rows.spec()) == null
+    return rows.spec().ttlMillis() == 0 && !TableState.of(rows).isMigrating()
         ? null
         : "a global index was altered like a table";
   }
 
   private static @Nullable String copyFault(Catalog catalog, Table table) {
     TableSpec spec = table.spec();
-    TableId original = TableCopy.original(spec);
+    TableId original = TableState.of(spec).source();
     if (original != null && !TableRestore.isStaged(spec)) {
       Table source = catalog.table(original);
       Table copy = source == null ? null : catalog.copyOf(source);
       if (copy == null
-          || !(copy.equals(table) || table.id().equals(TableCopy.leftOverIn(copy.spec())))) {
+          || !(copy.equals(table) || table.id().equals(TableState.of(copy).leftOverTable()))) {
         return "a copy has no table that is converted to it";
       }
     }
-    if (TableCopy.copy(spec) == null) {
+    if (!TableState.of(spec).isMigrating()) {
       return null;
     }
     Table copy = catalog.copyOf(table);

@@ -8,6 +8,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.model.lock.LocksTable;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +62,8 @@ final class CatalogTransitions {
 
   /// Returns whether a table is the source or the target of the same conversion in both catalogs.
   private static boolean isFrozen(Table earlier, Table later) {
-    TableId copy = TableCopy.copy(earlier.spec());
-    return (copy != null && copy.equals(TableCopy.copy(later.spec())))
-        || (TableCopy.isCopy(earlier.spec()) && TableCopy.isCopy(later.spec()));
+    TableId copy = TableState.of(earlier).target();
+    return (copy != null && copy.equals(TableState.of(later).target()))
+        || (TableState.of(earlier).isTarget() && TableState.of(later).isTarget());
   }
 }

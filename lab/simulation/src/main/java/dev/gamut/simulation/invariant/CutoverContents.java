@@ -14,9 +14,9 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Markers;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.simulation.world.SimulatedMachine;
@@ -52,7 +52,7 @@ record CutoverContents(StoredReplicas replicas) {
 
   void check(Table source, Table target, Map<PartitionId, Position> positions) {
 
-    long attempt = TableCopy.wholeFrom(target.spec());
+    long attempt = TableState.of(target).completeFromAttempt();
     try {
       Map<Key, Item> expected = new LinkedHashMap<>();
       for (PartitionDescriptor partition : source.partitions()) {

@@ -9,7 +9,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
 import dev.gamut.wire.MigrationRequest;
 import dev.gamut.wire.Result;
@@ -125,7 +125,7 @@ final class CutoverPreconditions {
 
   /// The catalog has replaced `source` by `target`.
   void replaced(Table source, Table target) {
-    long attempt = TableCopy.wholeFrom(target.spec());
+    long attempt = TableState.of(target).completeFromAttempt();
     Map<PartitionId, CutoverContents.Position> positions = new HashMap<>();
     for (PartitionDescriptor partition : source.partitions()) {
       Mark lock = locked.getOrDefault(partition.id(), Mark.NONE);

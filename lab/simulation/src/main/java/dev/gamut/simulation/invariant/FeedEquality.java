@@ -10,7 +10,7 @@ import dev.gamut.model.ChangeRecord.ItemChange;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.ItemWriter;
 import dev.gamut.node.statemachine.StoreKeys;
@@ -34,8 +34,8 @@ public record FeedEquality(StoredReplicas replicas) {
   @Nullable
   public String difference(Table table) {
     if (table.spec().changesMillis() == 0
-        || TableCopy.isReplaced(table.spec())
-        || TableCopy.isCopy(table.spec())) {
+        || TableState.of(table).isReplaced()
+        || TableState.of(table).isTarget()) {
       return null;
     }
     return StoredReplicas.first(

@@ -9,8 +9,8 @@ import dev.gamut.model.GuaranteedCopies;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.StepObserver.LeaderlessProgress;
 import java.util.HashMap;
 import java.util.List;
@@ -92,7 +92,7 @@ final class LeaderlessPreconditions {
   /// Follows a table into the next version of the catalog.
   void configured(Table table) {
     TableSpec spec = table.spec();
-    if (!spec.strategy().hasQuorums() || TableCopy.isReplaced(spec)) {
+    if (!spec.strategy().hasQuorums() || TableState.of(spec).isReplaced()) {
       return;
     }
     GuaranteedCopies copies = GuaranteedCopies.of(spec);

@@ -14,7 +14,7 @@ import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.SequenceWindow;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.Node;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.shard.Shards;
@@ -144,8 +144,8 @@ public final class LeaderlessQuiescence {
     checkPending(node.self().toString(), new NodeMemory(at(node, "causal"), CAUSAL));
     for (Table table : catalog.tables().values()) {
       // The tables of an unfinished migration are not idle, and its target exchanges nothing.
-      if (TableCopy.isCopy(table.spec())
-          || TableCopy.isReplaced(table.spec())
+      if (TableState.of(table).isTarget()
+          || TableState.of(table).isReplaced()
           || catalog.copyOf(table) != null) {
         continue;
       }

@@ -6,8 +6,8 @@ import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Member;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -37,7 +37,7 @@ public final class PendingOperations {
       if (target != null && !mayAwaitConsent(table, target)) {
         pending.add(CONVERSION + name(table));
       }
-      if (TableCopy.unlocking(table.spec()) != 0) {
+      if (TableState.of(table).isUnlocking()) {
         pending.add("the unlocking of table " + name(table) + " after an aborted cutover");
       }
       table.partitions().forEach(partition -> addPlacement(catalog, table, partition, pending));
@@ -48,7 +48,7 @@ public final class PendingOperations {
   /// Values that the target cannot store block a conversion until the operator decides.
   private static boolean mayAwaitConsent(Table source, Table target) {
     return new ItemConversion(source.spec(), target.spec()).mayLeaveOver()
-        && !TableCopy.takesLatest(source.spec());
+        && !TableState.of(source).takesLatest();
   }
 
   private static void addPlacement(

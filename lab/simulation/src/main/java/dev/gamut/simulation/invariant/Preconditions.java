@@ -11,7 +11,7 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.model.lock.ClaimId;
 import dev.gamut.model.lock.LockRequest;
 import dev.gamut.node.statemachine.Command;
@@ -154,7 +154,7 @@ public final class Preconditions {
       table.partitions().forEach(this::checkPlacement);
       Table copy = previous.copyOf(table);
       Table target = copy == null ? null : next.table(copy.id());
-      if (target != null && table.id().equals(TableCopy.replaced(target.spec()))) {
+      if (target != null && table.id().equals(TableState.of(target).predecessor())) {
         cutovers.replaced(table, target);
       }
     }

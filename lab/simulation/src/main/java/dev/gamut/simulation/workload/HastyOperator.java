@@ -18,6 +18,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.RestoreStep;
 import java.util.Collection;
@@ -200,10 +201,10 @@ final class HastyOperator extends Operator {
           ? new CatalogChange.AdvanceMigration(table.id(), CatalogChange.MigrationStep.CANCEL, 0)
           : new CatalogChange.DropIndex(table.name(), drawIndex().name());
     }
-    boolean isCopy = TableCopy.isCopy(table.spec());
+    boolean isCopy = TableState.of(table).isTarget();
     return switch (entropy.below(isCopy ? 5 : 3)) {
       case 0 ->
-          TableCopy.isReplaced(table.spec()) ? null : new CatalogChange.DropTable(table.name());
+          TableState.of(table).isReplaced() ? null : new CatalogChange.DropTable(table.name());
       case 1 -> new CatalogChange.RenameTable(table.name(), own.drawName(DOOMED));
       case 2 -> convert(table);
       case 3 -> new CatalogChange.CreateIndex(table.name(), drawIndex());

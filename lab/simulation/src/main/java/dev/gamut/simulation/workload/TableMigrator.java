@@ -10,8 +10,8 @@ import dev.gamut.model.CopyRules;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
 
@@ -59,7 +59,7 @@ final class TableMigrator extends Operator {
       return;
     }
     Table table = tables.get(entropy.below(tables.size()));
-    if (TableCopy.copy(table.spec()) == null) {
+    if (!TableState.of(table).isMigrating()) {
       TableSpec target =
           travels
               ? travelling.drawn(table.name(), entropy)
