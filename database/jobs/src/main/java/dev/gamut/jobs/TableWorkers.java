@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Keeps the global indexes of a cluster, and copies the tables that are replaced by a copy: one
+/// Keeps the global indexes of a cluster, and copies the tables that are replaced by a target: one
 /// worker each. Every node has one of these, and locks decide whose workers work. On the client's
 /// loop.
 public final class TableWorkers {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
   private static final long INTERVAL_NANOS = 2_000_000_000L;
 
-  private final JobContext surroundings;
+  private final JobContext context;
   private final Map<Job, Worker> workers = new HashMap<>();
   private boolean isClosed;
 
@@ -39,11 +39,11 @@ public final class TableWorkers {
 
   /// Works until it is closed.
   ///
-  /// @param close hears that others can go on
+  /// @param close runs when the lock has been released
   private record Worker(Runnable start, Consumer<Runnable> close) {}
 
-  public TableWorkers(JobContext surroundings) {
-    this.surroundings = surroundings;
+  public TableWorkers(JobContext context) {
+    this.context = context;
   }
 
   /// Looks now and then what there is to do.
@@ -51,7 +51,7 @@ public final class TableWorkers {
     if (isClosed) {
       return;
     }
-    surroundings
+    context
         .client()
         .accept(
             new Call.GetCatalog(TIMEOUT_NANOS),
@@ -59,7 +59,7 @@ public final class TableWorkers {
               if (reply instanceof Reply.CatalogIs(Catalog catalog) && !isClosed) {
                 adjust(catalog);
               }
-              surroundings.later(INTERVAL_NANOS, this::start);
+              context.later(INTERVAL_NANOS, this::start);
             });
   }
 
@@ -69,12 +69,12 @@ public final class TableWorkers {
       for (Table rows : catalog.indexTables(table)) {
         GlobalIndex index = GlobalIndex.of(rows.spec());
         if (index != null && !isIndexedByMigration(catalog, table)) {
-          keep(rows, gone, () -> worker(new IndexWorker(surroundings, table, rows, index.index())));
+          keep(rows, gone, () -> worker(new IndexWorker(context, table, rows, index.index())));
         }
       }
       Table copy = catalog.copyOf(table);
       if (copy != null) {
-        keep(copy, gone, () -> worker(new MigrationWorker(surroundings, catalog, table, copy)));
+        keep(copy, gone, () -> worker(new MigrationWorker(context, catalog, table, copy)));
       }
     }
     for (Job job : gone) {
@@ -109,7 +109,7 @@ public final class TableWorkers {
     }
   }
 
-  /// @param released hears that others can go on at once
+  /// @param released runs when the lock has been released at once
   public void close(Runnable released) {
     isClosed = true;
     Set<Job> left = new HashSet<>(workers.keySet());

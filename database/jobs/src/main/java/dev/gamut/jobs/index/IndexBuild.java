@@ -38,7 +38,7 @@ final class IndexBuild implements Backfill.Target {
   private static final Limit FIRST_CLEARED_ROWS =
       new Limit("jobs.index-cleared-rows", PAGE_COUNT, 1, 3);
 
-  private final IndexJob turn;
+  private final IndexJob job;
   private final Backfill backfill;
   private final Backfill.Pages pages;
 
@@ -50,23 +50,23 @@ final class IndexBuild implements Backfill.Target {
   /// The end of the change feed after the last page was read, once it is known.
   private ChangePosition end = ChangePosition.NOW;
 
-  IndexBuild(IndexJob turn) {
-    this.turn = turn;
-    this.pages = TablePages.sequential(turn.reader, PAGE_COUNT, PAGE_SIZE);
-    this.backfill = new Backfill(turn.turn, turn.reader, this::readPage, this);
+  IndexBuild(IndexJob job) {
+    this.job = job;
+    this.pages = TablePages.sequential(job.reader, PAGE_COUNT, PAGE_SIZE);
+    this.backfill = new Backfill(job.lease, job.reader, this::readPage, this);
   }
 
-  /// Goes on with what an earlier worker has begun.
+  /// Resumes the work of an earlier lease holder.
   ///
   /// @param build that the index's state names
-  void goOn(long build) {
+  void resume(long build) {
     if (build == 0) {
       begin();
       return;
     }
-    turn.askRows(
+    job.askRows(
         new Call.Get(
-            turn.worker.rows.name(), IndexRows.PROGRESS, ReadTerms.within(JobLease.TIMEOUT_NANOS)),
+            job.worker.rows.name(), IndexRows.PROGRESS, ReadTerms.within(JobLease.TIMEOUT_NANOS)),
         reply -> {
           try {
             BuildProgress progress =
@@ -76,7 +76,7 @@ final class IndexBuild implements Backfill.Target {
             if (progress == null || progress.build() != build) {
               begin();
             } else {
-              backfill.goOn(progress);
+              backfill.resume(progress);
             }
           } catch (MalformedException _) {
             begin();
@@ -91,11 +91,11 @@ final class IndexBuild implements Backfill.Target {
     }
     awaitingClear = new ArrayList<>();
     end = ChangePosition.NOW;
-    long build = turn.context().entropy().nextLong() & Long.MAX_VALUE;
-    List<Call> unseal = IndexRows.seals(turn.worker.rows).stream().map(turn::delete).toList();
+    long build = job.context().entropy().nextLong() & Long.MAX_VALUE;
+    List<Call> unseal = IndexRows.seals(job.worker.rows).stream().map(job::delete).toList();
     Runnable done = IndexJob.afterBoth(() -> clear(null));
-    turn.note(IndexState.building(build), done);
-    turn.write(unseal, done);
+    job.saveState(IndexState.building(build), done);
+    job.write(unseal, done);
     backfill.begin(build);
   }
 
@@ -121,23 +121,23 @@ final class IndexBuild implements Backfill.Target {
   private void clear(@Nullable Bytes resume) {
     Call scan =
         new Call.Scan(
-            turn.worker.rows.name(),
+            job.worker.rows.name(),
             new ScanRange.All(),
             new PageRequest(
                 resume == null ? FIRST_CLEARED_ROWS.getInt() : PAGE_COUNT, PAGE_SIZE, resume),
             ReadTerms.within(JobLease.TIMEOUT_NANOS));
-    turn.askRows(
+    job.askRows(
         scan,
-        turn.turn.inPage(
+        job.lease.inPage(
             page -> {
               List<Call> deletes = new ArrayList<>();
               for (Reply.Row row : page.rows()) {
                 if (!row.key().equals(IndexRows.STATE)) {
-                  deletes.add(turn.delete(row.key()));
+                  deletes.add(job.delete(row.key()));
                 }
               }
               Bytes next = page.resume();
-              turn.write(
+              job.write(
                   deletes,
                   () -> {
                     if (next == null) {
@@ -152,25 +152,25 @@ final class IndexBuild implements Backfill.Target {
   @Override
   public void write(List<Reply.Row> page, Runnable then) {
     List<Call> puts = new ArrayList<>();
-    PartitionBy order = turn.worker.table.spec().partitionBy();
+    PartitionBy order = job.worker.table.spec().partitionBy();
     for (Reply.Row row : page) {
       Bytes encodedKey = row.key().encodedKey(order);
-      for (Bytes entry : IndexOverflow.storedEntries(turn.worker.index, row.item())) {
-        puts.add(turn.put(IndexRows.row(entry, encodedKey), IndexRows.value(encodedKey)));
+      for (Bytes entry : IndexOverflow.storedEntries(job.worker.index, row.item())) {
+        puts.add(job.put(IndexRows.row(entry, encodedKey), IndexRows.value(encodedKey)));
       }
     }
     if (isLastPage) {
       Runnable done = IndexJob.afterBoth(then);
-      turn.write(puts, done);
+      job.write(puts, done);
       findEnd(done);
     } else {
-      turn.write(puts, then);
+      job.write(puts, then);
     }
   }
 
   /// The last page can reflect deletes after the progress's position.
   private void findEnd(Runnable then) {
-    turn.reader.findEnd(
+    job.reader.findEnd(
         found -> {
           end = found;
           then.run();
@@ -179,31 +179,31 @@ final class IndexBuild implements Backfill.Target {
 
   @Override
   public void follow(List<TableChange> changes, Runnable then) {
-    turn.write(turn.writes(changes), then);
+    job.write(job.writes(changes), then);
   }
 
   @Override
-  public void note(BuildProgress progress, Runnable then) {
-    turn.write(List.of(turn.put(IndexRows.PROGRESS, IndexRows.value(progress.encode()))), then);
+  public void saveProgress(BuildProgress progress, Runnable then) {
+    job.write(List.of(job.put(IndexRows.PROGRESS, IndexRows.value(progress.encode()))), then);
   }
 
   @Override
   public void finished(BuildProgress progress) {
     if (end.kind() != ChangePosition.Kind.OF_TABLE) {
-      turn.turn.pause(() -> findEnd(() -> finished(progress)));
+      job.lease.pause(() -> findEnd(() -> finished(progress)));
     } else if (REBUILD.isTaken()) {
       begin();
     } else {
-      turn.recordBuild(progress.build(), end, () -> publish(progress));
+      job.recordBuild(progress.build(), end, () -> publish(progress));
     }
   }
 
   private void publish(BuildProgress progress) {
-    turn.note(
+    job.saveState(
         new IndexState(progress.position(), progress.knownMillis()),
         () ->
-            turn.write(
-                List.of(turn.delete(IndexRows.PROGRESS)),
-                () -> turn.follow(progress.position(), progress.knownMillis())));
+            job.write(
+                List.of(job.delete(IndexRows.PROGRESS)),
+                () -> job.follow(progress.position(), progress.knownMillis())));
   }
 }

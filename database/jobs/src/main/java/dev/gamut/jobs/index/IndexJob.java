@@ -34,14 +34,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What is done for a global index in a turn.
+/// Updates a global index from its table's change feed, under one lease.
 ///
-/// It goes on from the position that was noted last, and so does again what was done since. Each
-/// change takes away rows and adds others, whatever there is, so that in the end there are those of
-/// the last change. All writes have the fencing token of the lock: one that comes late cannot undo
-/// what the next holder has written.
+/// It resumes at the saved position, and so repeats the later changes. Each change deletes and
+/// writes rows unconditionally, so the rows of the last change remain. All writes carry the lock's
+/// fencing token, so a late one cannot undo those of the next holder.
 ///
-/// An index without a position is built first, see [IndexBuild].
+/// An index without a position is built first; see [IndexBuild].
 final class IndexJob {
   private static final long MILLI = 1_000_000;
   private static final long WAIT_NANOS = 500 * MILLI;
@@ -51,21 +50,21 @@ final class IndexJob {
       new Limit("jobs.index-quiet-nanos", 5_000 * MILLI, 0, 1_000_000_000);
 
   final IndexWorker worker;
-  final JobLease turn;
+  final JobLease lease;
   final TableReader reader;
   private final IndexBuild builder;
-  private long notedNanos;
-  private ChangePosition noted = ChangePosition.START;
+  private long savedNanos;
+  private ChangePosition saved = ChangePosition.START;
   private long knownMillis;
   private IndexHorizon horizon = new IndexHorizon();
 
   /// The unconfirmed causal past of each partition's changes, where there is any.
   private final Map<PartitionId, CausalPast> pasts = new TreeMap<>();
 
-  IndexJob(IndexWorker worker, JobLease turn) {
+  IndexJob(IndexWorker worker, JobLease lease) {
     this.worker = worker;
-    this.turn = turn;
-    this.reader = new TableReader(turn, this::askTable, worker.table, this::rebuild);
+    this.lease = lease;
+    this.reader = new TableReader(lease, this::askTable, worker.table, this::rebuild);
     this.builder = new IndexBuild(this);
   }
 
@@ -99,7 +98,7 @@ final class IndexJob {
   }
 
   JobContext context() {
-    return turn.context();
+    return lease.context();
   }
 
   void begin() {
@@ -110,7 +109,7 @@ final class IndexJob {
             IndexState state = IndexState.of(reply instanceof Reply.Read read ? read.item() : null);
             ChangePosition position = state.position();
             if (position == null) {
-              builder.goOn(state.build());
+              builder.resume(state.build());
             } else {
               follow(position, state.knownMillis());
             }
@@ -121,21 +120,21 @@ final class IndexJob {
   }
 
   void end() {
-    turn.end();
+    lease.end();
   }
 
-  /// Asks the table of the index until there is an answer. What cannot be ends the turn.
+  /// Asks the table of the index until there is an answer. What cannot be ends the lease.
   void askRows(Call call, Consumer<Reply> done) {
-    turn.ask(worker.rows(), call, done);
+    lease.ask(worker.rows(), call, done);
   }
 
   /// Writes all of them at once, and goes on when all are there.
   void write(Collection<Call> writes, Runnable then) {
-    turn.askAll(worker.rows(), writes, then);
+    lease.askAll(worker.rows(), writes, then);
   }
 
   private Condition condition() {
-    return new Condition.Fenced(turn.lock(), turn.token(), new Condition.Always());
+    return new Condition.Fenced(lease.lock(), lease.token(), new Condition.Always());
   }
 
   Call put(Key row, Value value) {
@@ -146,12 +145,12 @@ final class IndexJob {
     return new Call.Delete(worker.rows.name(), row, condition(), withCausalPast());
   }
 
-  void note(IndexState state, Runnable then) {
-    notedNanos = context().nowNanos();
+  void saveState(IndexState state, Runnable then) {
+    savedNanos = context().nowNanos();
     askRows(put(IndexRows.STATE, state.encode()), _ -> then.run());
   }
 
-  /// Writes what changes behind a position, for as long as the turn lasts.
+  /// Writes what changes behind a position, for as long as the lease lasts.
   void follow(ChangePosition position, long known) {
     knownMillis = known;
     askRows(
@@ -221,11 +220,11 @@ final class IndexJob {
           Collection<Call> writes = writes(all);
           // A session may wait for a position to which nothing has changed.
           boolean isDue =
-              !changes.position().equals(noted)
-                  || QUIET_NANOS.isReachedBy(context().nowNanos() - notedNanos);
+              !changes.position().equals(saved)
+                  || QUIET_NANOS.isReachedBy(context().nowNanos() - savedNanos);
           IndexState state = new IndexState(changes.position(), knownMillis);
           if (Defect.NOTE_INDEX_BEFORE_WRITTEN.isPlanted()) {
-            note(state, () -> write(writes, this::follow));
+            saveState(state, () -> write(writes, this::follow));
             return;
           }
           writeUpTo(
@@ -233,8 +232,8 @@ final class IndexJob {
               writes,
               () -> {
                 if (isDue) {
-                  noted = changes.position();
-                  note(state, this::follow);
+                  saved = changes.position();
+                  saveState(state, this::follow);
                 } else {
                   follow();
                 }

@@ -34,29 +34,29 @@ public final class IndexWorker {
   final Table rows;
 
   final IndexSpec index;
-  private final LeasedJob work;
+  private final LeasedJob job;
 
   public IndexWorker(JobContext context, Table table, Table rows, IndexSpec index) {
     this.context = context;
     this.table = table;
     this.rows = rows;
     this.index = index;
-    this.work =
+    this.job =
         new LeasedJob(
-            context, GlobalIndex.lockOf(rows.name()), turn -> new IndexJob(this, turn).begin());
+            context, GlobalIndex.lockOf(rows.name()), lease -> new IndexJob(this, lease).begin());
   }
 
   /// Takes calls for the indexed table alone: once it is gone another may have its name.
   BiConsumer<Call, Consumer<Reply>> table() {
-    return only(table);
+    return boundTo(table);
   }
 
   /// The same for the table of the index.
   BiConsumer<Call, Consumer<Reply>> rows() {
-    return only(rows);
+    return boundTo(rows);
   }
 
-  private BiConsumer<Call, Consumer<Reply>> only(Table of) {
+  private BiConsumer<Call, Consumer<Reply>> boundTo(Table of) {
     return (call, done) ->
         context
             .client()
@@ -65,11 +65,11 @@ public final class IndexWorker {
   }
 
   public void start() {
-    work.start();
+    job.start();
   }
 
-  /// @param released hears that others can go on
+  /// @param released runs when the lock has been released
   public void close(Runnable released) {
-    work.close(released);
+    job.close(released);
   }
 }

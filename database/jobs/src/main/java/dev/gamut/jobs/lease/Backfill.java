@@ -9,18 +9,18 @@ import dev.gamut.model.ChangePosition;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/// Brings all items of a table elsewhere, while they change.
+/// Copies all items of a table to a target while the table is being written.
 ///
-/// Behind each page come the changes since the one before: so they need to be kept only for as long
-/// as a page takes, however large the table is. What they say of items that are still to come is
-/// written again with those. How far it is gets noted, and another node goes on from there.
+/// Each page is followed by the changes since the previous one, so the change feed must be retained
+/// only for the duration of a page, however large the table is. A change to an item of a later page
+/// is overwritten by that page. The progress is saved, so that another node can resume.
 public final class Backfill {
   /// A table that is written without a pause always has some more.
   private static final Limit CHANGE_PAGES_MAX = new Limit("jobs.change-pages", 8, 1, 2);
 
   private static final RarePath HANDOVER = new RarePath("jobs.backfill-handover");
 
-  private final JobLease turn;
+  private final JobLease lease;
   private final TableReader reader;
   private final Pages pages;
   private final Target target;
@@ -34,7 +34,7 @@ public final class Backfill {
   /// Where the items go.
   public interface Target {
     /// Nothing has been written yet.
-    default void begun(BuildProgress progress, Runnable then) {
+    default void started(BuildProgress progress, Runnable then) {
       then.run();
     }
 
@@ -45,14 +45,14 @@ public final class Backfill {
     void follow(List<TableChange> changes, Runnable then);
 
     /// Notes how far it is.
-    void note(BuildProgress progress, Runnable then);
+    void saveProgress(BuildProgress progress, Runnable then);
 
     /// All items were written; changes have been up to the progress's position.
     void finished(BuildProgress progress);
   }
 
-  public Backfill(JobLease turn, TableReader reader, Pages pages, Target target) {
-    this.turn = turn;
+  public Backfill(JobLease lease, TableReader reader, Pages pages, Target target) {
+    this.lease = lease;
     this.reader = reader;
     this.pages = pages;
     this.target = target;
@@ -68,21 +68,21 @@ public final class Backfill {
 
   /// Finds out where the changes are now, which come behind what is read of the table.
   private void open(long build) {
-    long askedMillis = turn.context().nowMillis();
+    long askedMillis = lease.context().nowMillis();
     reader.next(
         0,
         changes -> {
           if (changes.position().kind() == ChangePosition.Kind.OF_TABLE) {
             BuildProgress first = BuildProgress.begin(build, askedMillis, changes.position());
-            target.begun(first, () -> copy(first));
+            target.started(first, () -> copy(first));
           } else {
             open(build);
           }
         });
   }
 
-  /// Goes on with what an earlier node has begun.
-  public void goOn(BuildProgress progress) {
+  /// Resumes the work of an earlier lease holder.
+  public void resume(BuildProgress progress) {
     reader.readFrom(progress.position());
     follow(progress, 0);
   }
@@ -110,7 +110,7 @@ public final class Backfill {
 
   /// Writes what has changed meanwhile, and notes how far it is.
   private void follow(BuildProgress progress, int pages) {
-    long askedMillis = turn.context().nowMillis();
+    long askedMillis = lease.context().nowMillis();
     reader.next(
         0,
         found -> {
@@ -123,7 +123,7 @@ public final class Backfill {
               changes,
               () -> {
                 if (changes.isEmpty() || CHANGE_PAGES_MAX.isReachedBy(pages + 1)) {
-                  target.note(next, HANDOVER.isTaken() ? turn::end : () -> copy(next));
+                  target.saveProgress(next, HANDOVER.isTaken() ? lease::end : () -> copy(next));
                 } else {
                   follow(next, pages + 1);
                 }

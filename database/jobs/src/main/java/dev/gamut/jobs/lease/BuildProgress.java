@@ -8,7 +8,7 @@ import dev.gamut.model.ChangePosition;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How far a [Backfill] is: of a global index, or of a copy. Stored as `format u8 = 1 · build
+/// How far a [Backfill] is: of a global index, or of a target. Stored as `format u8 = 1 · build
 /// LEB128 · documents LEB128 · permille LEB128 · known millis LEB128 · position text · resume
 /// bytes`. Format 2 adds `count LEB128 · started bytes…`, and is used only if there are any.
 ///

@@ -8,13 +8,12 @@ import dev.gamut.io.Loop;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The interfaces that [LeasedJob] needs.
+/// The client, event loop and settings with which a node runs its background jobs.
 ///
-/// @param client takes calls of the core
-/// @param owner who holds the locks, for people
-/// @param leaseMillis for how long whoever works may be silent before another node takes over
-/// @param entryBytes of items and outcomes that are brought to a partition with one entry of its
-///   log
+/// @param client submits a call, and passes its reply to the callback on the loop
+/// @param owner the name under which operators see this node's locks
+/// @param leaseMillis how long a lock holder may be unresponsive before another node takes over
+/// @param entryBytes the size of the items and outcomes that one log entry carries to a partition
 public record JobContext(
     BiConsumer<Call, Consumer<Reply>> client,
     Loop loop,

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// From when a node holds the lock for some [LeasedJob] until it has lost it. What it writes should
-/// have the lock's token, so that it cannot undo what the next holder has written.
+/// One period in which a node holds the lock of a [LeasedJob]. It renews the lease, and retries the
+/// job's calls until the lease ends. Writes should carry its fencing token, so that they cannot
+/// undo those of the next holder.
 public final class JobLease {
   private static final long MILLI = 1_000_000;
   public static final long TIMEOUT_NANOS = 5_000 * MILLI;
@@ -24,18 +25,18 @@ public final class JobLease {
   private static final RarePath REPEATED_WRITE = new RarePath("jobs.repeated-write");
   private static final RarePath LOST_LEASE = new RarePath("jobs.lost-lease");
 
-  private final LeasedJob work;
+  private final LeasedJob job;
   private final JobContext context;
   private final ClaimId claim;
   private final long token;
   private final long leaseNanos;
   private long leaseEndNanos;
-  private final List<Runnable> whenOver = new ArrayList<>();
+  private final List<Runnable> onEnd = new ArrayList<>();
   private boolean isOver;
 
   /// @param askedNanos when the lock was asked for
-  JobLease(LeasedJob work, JobContext context, ClaimId claim, long token, long askedNanos) {
-    this.work = work;
+  JobLease(LeasedJob job, JobContext context, ClaimId claim, long token, long askedNanos) {
+    this.job = job;
     this.context = context;
     this.claim = claim;
     this.token = token;
@@ -49,7 +50,7 @@ public final class JobLease {
   }
 
   public String lock() {
-    return work.lock();
+    return job.lock();
   }
 
   public long token() {
@@ -60,16 +61,16 @@ public final class JobLease {
     return isOver;
   }
 
-  /// @param last called once, when the turn ends
-  public void whenOver(Runnable last) {
-    whenOver.add(last);
+  /// @param last called once, when the lease ends
+  public void onEnd(Runnable last) {
+    onEnd.add(last);
   }
 
   public void end() {
     if (!isOver) {
       isOver = true;
-      whenOver.forEach(Runnable::run);
-      work.ended();
+      onEnd.forEach(Runnable::run);
+      job.ended();
     }
   }
 
@@ -102,7 +103,7 @@ public final class JobLease {
             });
   }
 
-  /// Asks until there is an answer. What cannot be ends the turn.
+  /// Asks until there is an answer. What cannot be ends the lease.
   public void ask(BiConsumer<Call, Consumer<Reply>> client, Call call, Consumer<Reply> done) {
     if (isOver) {
       return;
@@ -123,7 +124,7 @@ public final class JobLease {
         });
   }
 
-  /// Goes on in a moment.
+  /// Continues after a short pause.
   public void pause(Runnable again) {
     context.later(PAUSE_NANOS, again);
   }
@@ -155,7 +156,7 @@ public final class JobLease {
     }
   }
 
-  /// Takes the reply to a scan; any other ends the turn.
+  /// Takes the reply to a scan; any other ends the lease.
   public Consumer<Reply> inPage(Consumer<Reply.Page> done) {
     return reply -> {
       if (reply instanceof Reply.Page page) {

@@ -11,8 +11,8 @@ import dev.gamut.model.lock.LockAnswer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Work in the background that one node of a cluster does at a time: whichever has the lock for it.
-/// All others wait for that.
+/// A background job that runs on one node at a time. Every node waits for the job's lock, and runs
+/// the job under a [JobLease] while it holds that.
 public final class LeasedJob {
   private static final long WAIT_NANOS = 30_000_000_000L;
   private static final long ANSWER_NANOS = 5_000_000_000L;
@@ -22,12 +22,12 @@ public final class LeasedJob {
   private final String lock;
   private final Consumer<JobLease> task;
   private ClaimId claim;
-  private @Nullable JobLease turn;
+  private @Nullable JobLease lease;
 
   /// Hears that others can go on; null while it is not closed.
   private @Nullable Runnable whenReleased;
 
-  /// @param task does the work in a turn, and ends that when it cannot go on
+  /// @param task does the work under a lease, and ends that when it cannot go on
   public LeasedJob(JobContext context, String lock, Consumer<JobLease> task) {
     this.context = context;
     this.lock = lock;
@@ -66,7 +66,7 @@ public final class LeasedJob {
     if (reply instanceof Reply.LockIs(LockAnswer answer, long askedNanos)) {
       if (answer.state() == LockAnswer.State.HELD && whenReleased == null) {
         JobLease next = new JobLease(this, context, claim, answer.token(), askedNanos);
-        turn = next;
+        lease = next;
         task.accept(next);
         return;
       }
@@ -78,7 +78,7 @@ public final class LeasedJob {
 
   /// The turn is over; another node may do better.
   void ended() {
-    turn = null;
+    lease = null;
     release();
     context.later(PAUSE_NANOS, this::start);
   }
@@ -97,13 +97,13 @@ public final class LeasedJob {
     claim = newClaim();
   }
 
-  /// @param released hears that others can go on
+  /// @param released runs when the lock has been released
   public void close(Runnable released) {
     whenReleased = released;
-    if (turn == null) {
+    if (lease == null) {
       release();
     } else {
-      turn.end();
+      lease.end();
     }
   }
 }

@@ -23,35 +23,38 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a table in a [JobLease]: its items page by page, and its changes behind a position.
+/// Reads a table's items page by page, and its changes after a position, until a [JobLease] ends.
 public final class TableReader {
   private static final Limit FIRST_PAGE_ROWS =
       new Limit("jobs.first-page-rows", Integer.MAX_VALUE, 1, 4);
 
-  private final JobLease turn;
+  private final JobLease lease;
   private final BiConsumer<Call, Consumer<Reply>> client;
   private final Table table;
-  private final Runnable whenGone;
+  private final Runnable onChangesGone;
   private ChangeReader changes;
 
   /// Behind the changes that were handed out.
   private ChangePosition position = ChangePosition.NOW;
 
   /// @param client takes calls for the table
-  /// @param whenGone called when changes are not kept any more that were asked for: only the items
-  ///   themselves say what was missed
+  /// @param onChangesGone called when changes are not kept any more that were asked for: only the
+  ///   items themselves say what was missed
   public TableReader(
-      JobLease turn, BiConsumer<Call, Consumer<Reply>> client, Table table, Runnable whenGone) {
-    this.turn = turn;
+      JobLease lease,
+      BiConsumer<Call, Consumer<Reply>> client,
+      Table table,
+      Runnable onChangesGone) {
+    this.lease = lease;
     this.client = client;
     this.table = table;
-    this.whenGone = whenGone;
+    this.onChangesGone = onChangesGone;
     this.changes = changes(ChangePosition.NOW);
-    turn.whenOver(() -> changes.close());
+    lease.onEnd(() -> changes.close());
   }
 
   private ChangeReader changes(ChangePosition from) {
-    JobContext of = turn.context();
+    JobContext of = lease.context();
     // A job follows the table under any name, so it misses nothing when a restore is undone.
     ChangePosition valid = UndoMark.marked(from, UndoMark.millis(table.spec()));
     ChangeReader reader = new ChangeReader(client, of.loop(), of.clock(), table.name(), valid, -1);
@@ -68,19 +71,19 @@ public final class TableReader {
     return position;
   }
 
-  /// Goes on with the changes behind a position.
+  /// Continues with the changes behind a position.
   public void readFrom(ChangePosition from) {
     changes.close();
     changes = changes(from);
     position = from;
   }
 
-  /// Answers with the next changes, or with none when the time is up.
+  /// Responds with the next changes, or with none when the time is up.
   public void next(long waitNanos, Consumer<Reply.Changes> done) {
     changes.next(
         waitNanos,
         reply -> {
-          if (turn.isOver()) {
+          if (lease.isOver()) {
             return;
           }
           switch (reply) {
@@ -88,13 +91,13 @@ public final class TableReader {
               position = found.position();
               done.accept(found);
             }
-            case Reply.ChangesGone _ -> whenGone.run();
-            default -> turn.end();
+            case Reply.ChangesGone _ -> onChangesGone.run();
+            default -> lease.end();
           }
         });
   }
 
-  /// Answers with the position after the table's latest change. It has no partitions if some did
+  /// Responds with the position after the table's latest change. It has no partitions if some did
   /// not respond.
   public void findEnd(Consumer<ChangePosition> done) {
     ChangeReader probe = changes(ChangePosition.NOW);
@@ -102,7 +105,7 @@ public final class TableReader {
         0,
         reply -> {
           probe.close();
-          if (!turn.isOver()) {
+          if (!lease.isOver()) {
             done.accept(
                 reply instanceof Reply.Changes found ? found.position() : ChangePosition.NOW);
           }
@@ -127,7 +130,7 @@ public final class TableReader {
     return true;
   }
 
-  /// Answers with a page of the items as the last write has left them: a replica that is behind
+  /// Responds with a page of the items as the last write has left them: a replica that is behind
   /// could miss changes that were read already.
   public void page(int countMax, int sizeMax, @Nullable Bytes resume, Consumer<Reply.Page> done) {
     Call scan =
@@ -137,7 +140,7 @@ public final class TableReader {
             new PageRequest(
                 resume == null ? FIRST_PAGE_ROWS.cap(countMax) : countMax, sizeMax, resume),
             new ReadTerms(Level.linearizable(), false, JobLease.TIMEOUT_NANOS));
-    turn.ask(client, scan, turn.inPage(done));
+    lease.ask(client, scan, lease.inPage(done));
   }
 
   /// The same as it is stored: items whose time is up are there until they are deleted.
@@ -151,19 +154,19 @@ public final class TableReader {
         new MigrationCall.ScanStored(
             table.name(), from, origin(partition), count, sizeMax, JobLease.TIMEOUT_NANOS);
     if (!partition.isLeaderless()) {
-      turn.ask(client, scan, turn.inPage(done));
+      lease.ask(client, scan, lease.inPage(done));
       return;
     }
     client.accept(
         scan,
         reply -> {
-          if (turn.isOver()) {
+          if (lease.isOver()) {
             return;
           }
           if (reply instanceof Reply.Page page) {
             done.accept(page);
           } else {
-            turn.pause(() -> done.accept(new Reply.Page(List.of(), from)));
+            lease.pause(() -> done.accept(new Reply.Page(List.of(), from)));
           }
         });
   }

@@ -8,10 +8,10 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Cutover;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when a copy is close enough to its table to lock it. A short page of changes does not
+/// Decides when a target is close enough to its table to lock it. A short page of changes does not
 /// show that: it may have reached its size limit, or cover only some partitions.
 ///
-/// The copy catches up in rounds, each to where the change feed ended when the round began. What
+/// The target catches up in rounds, each to where the change feed ended when the round began. What
 /// remains after a round was written during it, so rounds continue until one is short or they stop
 /// getting shorter. The backlog of a long round would not fit into a cutover, so such rounds must
 /// fail to get shorter several times: a burst of writes prolongs only one or two.
@@ -27,7 +27,7 @@ final class ChangeBacklog {
   /// A round then starts again, because a replica that reported its end may have been lost.
   private static final long ROUND_NANOS_MAX = 30_000_000_000L;
 
-  private final JobLease turn;
+  private final JobLease lease;
   private final TableReader reader;
 
   /// Null between rounds.
@@ -39,15 +39,15 @@ final class ChangeBacklog {
   /// How many rounds have not been shorter than the one before.
   private int stalls;
 
-  ChangeBacklog(JobLease turn, TableReader reader) {
-    this.turn = turn;
+  ChangeBacklog(JobLease lease, TableReader reader) {
+    this.lease = lease;
     this.reader = reader;
   }
 
   /// Runs one of the two continuations after a page of changes has been copied.
   void check(Reply.Changes page, Runnable close, Runnable behind) {
     ChangePosition target = end;
-    long roundNanos = turn.context().nowNanos() - beganNanos;
+    long roundNanos = lease.context().nowNanos() - beganNanos;
     if (page.isCaughtUp()) {
       finish(close);
     } else if (target == null) {
@@ -73,7 +73,7 @@ final class ChangeBacklog {
     reader.findEnd(
         found -> {
           end = found;
-          beganNanos = turn.context().nowNanos();
+          beganNanos = lease.context().nowNanos();
           if (reader.hasRead(found)) {
             finish(close);
           } else {

@@ -7,7 +7,7 @@ import dev.gamut.base.PartitionId;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.PartitionPosition;
 
-/// Keeps the checkpoint of a conversion valid when the change feed of a leaderless source fails
+/// Keeps the checkpoint of a migration valid when the change feed of a leaderless source fails
 /// over. The new replica may deliver values that are older than the checkpoint. A worker that
 /// resumed from there on the first replica would never overwrite them.
 final class Checkpoints {

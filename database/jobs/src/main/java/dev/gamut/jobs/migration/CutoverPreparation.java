@@ -19,48 +19,48 @@ import java.util.function.Consumer;
 ///     probe      every partition or replica that the attempt needs responds, and no former leader
 ///                has writes to report; otherwise the table is not locked at all
 ///     estimate   the budget is raised if the probe's round trip shows that it cannot suffice
-///     transfer   the copy gets the fencing tokens and write outcomes known so far, so that only
+///     transfer   the target gets the fencing tokens and write outcomes known so far, so that only
 ///                the rest is sent under the lock
 final class CutoverPreparation {
   /// An attempt takes about eight round trips like the probe's.
   private static final int BUDGET_ROUND_TRIPS = 10;
 
-  private final MigrationJob copying;
-  private final JobContext surroundings;
+  private final MigrationJob job;
+  private final JobContext context;
   private final Table original;
   private final Cutover cutover;
   private final PartRequests requests;
   private final Consumer<Map<PartitionId, Long>> done;
 
-  /// The log index of each partition up to which the copy has the outcomes.
+  /// The log index of each partition up to which the target has the outcomes.
   private final Map<PartitionId, Long> transferred = new TreeMap<>();
 
   /// @param done gets [#transferred] if an attempt may begin
   /// @param notReady runs otherwise
   CutoverPreparation(
-      MigrationJob copying,
+      MigrationJob job,
       Table original,
       Cutover cutover,
       Consumer<Map<PartitionId, Long>> done,
       Runnable notReady) {
-    this.copying = copying;
-    this.surroundings = copying.turn.context();
+    this.job = job;
+    this.context = job.lease.context();
     this.original = original;
     this.cutover = cutover;
     this.done = done;
-    this.requests = new PartRequests(copying.turn, () -> JobLease.TIMEOUT_NANOS, notReady);
+    this.requests = new PartRequests(job.lease, () -> JobLease.TIMEOUT_NANOS, notReady);
   }
 
   void begin() {
     List<MigrationPart> parts = new ArrayList<>(MigrationPart.writing(original));
-    parts.addAll(MigrationPart.of(copying.worker.copy));
-    long beganNanos = surroundings.nowNanos();
+    parts.addAll(MigrationPart.of(job.worker.target));
+    long beganNanos = context.nowNanos();
     requests.ask(
         parts,
         _ -> new MigrationRequest.ReadLosses(),
         answers -> {
-          long roundTripMillis = (surroundings.nowNanos() - beganNanos) / 1_000_000;
-          copying.checkLosses(cutover, answers, () -> estimate(roundTripMillis), requests::abort);
+          long roundTripMillis = (context.nowNanos() - beganNanos) / 1_000_000;
+          job.checkLosses(cutover, answers, () -> estimate(roundTripMillis), requests::abort);
         });
   }
 
@@ -69,12 +69,12 @@ final class CutoverPreparation {
     if (cutover.withBudgetAtLeast(neededMillis).equals(cutover)) {
       transfer();
     } else {
-      copying.change(MigrationStep.EXTEND_BUDGET, neededMillis, this::transfer);
+      job.change(MigrationStep.EXTEND_BUDGET, neededMillis, this::transfer);
     }
   }
 
   private void transfer() {
-    copying.fences.prepare(requests, this::transferOutcomes);
+    job.fences.prepare(requests, this::transferOutcomes);
   }
 
   /// A leaderless replica has a bounded number of outcomes, which it reports under the lock.
@@ -83,10 +83,10 @@ final class CutoverPreparation {
       done.accept(transferred);
       return;
     }
-    OutcomeTransfer outcomes = new OutcomeTransfer(copying);
+    OutcomeTransfer outcomes = new OutcomeTransfer(job);
     requests.askPages(
         MigrationPart.writing(original),
-        (_, from) -> new MigrationRequest.ReadOutcomes(0, surroundings.entryBytes(), from),
+        (_, from) -> new MigrationRequest.ReadOutcomes(0, context.entryBytes(), from),
         (answers, next) -> {
           for (Answer answer : answers) {
             transferred.putIfAbsent(answer.partition(), answer.state().at().dot().sequence());

@@ -26,15 +26,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// An attempt to give a copy the place of its table. Callers wait from the second step on:
+/// One attempt to replace a table with its migration target. Clients wait from the second step on:
 ///
-///     switch     the catalog numbers the attempt
+///     start      the catalog numbers the attempt
 ///     lock       each partition of the table stops taking writes and finishes its transactions
-///     converge   if it is leaderless: all its replicas come to have the same
-///     catch up   the copy gets the last changes, while the last outcomes and losses are read
-///     hand over  the copy gets those outcomes, and the fencing tokens
-///     open       each partition of the copy has everything, and announces keys that lost values
-///     replace    the catalog gives the copy the name, unless the attempt took too long
+///     converge   the replicas of a leaderless table synchronize
+///     catch up   the target gets the last changes, while the last outcomes and losses are read
+///     hand over  the target gets those outcomes, and the fencing tokens
+///     open       each partition of the target has everything, and announces keys that lost values
+///     replace    the catalog gives the target the name, unless the attempt took too long
 ///
 /// Only the catalog decides. Whoever else fails in between, its leader aborts the attempt when the
 /// budget of the [Cutover] is used up, and the table continues to serve.
@@ -43,19 +43,19 @@ final class CutoverRun {
   private static final RarePath ABORT = new RarePath("jobs.cutover-abort");
   private static final RarePath RESTART = new RarePath("jobs.copy-restart");
 
-  private final MigrationJob copying;
-  private final JobContext surroundings;
-  private final Table copy;
+  private final MigrationJob job;
+  private final JobContext context;
+  private final Table target;
   private final PartRequests requests;
   private final OutcomeTransfer outcomes;
 
-  /// The log index of each partition up to which the copy already has the outcomes.
+  /// The log index of each partition up to which the target already has the outcomes.
   private final Map<PartitionId, Long> transferred;
 
   /// As the catalog has it during the attempt.
-  private Table original;
+  private Table source;
 
-  /// Null for a conversion that release 0.4.0 began.
+  /// Null for a migration that release 0.4.0 began.
   private @Nullable Cutover cutover;
 
   private long attempt;
@@ -74,27 +74,27 @@ final class CutoverRun {
   private boolean isDrained = true;
   private boolean hasAnnounced;
 
-  CutoverRun(MigrationJob copying, Map<PartitionId, Long> transferred) {
-    this.copying = copying;
-    this.surroundings = copying.turn.context();
-    this.original = copying.worker.original;
-    this.copy = copying.worker.copy;
+  CutoverRun(MigrationJob job, Map<PartitionId, Long> transferred) {
+    this.job = job;
+    this.context = job.lease.context();
+    this.source = job.worker.source;
+    this.target = job.worker.target;
     this.transferred = transferred;
-    this.outcomes = new OutcomeTransfer(copying);
+    this.outcomes = new OutcomeTransfer(job);
     this.requests =
-        new PartRequests(copying.turn, () -> untilNanos - surroundings.nowNanos(), this::unlock);
+        new PartRequests(job.lease, () -> untilNanos - context.nowNanos(), this::unlock);
   }
 
   void begin() {
-    copying.change(MigrationStep.SWITCH, 0, () -> copying.look((_, table) -> begun(table)));
+    job.change(MigrationStep.SWITCH, 0, () -> job.readCatalog((_, table) -> started(table)));
   }
 
-  private void begun(Table table) {
-    original = table;
+  private void started(Table table) {
+    source = table;
     cutover = Cutover.of(table.spec());
     attempt = TableState.of(table).cutoverAttempt();
-    untilNanos = surroundings.nowNanos() + Cutover.budgetNanos(table.spec());
-    if (attempt == 0 || !copying.maySwitch(table)) {
+    untilNanos = context.nowNanos() + Cutover.budgetNanos(table.spec());
+    if (attempt == 0 || !job.mayCutOver(table)) {
       requests.abort();
     } else {
       lock();
@@ -103,41 +103,39 @@ final class CutoverRun {
 
   /// A step that starts after the budget is used up is not the one that failed.
   private void enter(Step next) {
-    if (surroundings.nowNanos() < untilNanos) {
+    if (context.nowNanos() < untilNanos) {
       step = next;
     }
   }
 
   private void unlock() {
-    copying.change(MigrationStep.UNLOCK, attempt, this::reportFailure);
+    job.change(MigrationStep.UNLOCK, attempt, this::reportFailure);
   }
 
   private void reportFailure() {
     Cutover failed = cutover;
     if (failed == null) {
-      copying.failed();
+      job.failed();
       return;
     }
-    copying.change(
+    job.change(
         MigrationStep.REPORT_FAILURE,
         step.ordinal(),
-        () ->
-            copying.change(
-                MigrationStep.EXTEND_BUDGET, 2 * failed.budgetMillis(), copying::failed));
+        () -> job.change(MigrationStep.EXTEND_BUDGET, 2 * failed.budgetMillis(), job::failed));
   }
 
-  /// Goes on in a moment, if there is time.
-  private void again(long pauseNanos, Runnable next) {
-    if (surroundings.nowNanos() + pauseNanos >= untilNanos) {
+  /// Continues after a short pause, if there is time.
+  private void retryAfter(long pauseNanos, Runnable next) {
+    if (context.nowNanos() + pauseNanos >= untilNanos) {
       requests.abort();
     } else {
-      surroundings.later(pauseNanos, next);
+      context.later(pauseNanos, next);
     }
   }
 
   private void lock() {
     enter(Step.LOCK);
-    List<MigrationPart> parts = MigrationPart.writing(original);
+    List<MigrationPart> parts = MigrationPart.writing(source);
     if (readsOutcomesAfterLock()) {
       requests.ask(
           parts,
@@ -146,16 +144,16 @@ final class CutoverRun {
     } else {
       requests.askPages(
           parts,
-          (_, from) -> new MigrationRequest.LockAll(attempt, surroundings.entryBytes(), from),
+          (_, from) -> new MigrationRequest.LockAll(attempt, context.entryBytes(), from),
           this::locked,
-          original.spec().strategy().ordersWrites() ? this::drain : this::converge);
+          source.spec().strategy().ordersWrites() ? this::drain : this::converge);
     }
   }
 
   /// A locked home still aborts transactions that other partitions have prepared. Its outcomes are
   /// complete only once all partitions have confirmed their locks.
   private boolean readsOutcomesAfterLock() {
-    return cutover != null && original.spec().strategy().ordersWrites();
+    return cutover != null && source.spec().strategy().ordersWrites();
   }
 
   private void locked(List<Answer> answers, Runnable then) {
@@ -176,7 +174,7 @@ final class CutoverRun {
   private void converge() {
     enter(Step.CONVERGE);
     requests.ask(
-        MigrationPart.writing(original),
+        MigrationPart.writing(source),
         _ -> new MigrationRequest.Converge(attempt),
         answers -> {
           for (Answer answer : answers) {
@@ -187,7 +185,7 @@ final class CutoverRun {
             drain();
           } else {
             DefensiveBranch.CUTOVER_AWAITS_CONVERGENCE.taken();
-            again(PAUSE_NANOS, this::converge);
+            retryAfter(PAUSE_NANOS, this::converge);
           }
         });
   }
@@ -198,13 +196,12 @@ final class CutoverRun {
         || answer.seen().coversAll(allDots.getOrDefault(answer.partition(), Frontier.EMPTY));
   }
 
-  /// Reads what the locked table still has for the copy. An abort waits for the changes that are
-  /// being copied, because the turn continues with the same reader.
+  /// Reads what the locked table still has for the target. An abort waits for the changes that are
+  /// being copied, because the lease continues with the same reader.
   private void drain() {
     enter(Step.CATCH_UP);
     PartRequests reads =
-        new PartRequests(
-            copying.turn, () -> untilNanos - surroundings.nowNanos(), () -> drained(false));
+        new PartRequests(job.lease, () -> untilNanos - context.nowNanos(), () -> drained(false));
     readOutcomes(reads);
     catchUp();
   }
@@ -215,12 +212,10 @@ final class CutoverRun {
       return;
     }
     reads.askPages(
-        MigrationPart.writing(original),
+        MigrationPart.writing(source),
         (part, from) ->
             new MigrationRequest.ReadOutcomes(
-                transferred.getOrDefault(part.partition().id(), 0L),
-                surroundings.entryBytes(),
-                from),
+                transferred.getOrDefault(part.partition().id(), 0L), context.entryBytes(), from),
         (answers, next) -> {
           answers.forEach(each -> outcomes.add(each.partition(), each.state().state()));
           next.run();
@@ -231,14 +226,14 @@ final class CutoverRun {
   /// A failover or a conflict may have happened since the probe.
   private void readLosses(PartRequests reads) {
     Cutover state = cutover;
-    if (state == null || !LossReports.areKeptBy(original.spec())) {
+    if (state == null || !LossReports.areKeptBy(source.spec())) {
       drained(true);
       return;
     }
     reads.ask(
-        MigrationPart.writing(original),
+        MigrationPart.writing(source),
         _ -> new MigrationRequest.ReadLosses(),
-        answers -> copying.checkLosses(state, answers, () -> drained(true), reads::abort));
+        answers -> job.checkLosses(state, answers, () -> drained(true), reads::abort));
   }
 
   private void drained(boolean isComplete) {
@@ -247,19 +242,19 @@ final class CutoverRun {
     if (unfinished > 0) {
       return;
     }
-    if (isDrained && copying.wouldTearRedisCommit()) {
+    if (isDrained && job.wouldTearRedisCommit()) {
       enter(Step.REDIS_COMMIT);
       requests.abort();
     } else if (isDrained) {
 
-      copying.applyExpirations(this::handOver);
+      job.applyExpirations(this::handOver);
     } else {
       requests.abort();
     }
   }
 
   private void handOver() {
-    if (copying.maySwitch(original)) {
+    if (job.mayCutOver(source)) {
       enter(Step.HAND_OVER);
       outcomes.send(this::open);
     } else {
@@ -269,19 +264,19 @@ final class CutoverRun {
 
   /// Brings over what changed until the locks were there.
   private void catchUp() {
-    copying.reader.next(
+    job.reader.next(
         0,
         found ->
-            copying.follow(
+            job.follow(
                 found.changes(),
                 () -> {
-                  boolean isRead = original.partitions().stream().allMatch(this::isRead);
+                  boolean isRead = source.partitions().stream().allMatch(this::isRead);
                   long pauseNanos = found.changes().isEmpty() ? PAUSE_NANOS : 0;
                   if (isRead || Defect.READ_END_BEFORE_LOCK.isPlanted()) {
                     drained(true);
-                  } else if (isDrained && surroundings.nowNanos() + pauseNanos < untilNanos) {
+                  } else if (isDrained && context.nowNanos() + pauseNanos < untilNanos) {
                     DefensiveBranch.CUTOVER_AWAITS_CHANGES.taken();
-                    surroundings.later(pauseNanos, this::catchUp);
+                    context.later(pauseNanos, this::catchUp);
                   } else {
                     drained(false);
                   }
@@ -291,52 +286,51 @@ final class CutoverRun {
   /// Whether everything up to the lock is read. A replica that is behind has none of it yet, and
   /// says that there is nothing more.
   private boolean isRead(PartitionDescriptor partition) {
-    PartitionPosition read = copying.reader.positionIn(partition.id());
+    PartitionPosition read = job.reader.positionIn(partition.id());
     return read != null
         && (partition.isLeaderless()
             ? read.seen().coversAll(allDots.getOrDefault(partition.id(), Frontier.EMPTY))
             : read.index() >= lastIndexes.getOrDefault(partition.id(), 0L));
   }
 
-  /// From now on the partitions of the copy stamp later than those of the table have: whoever saw
+  /// From now on the partitions of the target stamp later than those of the table have: whoever saw
   /// an item there, or that it had expired, sees nothing older here.
   private void open() {
     enter(Step.OPEN);
     MigrationRequest open =
-        new MigrationRequest.Open(
-            copying.writer.nextStep(), attempt, copying.watchUntilMillis(latest));
+        new MigrationRequest.Open(job.writer.nextStep(), attempt, job.watchUntilMillis(latest));
     requests.ask(
-        MigrationPart.of(copy),
+        MigrationPart.of(target),
         _ -> open,
         answers -> {
           HybridTime earliest =
               Collections.min(answers.stream().map(each -> each.state().at().time()).toList());
           if (haveOtherItems(answers) || RESTART.isTaken()) {
-            copying.restart();
-          } else if (!hasAnnounced && !copying.keysToAnnounce().isEmpty()) {
+            job.restart();
+          } else if (!hasAnnounced && !job.keysToAnnounce().isEmpty()) {
             // Opening again is a later step, after which delayed announcements are rejected.
             hasAnnounced = true;
-            copying.writer.announce(copy, copying.keysToAnnounce(), this::open);
+            job.writer.announce(target, job.keysToAnnounce(), this::open);
           } else if (earliest.compareTo(latest) > 0) {
             replace();
           } else {
             DefensiveBranch.CUTOVER_AWAITS_CLOCK.taken();
-            again((latest.millis() - earliest.millis() + 1) * 1_000_000, this::open);
+            retryAfter((latest.millis() - earliest.millis() + 1) * 1_000_000, this::open);
           }
         });
   }
 
-  /// The look at the catalog ends the turn if the copy has taken over.
+  /// The look at the catalog ends the lease if the target has taken over.
   private void replace() {
     enter(Step.REPLACE);
     if (Defect.NEVER_COMMIT_CUTOVER.isPlanted() || ABORT.isTaken()) {
       requests.abort();
       return;
     }
-    copying.change(
-        copying.hasLeftOver() ? MigrationStep.REPLACE_AND_KEEP : MigrationStep.REPLACE,
+    job.change(
+        job.hasLeftOver() ? MigrationStep.REPLACE_AND_KEEP : MigrationStep.REPLACE,
         attempt,
-        () -> copying.look((_, _) -> requests.abort()));
+        () -> job.readCatalog((_, _) -> requests.abort()));
   }
 
   /// Whether the replicas of a leaderless copy differ. One of them may have got a write from a

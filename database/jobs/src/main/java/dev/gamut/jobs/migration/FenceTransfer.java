@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Before cluster version 1 their number is limited, and the response to the lock contains them.
 final class FenceTransfer {
-  private final MigrationJob copying;
+  private final MigrationJob job;
 
   /// The log entry of each source up to which the target has its tokens. Only looked up.
   private final Map<Source, Position> transferred = new HashMap<>();
@@ -30,8 +30,8 @@ final class FenceTransfer {
 
   private record Source(PartitionId partition, @Nullable NodeId replica) {}
 
-  FenceTransfer(MigrationJob copying) {
-    this.copying = copying;
+  FenceTransfer(MigrationJob job) {
+    this.job = job;
   }
 
   /// Returns a task that runs `done` when it is run for the `count`th time.
@@ -65,7 +65,7 @@ final class FenceTransfer {
       transfer(table, requests, done);
     } else {
       // A partition omits its tokens from the lock's response if the version has risen meanwhile.
-      copying.look((_, _) -> prepare(requests, done));
+      job.readCatalog((_, _) -> prepare(requests, done));
     }
   }
 
@@ -97,7 +97,7 @@ final class FenceTransfer {
     private final Runnable done;
 
     Pages(Table original, MigrationPart part, PartRequests requests, Runnable done) {
-      Table copy = copying.worker.copy;
+      Table copy = job.worker.target;
       boolean isReordered = original.spec().partitionBy() != copy.spec().partitionBy();
       this.part = part;
       this.source = new Source(part.partition().id(), part.replica());
@@ -113,7 +113,7 @@ final class FenceTransfer {
     /// @param first the position of the first page; null until it is read
     void read(Bytes from, @Nullable Position first) {
       Position after = transferred.getOrDefault(source, Position.START);
-      int sizeMax = copying.turn.context().entryBytes();
+      int sizeMax = job.lease.context().entryBytes();
       requests.ask(
           List.of(part),
           _ -> new MigrationRequest.ReadFences(after, sizeMax, from),

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 /// the dots of the other values in its context, so they are read from the replica.
 ///
 /// If the replica does not have one of them, a later change of the key follows.
-record HiddenValues(JobLease turn, TableReader reader, TableSpec table) {
+record HiddenValues(JobLease lease, TableReader reader, TableSpec table) {
   /// The number of concurrent reads.
   private static final int WIDTH = 64;
 
-  /// Completes the items in place. Ends the turn if a replica does not respond.
+  /// Completes the items in place. Ends the lease if a replica does not respond.
   void addTo(Map<Key, @Nullable Item> items, Runnable then) {
     List<Key> keys = new ArrayList<>();
     if (ItemConversion.hidesValues(table)) {
@@ -54,7 +54,7 @@ record HiddenValues(JobLease turn, TableReader reader, TableSpec table) {
           from,
           page -> {
             if (from.equals(page.resume())) {
-              turn.end();
+              lease.end();
               return;
             }
             items.put(

@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the values that a copy has no place for ([ItemConversion]) in the table for them, for as
+/// Keeps the values that a target has no place for ([ItemConversion]) in the table for them, for as
 /// long as their keys hold them.
 final class LeftOverValues {
   private static final Limit PAGE_COUNT = new Limit("jobs.left-over-rows", 1_000, 2, 8);
   private static final int PAGE_SIZE = 256 << 10;
 
-  private final JobLease turn;
+  private final JobLease lease;
   private final MigrationWriter writer;
 
   /// Null where none can be left over.
@@ -32,8 +32,8 @@ final class LeftOverValues {
   /// How many values of each key that table may have.
   private final Map<Key, Integer> counts = new LinkedHashMap<>();
 
-  LeftOverValues(JobLease turn, MigrationWriter writer, @Nullable Table table) {
-    this.turn = turn;
+  LeftOverValues(JobLease lease, MigrationWriter writer, @Nullable Table table) {
+    this.lease = lease;
     this.writer = writer;
     this.table = table;
   }
@@ -46,7 +46,7 @@ final class LeftOverValues {
     return counts.size();
   }
 
-  /// Finds what earlier turns have left there, once these can write no more.
+  /// Finds what earlier lease holders have left there, once these can write no more.
   void load(Runnable then) {
     if (table == null) {
       then.run();
@@ -60,10 +60,10 @@ final class LeftOverValues {
     Call.OfTable scan =
         new MigrationCall.ScanStored(
             of.name(), from, 0, PAGE_COUNT.getInt(), PAGE_SIZE, JobLease.TIMEOUT_NANOS);
-    turn.ask(
-        turn.context().client(),
+    lease.ask(
+        lease.context().client(),
         new TableBoundCall(of.id(), scan),
-        turn.inPage(
+        lease.inPage(
             page -> {
               page.rows().forEach(row -> ItemConversion.countLeftOver(row.key(), counts));
               Bytes next = page.resume();

@@ -43,10 +43,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What is done for a copy in a turn: it gets all items, then follows the changes of its table, and
-/// when it is close behind, [CutoverRun] tries to give it the place.
+/// Runs an online migration under one lease: it copies all items to the target table, follows the
+/// source's change feed, and starts a [CutoverRun] when the target is close behind.
 ///
-/// The items come with their versions, and the last change of each counts.
+/// Items retain their versions, and the last change of each item determines its state.
 final class MigrationJob implements Backfill.Target {
   /// Exceeds the retention of a conflict log.
   private static final long WATCH_MILLIS = 25 * 3_600_000L;
@@ -56,15 +56,15 @@ final class MigrationJob implements Backfill.Target {
 
   private static final int PAGE_COUNT = 1_000;
   private static final int PAGE_SIZE = 256 << 10;
-  private static final int WHOLE_PERMILLE = 1_000;
+  private static final int COMPLETE_PERMILLE = 1_000;
 
-  /// A page with this many changes shows that the copy is behind; see [ChangeBacklog] for others.
+  /// A page with this many changes shows that the target is behind; see [ChangeBacklog] for others.
   private static final int CLOSE_COUNT = 500;
 
   /// Short: a question that a node still holds when the keys are locked keeps callers waiting.
   private static final long WAIT_NANOS = 80_000_000;
 
-  private static final Limit NOTE_NANOS =
+  private static final Limit CHECKPOINT_NANOS =
       new Limit("jobs.checkpoint-nanos", 1_000_000_000, 0, 100_000_000);
 
   /// After an attempt that failed; twice as long after each further one, up to the greatest.
@@ -76,7 +76,7 @@ final class MigrationJob implements Backfill.Target {
   private static final long PROBE_NANOS = 1_000_000_000;
 
   final MigrationWorker worker;
-  final JobLease turn;
+  final JobLease lease;
   final TableReader reader;
   final MigrationWriter writer;
   private final ChangeBacklog backlog;
@@ -92,11 +92,11 @@ final class MigrationJob implements Backfill.Target {
   /// The stored position, from which the next worker would resume.
   private ChangePosition checkpoint = ChangePosition.NOW;
 
-  private long notedNanos;
+  private long savedNanos;
   private long retryNanos = RETRY_NANOS;
   private long notBeforeNanos;
 
-  /// As of the last [#look].
+  /// As of the last [#readCatalog].
   private List<Member> members = List.of();
 
   private ClusterVersion clusterVersion = ClusterVersion.V0_5;
@@ -109,45 +109,45 @@ final class MigrationJob implements Backfill.Target {
   /// The result of the [CutoverPreparation] for the next attempt; null if there is none yet.
   private @Nullable Map<PartitionId, Long> transferred;
 
-  /// Whether the table has [RedisItems#PENDING], as of the changes that the copy has.
+  /// Whether the table has [RedisItems#PENDING], as of the changes that the target has.
   private boolean hasPendingCommit;
 
-  MigrationJob(MigrationWorker worker, JobLease turn) {
+  MigrationJob(MigrationWorker worker, JobLease lease) {
     this.worker = worker;
-    this.turn = turn;
+    this.lease = lease;
     this.reader =
-        new TableReader(turn, worker.only(worker.original), worker.original, this::restart);
-    this.backlog = new ChangeBacklog(turn, reader);
-    this.targetIndexes = new TargetIndexes(worker, turn);
-    this.writer = new MigrationWriter(turn);
-    this.leftOver = new LeftOverValues(turn, writer, worker.leftOver);
-    this.conversion = new ItemConversion(worker.original.spec(), worker.copy.spec());
-    this.notBeforeNanos = turn.context().nowNanos();
-    this.notedNanos = notBeforeNanos - NOTE_NANOS.production();
+        new TableReader(lease, worker.boundTo(worker.source), worker.source, this::restart);
+    this.backlog = new ChangeBacklog(lease, reader);
+    this.targetIndexes = new TargetIndexes(worker, lease);
+    this.writer = new MigrationWriter(lease);
+    this.leftOver = new LeftOverValues(lease, writer, worker.leftOver);
+    this.conversion = new ItemConversion(worker.source.spec(), worker.target.spec());
+    this.notBeforeNanos = lease.context().nowNanos();
+    this.savedNanos = notBeforeNanos - CHECKPOINT_NANOS.production();
   }
 
   void begin() {
-    whenInPlace(
+    awaitNoCutover(
         () ->
             leftOver.load(
                 () ->
                     writer.note(
-                        worker.copy, MigrationRequest.Figures.NONE, Bytes.EMPTY, this::goOn)));
+                        worker.target, MigrationRequest.Figures.NONE, Bytes.EMPTY, this::resume)));
   }
 
-  /// Answers with the catalog and the table in it, as long as this is its copy.
-  void look(BiConsumer<Catalog, Table> done) {
-    turn.ask(
-        turn.context().client(),
+  /// Responds with the catalog and the table in it, as long as this is its copy.
+  void readCatalog(BiConsumer<Catalog, Table> done) {
+    lease.ask(
+        lease.context().client(),
         new Call.GetCatalog(JobLease.TIMEOUT_NANOS),
         reply -> {
           Catalog catalog = reply instanceof Reply.CatalogIs(Catalog found) ? found : null;
-          Table now = catalog == null ? null : catalog.table(worker.original.id());
+          Table now = catalog == null ? null : catalog.table(worker.source.id());
           if (catalog == null
               || now == null
-              || !worker.copy.id().equals(TableState.of(now).target())) {
+              || !worker.target.id().equals(TableState.of(now).target())) {
             // It has the place, or was cancelled.
-            turn.end();
+            lease.end();
           } else {
             members = catalog.members();
             clusterVersion = catalog.clusterVersion();
@@ -161,11 +161,11 @@ final class MigrationJob implements Backfill.Target {
   }
 
   /// Goes on once the catalog says that the table has its place, and nobody tries to change that.
-  private void whenInPlace(Runnable then) {
-    look(
+  private void awaitNoCutover(Runnable then) {
+    readCatalog(
         (catalog, table) -> {
           if (TableState.of(table).isCuttingOver()) {
-            turn.pause(() -> whenInPlace(then));
+            lease.pause(() -> awaitNoCutover(then));
           } else {
             writer.knows(catalog);
             then.run();
@@ -173,23 +173,23 @@ final class MigrationJob implements Backfill.Target {
         });
   }
 
-  /// @param noted how far earlier turns have come; empty when none has written anything
-  private void goOn(Bytes noted) {
-    Backfill backfill = new Backfill(turn, reader, pages(), this);
+  /// @param noted how far earlier lease holders have come; empty when none has written anything
+  private void resume(Bytes noted) {
+    Backfill backfill = new Backfill(lease, reader, pages(), this);
     if (noted.isEmpty()) {
       // Its number says when it began.
-      backfill.begin(turn.context().nowMillis());
+      backfill.begin(lease.context().nowMillis());
       return;
     }
     try {
       BuildProgress found = BuildProgress.of(noted);
       progress = found;
       checkpoint = found.position();
-      if (found.permille() == WHOLE_PERMILLE) {
+      if (found.permille() == COMPLETE_PERMILLE) {
         reader.readFrom(found.position());
         finished(found);
       } else {
-        backfill.goOn(found);
+        backfill.resume(found);
       }
     } catch (MalformedException _) {
       restart();
@@ -199,35 +199,35 @@ final class MigrationJob implements Backfill.Target {
   /// A migration that release 0.4.0 started stays sequential, because a worker of release 0.5.0
   /// resumes it that way.
   Backfill.Pages pages() {
-    return TableIdentity.recorded(worker.copy.spec()) == null
-        ? TablePages.sequential(worker.original, this::page)
-        : TablePages.parallel(worker.original, this::page);
+    return TableIdentity.recorded(worker.target.spec()) == null
+        ? TablePages.sequential(worker.source, this::page)
+        : TablePages.parallel(worker.source, this::page);
   }
 
   private void page(@Nullable Bytes resume, Consumer<Reply.Page> done) {
     Bytes from = resume == null ? Bytes.EMPTY : resume;
     if (leftOver.keyCount() > ItemConversion.LEFT_OVER_COUNT_MAX) {
-      turn.pause(() -> done.accept(new Reply.Page(List.of(), from)));
+      lease.pause(() -> done.accept(new Reply.Page(List.of(), from)));
     } else {
       reader.storedPage(PAGE_COUNT, PAGE_SIZE, from, done);
     }
   }
 
-  /// What the copy has cannot be trusted: another one begins.
+  /// What the target has cannot be trusted: another one begins.
   void restart() {
-    change(MigrationStep.RESTART, worker.copy.id().value(), turn::end);
+    change(MigrationStep.RESTART, worker.target.id().value(), lease::end);
   }
 
   void change(MigrationStep step, long attempt, Runnable then) {
-    CatalogChange change = new CatalogChange.AdvanceMigration(worker.original.id(), step, attempt);
-    turn.ask(
-        turn.context().client(), new Call.Change(change, JobLease.TIMEOUT_NANOS), _ -> then.run());
+    CatalogChange change = new CatalogChange.AdvanceMigration(worker.source.id(), step, attempt);
+    lease.ask(
+        lease.context().client(), new Call.Change(change, JobLease.TIMEOUT_NANOS), _ -> then.run());
   }
 
   @Override
-  public void begun(BuildProgress first, Runnable then) {
+  public void started(BuildProgress first, Runnable then) {
     progress = first;
-    noteNow(then);
+    saveProgressNow(then);
   }
 
   @Override
@@ -244,7 +244,7 @@ final class MigrationJob implements Backfill.Target {
     if (items.containsKey(RedisItems.PENDING)) {
       hasPendingCommit = items.get(RedisItems.PENDING) != null;
     }
-    HiddenValues hidden = new HiddenValues(turn, reader, worker.original.spec());
+    HiddenValues hidden = new HiddenValues(lease, reader, worker.source.spec());
     rewindCheckpoint(changes, () -> hidden.addTo(items, () -> adopt(items, then)));
   }
 
@@ -262,7 +262,7 @@ final class MigrationJob implements Backfill.Target {
       then.run();
     } else {
       progress = progress.at(rewound, progress.knownMillis());
-      noteNow(then);
+      saveProgressNow(then);
     }
   }
 
@@ -270,7 +270,7 @@ final class MigrationJob implements Backfill.Target {
   private void adopt(Map<Key, @Nullable Item> shown, Runnable then) {
     Map<Key, @Nullable Item> items = new LinkedHashMap<>();
     Map<Key, List<Item.Sibling>> others = new LinkedHashMap<>();
-    long millis = turn.context().nowMillis();
+    long millis = lease.context().nowMillis();
     shown.forEach(
         (key, item) -> {
           ItemConversion.Converted converted = conversion.of(item, millis);
@@ -282,33 +282,33 @@ final class MigrationJob implements Backfill.Target {
             expiring.remove(key);
           }
         });
-    leftOver.keep(others, () -> writer.adopt(worker.copy, items, then));
+    leftOver.keep(others, () -> writer.adopt(worker.target, items, then));
   }
 
   /// Converts the items again in which a value has expired. Called while the source is locked.
   void applyExpirations(Runnable then) {
-    long millis = turn.context().nowMillis();
+    long millis = lease.context().nowMillis();
     Map<Key, @Nullable Item> due = new LinkedHashMap<>(expiring);
     due.values().removeIf(item -> item == null || item.at(millis).equals(item));
     adopt(due, then);
   }
 
   @Override
-  public void note(BuildProgress next, Runnable then) {
+  public void saveProgress(BuildProgress next, Runnable then) {
     progress = next;
-    if (!NOTE_NANOS.isReachedBy(turn.context().nowNanos() - notedNanos)) {
+    if (!CHECKPOINT_NANOS.isReachedBy(lease.context().nowNanos() - savedNanos)) {
       then.run();
     } else {
-      noteNow(then);
+      saveProgressNow(then);
     }
   }
 
-  private void noteNow(Runnable then) {
-    notedNanos = turn.context().nowNanos();
+  private void saveProgressNow(Runnable then) {
+    savedNanos = lease.context().nowNanos();
     checkpoint = progress.position();
     int permille = progress.permille();
-    long seconds = Math.max(0, turn.context().nowMillis() - progress.build()) / 1_000;
-    long left = permille == 0 ? 0 : seconds * (WHOLE_PERMILLE - permille) / permille;
+    long seconds = Math.max(0, lease.context().nowMillis() - progress.build()) / 1_000;
+    long left = permille == 0 ? 0 : seconds * (COMPLETE_PERMILLE - permille) / permille;
     var figures =
         new MigrationRequest.Figures(progress.documents(), permille, leftOver.keyCount(), left);
     // The next worker can find the expiring items only by reading the table again.
@@ -316,18 +316,18 @@ final class MigrationJob implements Backfill.Target {
         expiring.isEmpty()
             ? progress
             : BuildProgress.begin(progress.build(), progress.knownMillis(), checkpoint);
-    writer.note(worker.copy, figures, resumable.encode(), _ -> then.run());
+    writer.note(worker.target, figures, resumable.encode(), _ -> then.run());
   }
 
   @Override
   public void finished(BuildProgress last) {
-    progress = last.with(0, WHOLE_PERMILLE, null, List.of());
-    noteNow(() -> findPendingCommit(this::follow));
+    progress = last.with(0, COMPLETE_PERMILLE, null, List.of());
+    saveProgressNow(() -> findPendingCommit(this::follow));
   }
 
   private boolean removesRedisExecutor() {
-    return RequestRules.onePartition(worker.original.spec()) == null
-        && RequestRules.onePartition(worker.copy.spec()) != null;
+    return RequestRules.onePartition(worker.source.spec()) == null
+        && RequestRules.onePartition(worker.target.spec()) != null;
   }
 
   /// The read is at least as new as the change feed's position, so later changes correct it.
@@ -337,15 +337,15 @@ final class MigrationJob implements Backfill.Target {
       return;
     }
     ReadTerms terms = new ReadTerms(Level.linearizable(), false, JobLease.TIMEOUT_NANOS);
-    turn.ask(
-        worker.only(worker.original),
-        new Call.Get(worker.original.name(), RedisItems.PENDING, terms),
+    lease.ask(
+        worker.boundTo(worker.source),
+        new Call.Get(worker.source.name(), RedisItems.PENDING, terms),
         reply -> {
           if (reply instanceof Reply.Read(Item item, _)) {
             hasPendingCommit = item != null;
             then.run();
           } else {
-            turn.end();
+            lease.end();
           }
         });
   }
@@ -355,7 +355,7 @@ final class MigrationJob implements Backfill.Target {
     return hasPendingCommit && removesRedisExecutor();
   }
 
-  /// Keeps the copy as new as the table, until it takes its place.
+  /// Keeps the target as new as the table, until it takes its place.
   private void follow() {
     reader.next(
         WAIT_NANOS,
@@ -366,29 +366,29 @@ final class MigrationJob implements Backfill.Target {
                   progress = progress.at(found.position(), progress.knownMillis());
                   boolean mayBeClose =
                       found.changes().size() < CLOSE_COUNT
-                          && turn.context().nowNanos() >= notBeforeNanos;
-                  Runnable behind = () -> note(progress, this::follow);
+                          && lease.context().nowNanos() >= notBeforeNanos;
+                  Runnable behind = () -> saveProgress(progress, this::follow);
                   if (mayBeClose) {
-                    backlog.check(found, () -> look(this::switchIfReady), behind);
+                    backlog.check(found, () -> readCatalog(this::cutOverIfReady), behind);
                   } else {
                     behind.run();
                   }
                 }));
   }
 
-  private void switchIfReady(Catalog catalog, Table table) {
-    if (!maySwitch(table) || TableState.of(table).isUnlocking()) {
+  private void cutOverIfReady(Catalog catalog, Table table) {
+    if (!mayCutOver(table) || TableState.of(table).isUnlocking()) {
       later(RETRY_NANOS);
     } else if (transferred == null) {
       targetIndexes.check(
-          catalog.indexTables(worker.copy), () -> attempt(table), () -> later(RETRY_NANOS));
+          catalog.indexTables(worker.target), () -> attempt(table), () -> later(RETRY_NANOS));
     } else {
       // Waiting for the indexes again would discard every slow preparation.
       attempt(table);
     }
   }
 
-  /// The copy catches up again between the preparation and the attempt.
+  /// The target catches up again between the preparation and the attempt.
   private void attempt(Table table) {
     Cutover cutover = Cutover.of(table.spec());
     Map<PartitionId, Long> indexes = cutover == null ? Map.of() : transferred;
@@ -414,7 +414,7 @@ final class MigrationJob implements Backfill.Target {
     List<LossSummary> losses = answers.stream().map(Answer::losses).toList();
     long keepMillis = losses.stream().mapToLong(LossSummary::keepMillis).max().orElse(0);
     if (keepMillis > 0) {
-      watchFor(worker.original);
+      watchFor(worker.source);
     }
     boolean isAwaited =
         losses.stream()
@@ -430,7 +430,7 @@ final class MigrationJob implements Backfill.Target {
   }
 
   /// Whether nothing is known that an attempt would have to wait for.
-  boolean maySwitch(Table table) {
+  boolean mayCutOver(Table table) {
     return (!hasLeftOver() || TableState.of(table).takesLatest())
         && table.partitions().stream().noneMatch(TableCopy::isChangingReplicas);
   }
@@ -438,7 +438,7 @@ final class MigrationJob implements Backfill.Target {
   /// Returns the keys whose last change in the table's feed may differ from their state in the
   /// copy.
   List<Key> keysToAnnounce() {
-    boolean hasFeed = TableCopy.forNew(worker.copy.spec()).changesMillis() > 0;
+    boolean hasFeed = TableCopy.forNew(worker.target.spec()).changesMillis() > 0;
     return hasFeed && clusterVersion.isAtLeast(ClusterVersion.V0_6)
         ? Stream.concat(leftOver.keys().stream(), expiring.keySet().stream()).distinct().toList()
         : List.of();
@@ -449,7 +449,7 @@ final class MigrationJob implements Backfill.Target {
     watchMillis = Math.max(watchMillis, isOrdered ? LOSS_WATCH_MILLIS : WATCH_MILLIS);
   }
 
-  /// Returns until when the copy records removed writes, for restores of lost values.
+  /// Returns until when the target records removed writes, for restores of lost values.
   long watchUntilMillis(HybridTime locked) {
     return watchMillis > 0 && clusterVersion.isAtLeast(ClusterVersion.V0_6)
         ? locked.millis() + watchMillis
@@ -462,14 +462,14 @@ final class MigrationJob implements Backfill.Target {
 
   private void later(long pauseNanos) {
     transferred = null;
-    notBeforeNanos = turn.context().nowNanos() + pauseNanos;
-    note(progress, this::follow);
+    notBeforeNanos = lease.context().nowNanos() + pauseNanos;
+    saveProgress(progress, this::follow);
   }
 
   /// An attempt to switch has failed: the table has its place still.
   void failed() {
-    notBeforeNanos = turn.context().nowNanos() + retryNanos;
+    notBeforeNanos = lease.context().nowNanos() + retryNanos;
     retryNanos = Math.min(2 * retryNanos, RETRY_NANOS_MAX);
-    whenInPlace(this::follow);
+    awaitNoCutover(this::follow);
   }
 }

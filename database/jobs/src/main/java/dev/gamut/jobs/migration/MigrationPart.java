@@ -10,7 +10,7 @@ import dev.gamut.wire.MigrationRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Where a step of a copy goes: to the leader of a partition, or to one replica of a leaderless
+/// Where a step of a target goes: to the leader of a partition, or to one replica of a leaderless
 /// one, which all get it by themselves.
 ///
 /// @param replica null for the leader

@@ -32,41 +32,41 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/decisions/0052-online-migration.md`.
 public final class MigrationWorker {
-  private final JobContext surroundings;
-  final Table original;
-  final Table copy;
+  private final JobContext context;
+  final Table source;
+  final Table target;
 
-  /// For the values that the copy has no place for; null where there are none.
+  /// For the values that the target has no place for; null where there are none.
   final @Nullable Table leftOver;
 
-  private final LeasedJob work;
+  private final LeasedJob job;
 
-  public MigrationWorker(JobContext surroundings, Catalog catalog, Table original, Table copy) {
-    TableId others = TableState.of(copy).leftOverTable();
+  public MigrationWorker(JobContext context, Catalog catalog, Table source, Table target) {
+    TableId others = TableState.of(target).leftOverTable();
     this.leftOver = others == null ? null : catalog.table(others);
-    this.surroundings = surroundings;
-    this.original = original;
-    this.copy = copy;
-    this.work =
+    this.context = context;
+    this.source = source;
+    this.target = target;
+    this.job =
         new LeasedJob(
-            surroundings, "copy/" + copy.id(), turn -> new MigrationJob(this, turn).begin());
+            context, "copy/" + target.id(), lease -> new MigrationJob(this, lease).begin());
   }
 
   /// Takes calls for one of the two tables alone: once it is gone another may have its name.
-  BiConsumer<Call, Consumer<Reply>> only(Table of) {
+  BiConsumer<Call, Consumer<Reply>> boundTo(Table of) {
     return (call, done) ->
-        surroundings
+        context
             .client()
             .accept(
                 call instanceof Call.OfTable one ? new TableBoundCall(of.id(), one) : call, done);
   }
 
   public void start() {
-    work.start();
+    job.start();
   }
 
-  /// @param released hears that others can go on
+  /// @param released runs when the lock has been released
   public void close(Runnable released) {
-    work.close(released);
+    job.close(released);
   }
 }

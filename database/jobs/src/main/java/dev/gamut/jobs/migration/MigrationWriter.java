@@ -23,19 +23,19 @@ import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Writes to the tables that are filled in a turn, one step after the other.
+/// Writes to the tables that are filled under a lease, one step after the other.
 final class MigrationWriter {
   /// A replica has the items of one announcement in memory together.
   private static final int ANNOUNCED_COUNT_MAX = 64;
 
   private static final RarePath SHORT_ENTRY = new RarePath("jobs.short-entry");
 
-  private final JobLease turn;
+  private final JobLease lease;
   private long step;
   private long catalogVersion;
 
-  MigrationWriter(JobLease turn) {
-    this.turn = turn;
+  MigrationWriter(JobLease lease) {
+    this.lease = lease;
   }
 
   /// In this catalog the table has its place, and nobody tries to change that.
@@ -45,17 +45,17 @@ final class MigrationWriter {
 
   /// For the requests of the next step: all earlier ones have been answered.
   Copier nextStep() {
-    return new Copier(turn.token(), ++step, catalogVersion);
+    return new Copier(lease.token(), ++step, catalogVersion);
   }
 
-  /// Notes how far the copy is, and answers with what was noted last.
+  /// Notes how far the target is, and answers with what was noted last.
   ///
   /// @param progress empty to ask only
   void note(Table table, MigrationRequest.Figures figures, Bytes progress, Consumer<Bytes> done) {
     MigrationRequest note = new MigrationRequest.NoteProgress(nextStep(), figures, progress);
     MigrationPart first = MigrationPart.of(table, table.partitions().getFirst()).getFirst();
-    turn.ask(
-        turn.context().client(),
+    lease.ask(
+        lease.context().client(),
         first.ask(note, JobLease.TIMEOUT_NANOS),
         reply ->
             done.accept(
@@ -87,7 +87,7 @@ final class MigrationWriter {
   void announce(Table table, List<Key> keys, Runnable then) {
     List<Bytes> encodedKeys =
         keys.stream().map(key -> key.encodedKey(table.spec().partitionBy())).toList();
-    int sizeMin = turn.context().entryBytes() / ANNOUNCED_COUNT_MAX;
+    int sizeMin = lease.context().entryBytes() / ANNOUNCED_COUNT_MAX;
     send(
         table,
         encodedKeys,
@@ -121,7 +121,7 @@ final class MigrationWriter {
             }
           }
         });
-    turn.askAll(turn.context().client(), calls, then);
+    lease.askAll(lease.context().client(), calls, then);
   }
 
   /// So many together as one entry of a log takes.
@@ -130,7 +130,7 @@ final class MigrationWriter {
     long size = 0;
     for (T each : all) {
       size += sizeOf.applyAsInt(each);
-      if (entries.isEmpty() || size > turn.context().entryBytes() || SHORT_ENTRY.isTaken()) {
+      if (entries.isEmpty() || size > lease.context().entryBytes() || SHORT_ENTRY.isTaken()) {
         entries.add(new ArrayList<>());
         size = sizeOf.applyAsInt(each);
       }

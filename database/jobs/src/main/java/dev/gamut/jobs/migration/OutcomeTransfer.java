@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Collects pages of write outcomes and fencing tokens from the partitions of a table, and sends
-/// each partition of the copy the pages that may concern its keys.
+/// each partition of the target the pages that may concern its keys.
 final class OutcomeTransfer {
-  private final MigrationJob copying;
+  private final MigrationJob job;
   private final Table original;
   private final Table copy;
   private final boolean isReordered;
@@ -27,10 +27,10 @@ final class OutcomeTransfer {
   /// Replicas of a leaderless partition often return equal pages.
   private final Map<PartitionId, Set<Bytes>> pages = new TreeMap<>();
 
-  OutcomeTransfer(MigrationJob copying) {
-    this.copying = copying;
-    this.original = copying.worker.original;
-    this.copy = copying.worker.copy;
+  OutcomeTransfer(MigrationJob job) {
+    this.job = job;
+    this.original = job.worker.source;
+    this.copy = job.worker.target;
     this.isReordered = original.spec().partitionBy() != copy.spec().partitionBy();
   }
 
@@ -42,14 +42,13 @@ final class OutcomeTransfer {
   void send(Runnable then) {
     Runnable finished = FenceTransfer.afterCalls(2, then);
     sendPages(finished);
-    JobLease turn = copying.turn;
-    copying.fences.finish(
-        new PartRequests(turn, () -> JobLease.TIMEOUT_NANOS, turn::end), finished);
+    JobLease lease = job.lease;
+    job.fences.finish(new PartRequests(lease, () -> JobLease.TIMEOUT_NANOS, lease::end), finished);
   }
 
   /// Sends the pages that were added since the last call.
   void sendPages(Runnable then) {
-    MigrationRequest.Copier copier = copying.writer.nextStep();
+    MigrationRequest.Copier copier = job.writer.nextStep();
     List<Call> calls = new ArrayList<>();
     for (MigrationPart part : MigrationPart.of(copy)) {
       for (MigrationRequest request : requests(copier, pagesFor(part.partition()))) {
@@ -57,7 +56,7 @@ final class OutcomeTransfer {
       }
     }
     pages.clear();
-    copying.turn.askAll(copying.turn.context().client(), calls, then);
+    job.lease.askAll(job.lease.context().client(), calls, then);
   }
 
   private List<Bytes> pagesFor(PartitionDescriptor target) {
@@ -74,7 +73,7 @@ final class OutcomeTransfer {
           .<MigrationRequest>map(page -> new MigrationRequest.AdoptState(copier, isReordered, page))
           .toList();
     }
-    return copying.writer.entries(all, Bytes::length).stream()
+    return job.writer.entries(all, Bytes::length).stream()
         .<MigrationRequest>map(entry -> new MigrationRequest.MergeOutcomes(copier, entry))
         .toList();
   }

@@ -23,7 +23,7 @@ import java.util.function.LongSupplier;
 /// Sends a request to many [MigrationPart]s concurrently. The first failure aborts the whole
 /// sequence of requests: no further callback runs.
 final class PartRequests {
-  private final JobLease turn;
+  private final JobLease lease;
   private final LongSupplier timeoutNanos;
   private final Runnable onAbort;
   private boolean isAborted;
@@ -55,8 +55,8 @@ final class PartRequests {
 
   /// @param timeoutNanos of a request that is sent now
   /// @param onAbort runs once
-  PartRequests(JobLease turn, LongSupplier timeoutNanos, Runnable onAbort) {
-    this.turn = turn;
+  PartRequests(JobLease lease, LongSupplier timeoutNanos, Runnable onAbort) {
+    this.lease = lease;
     this.timeoutNanos = timeoutNanos;
     this.onAbort = onAbort;
   }
@@ -69,7 +69,7 @@ final class PartRequests {
   }
 
   boolean isOver() {
-    return isAborted || turn.isOver();
+    return isAborted || lease.isOver();
   }
 
   /// Calls `done` once all parts have responded.
@@ -82,7 +82,8 @@ final class PartRequests {
       if (isOver()) {
         return;
       }
-      turn.context()
+      lease
+          .context()
           .client()
           .accept(
               part.ask(request.apply(part), Math.max(1, timeoutNanos.getAsLong())),

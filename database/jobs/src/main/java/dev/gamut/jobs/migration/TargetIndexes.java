@@ -29,7 +29,7 @@ final class TargetIndexes {
   private static final long LAG_NANOS_MAX = 20_000_000_000L;
 
   private final MigrationWorker worker;
-  private final JobLease turn;
+  private final JobLease lease;
   private final TableReader target;
 
   /// The log index that each partition of the target had reached at [#sampledNanos]. It is retained
@@ -39,10 +39,10 @@ final class TargetIndexes {
   private long sampledNanos;
   private boolean isStarted;
 
-  TargetIndexes(MigrationWorker worker, JobLease turn) {
+  TargetIndexes(MigrationWorker worker, JobLease lease) {
     this.worker = worker;
-    this.turn = turn;
-    this.target = new TableReader(turn, worker.only(worker.copy), worker.copy, turn::end);
+    this.lease = lease;
+    this.target = new TableReader(lease, worker.boundTo(worker.target), worker.target, lease::end);
   }
 
   /// Runs one of the two continuations. The target must have caught up with the source.
@@ -52,7 +52,7 @@ final class TargetIndexes {
       indexes.forEach(this::startWorker);
     }
     boolean isSampleRecent =
-        !required.isEmpty() && turn.context().nowNanos() - sampledNanos < LAG_NANOS_MAX;
+        !required.isEmpty() && lease.context().nowNanos() - sampledNanos < LAG_NANOS_MAX;
     if (indexes.isEmpty() || isSampleRecent) {
       compare(indexes, ready, behind);
       return;
@@ -70,19 +70,19 @@ final class TargetIndexes {
 
   private void startWorker(Table rows) {
     GlobalIndex index = Objects.requireNonNull(GlobalIndex.of(rows.spec()));
-    IndexWorker started = new IndexWorker(turn.context(), worker.copy, rows, index.index());
-    turn.whenOver(() -> started.close(() -> {}));
+    IndexWorker started = new IndexWorker(lease.context(), worker.target, rows, index.index());
+    lease.onEnd(() -> started.close(() -> {}));
     started.start();
   }
 
   private void require(ChangePosition end) {
-    sampledNanos = turn.context().nowNanos();
+    sampledNanos = lease.context().nowNanos();
     try {
       for (Map.Entry<PartitionId, Bytes> each : end.partitions().entrySet()) {
         required.put(each.getKey(), PartitionPosition.read(each.getValue()).index());
       }
     } catch (MalformedException _) {
-      turn.end();
+      lease.end();
     }
   }
 
@@ -92,8 +92,8 @@ final class TargetIndexes {
       return;
     }
     Table rows = indexes.getFirst();
-    turn.ask(
-        worker.only(rows),
+    lease.ask(
+        worker.boundTo(rows),
         new Call.Get(rows.name(), IndexRows.STATE, ReadTerms.within(JobLease.TIMEOUT_NANOS)),
         reply -> {
           try {
@@ -104,7 +104,7 @@ final class TargetIndexes {
               behind.run();
             }
           } catch (MalformedException _) {
-            turn.end();
+            lease.end();
           }
         });
   }

@@ -55,10 +55,9 @@ final class IndexWorkerTest {
             default -> throw new AssertionError(call);
           }
         };
-    JobContext surroundings =
+    JobContext context =
         new JobContext(client, loop, loop, RandomSource.seeded(1), "test", 10_000, 1 << 10);
-    new IndexWorker(
-            surroundings, table(1, "t"), table(2, "rows"), new IndexSpec(1, "by", List.of("n")))
+    new IndexWorker(context, table(1, "t"), table(2, "rows"), new IndexSpec(1, "by", List.of("n")))
         .start();
     return assertInstanceOf(Condition.Fenced.class, writes.getFirst().condition()).token();
   }

@@ -76,7 +76,7 @@ final class BackfillTest {
     }
 
     @Override
-    public void note(BuildProgress progress, Runnable then) {
+    public void saveProgress(BuildProgress progress, Runnable then) {
       steps.add("checkpoint");
       then.run();
     }
@@ -111,18 +111,18 @@ final class BackfillTest {
   }
 
   private void begin() {
-    JobContext surroundings =
+    JobContext context =
         new JobContext(
             this::respond, loop, loop, RandomSource.seeded(1), "test", 3_600_000, 1 << 10);
-    JobLease turn =
+    JobLease lease =
         new JobLease(
-            new LeasedJob(surroundings, "lock", _ -> {}),
-            surroundings,
+            new LeasedJob(context, "lock", _ -> {}),
+            context,
             new ClaimId(1, 1),
             1,
             loop.monotonicNanos());
-    TableReader reader = new TableReader(turn, this::respond, TABLE, () -> {});
-    new Backfill(turn, reader, TablePages.sequential(reader, 1, 1 << 10), target).begin(1);
+    TableReader reader = new TableReader(lease, this::respond, TABLE, () -> {});
+    new Backfill(lease, reader, TablePages.sequential(reader, 1, 1 << 10), target).begin(1);
     letTimePass();
   }
 

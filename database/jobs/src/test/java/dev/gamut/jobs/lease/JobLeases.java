@@ -6,9 +6,9 @@ import dev.gamut.model.lock.ClaimId;
 public final class JobLeases {
   private JobLeases() {}
 
-  /// Returns a turn without acquiring its lock.
-  public static JobLease granted(JobContext surroundings) {
-    LeasedJob work = new LeasedJob(surroundings, "lock", _ -> {});
-    return new JobLease(work, surroundings, new ClaimId(1, 1), 1, surroundings.nowNanos());
+  /// Returns a lease without acquiring its lock.
+  public static JobLease granted(JobContext context) {
+    LeasedJob work = new LeasedJob(context, "lock", _ -> {});
+    return new JobLease(work, context, new ClaimId(1, 1), 1, context.nowNanos());
   }
 }

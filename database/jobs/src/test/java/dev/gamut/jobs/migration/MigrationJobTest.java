@@ -73,29 +73,29 @@ final class MigrationJobTest {
     }
   }
 
-  /// Returns a turn of a migration without a recorded table identity, as release 0.4.0 starts it.
+  /// Returns a lease of a migration without a recorded table identity, as release 0.4.0 starts it.
   private MigrationJob newTurn() {
     StepLoop loop = new StepLoop();
-    JobContext surroundings =
+    JobContext context =
         new JobContext(
             this::respond, loop, loop, RandomSource.seeded(1), "test", 3_600_000, 1 << 10);
     MigrationWorker worker =
         new MigrationWorker(
-            surroundings,
+            context,
             Catalog.first(new UUID(1, 1), List.of()),
             table(1, TableSpec.consensus("source")),
             table(2, TableSpec.consensus("target")));
-    return new MigrationJob(worker, JobLeases.granted(surroundings));
+    return new MigrationJob(worker, JobLeases.granted(context));
   }
 
   private void followChangeAt(Bytes next) {
-    MigrationJob turn = newTurn();
-    turn.begun(BuildProgress.begin(1, 1, CHECKPOINT), requests::clear);
+    MigrationJob lease = newTurn();
+    lease.started(BuildProgress.begin(1, 1, CHECKPOINT), requests::clear);
     Item item = Item.of(Version.NONE, Value.text("value"));
     TableChange change =
         new TableChange(
             Key.of("k"), HybridTime.ZERO, null, item, Version.NONE, CHECKPOINT, SOURCE, next);
-    turn.follow(List.of(change), () -> {});
+    lease.follow(List.of(change), () -> {});
   }
 
   private void assertRewoundTo(Frontier seen) throws MalformedException {
