@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// Background workers still send requests, so a finding counts only while every poll repeats it.
 public final class LeaderlessQuiescence {
   private static final String NODE = "node.strategy.leaderless.";
-  private static final String PROTOCOL = "protocol.leaderless.";
+  private static final String PROTOCOL = "replication.leaderless.";
   private static final String CAUSAL = "node.causal.";
 
   /// The fields that hold unfinished work.

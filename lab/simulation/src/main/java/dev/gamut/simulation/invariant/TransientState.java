@@ -66,10 +66,10 @@ public final class TransientState {
           "node.strategy.transaction.TransactionCoordinator.isForgetting",
           "node.strategy.transaction.WritePause.pauses",
           "node.strategy.transaction.WritePause.waiting",
-          "protocol.raft.RaftState.behind",
-          "protocol.raft.RaftState.installing",
-          "protocol.raft.SnapshotReceiver.underWay",
-          "protocol.raft.SnapshotSender.transfers");
+          "replication.raft.RaftState.behind",
+          "replication.raft.RaftState.installing",
+          "replication.raft.SnapshotReceiver.underWay",
+          "replication.raft.SnapshotSender.transfers");
 
   private static final List<String> REDIS_FIELDS =
       List.of(
@@ -108,7 +108,7 @@ public final class TransientState {
     for (Member member : catalog.members()) {
       Node node = nodes.apply(member.id());
       if (node != null && member.takesReplicas()) {
-        String retained = poll(member.id(), node, NODE_FIELDS, "node.", "protocol.raft.");
+        String retained = poll(member.id(), node, NODE_FIELDS, "node.", "replication.raft.");
         found = found == null ? retained : found;
       }
     }
