@@ -22,11 +22,12 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Changes of the catalog that nodes themselves want: whoever leads the catalog proposes them. One
-/// may be lost, or made twice; whoever wants it makes it again until the catalog has changed, and
-/// the catalog takes only the first of equal ones. On the first loop.
+/// Proposes the catalog changes that nodes originate, through the catalog leader, and reads the
+/// catalog's current version. A proposal may be lost or duplicated: the caller retries until the
+/// catalog has changed, and the catalog applies only the first of equal changes. Runs on the first
+/// loop.
 final class CatalogProposals {
-  /// Frames for this one are for no replica.
+  /// The reserved partition id under which proposals are sent to the leader.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE);
 
   private static final long PATIENCE_NANOS = 1_000_000_000L;
@@ -46,7 +47,7 @@ final class CatalogProposals {
     this.first = first;
   }
 
-  /// Whether this node decides what the catalog becomes.
+  /// Returns whether this node is the catalog leader.
   boolean isLeader() {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     return replica != null && self.equals(replica.status().leader());
@@ -58,7 +59,7 @@ final class CatalogProposals {
     return replica != null && isLeader() && replica.status().applied() == replica.status().last();
   }
 
-  /// Whether this node hears of anybody who decides that.
+  /// Returns whether this node knows of a catalog leader.
   boolean hasLeader() {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     return replica != null && replica.status().leader() != null;
@@ -93,7 +94,7 @@ final class CatalogProposals {
               PartitionId.CATALOG,
               0);
       long deadline = first.monotonicNanos() + first.time().withRoundTrips(PATIENCE_NANOS, 6);
-      // Nobody waits for its answer.
+      // The result is ignored, because callers observe the catalog instead.
       replica.handle(new OwnCall(new Request(envelope, change), deadline, (_, _) -> {}));
     }
   }

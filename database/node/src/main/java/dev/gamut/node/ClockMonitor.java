@@ -22,13 +22,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// Asks the other nodes what their clocks show, has this node's replicas go by what most of them
-/// show, and says whose clock is wrong. On the first loop.
+/// Compares this node's clock with those of the other nodes, makes the replicas use the majority's
+/// time, and logs which clocks are wrong. Runs on the first loop.
 ///
-/// Nodes are asked at every round of housekeeping, and as soon as they are heard for the first
-/// time: so who is elected leader has mostly heard from the clocks of those that voted.
+/// Peers are queried in every housekeeping round and on first contact, so a newly elected leader
+/// has usually read the clocks of the nodes that voted for it.
 final class ClockMonitor {
-  /// Frames for this one are for no replica.
+  /// The reserved partition id under which clock requests and responses are sent.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 1);
 
   private static final int ASK = 0;
@@ -41,7 +41,7 @@ final class ClockMonitor {
   private final Clocks clocks;
   private final Set<NodeId> asked = new HashSet<>();
 
-  /// Whose clocks are wrong, as was said last, and by how much.
+  /// The nodes whose clocks were wrong at the last comparison, with their offsets in milliseconds.
   private Map<NodeId, Long> wrong = Map.of();
 
   ClockMonitor(NodeId self, Clock clock, Shards shards, Supplier<Catalog> catalog) {
@@ -70,14 +70,14 @@ final class ClockMonitor {
     shards.first().send(to, CHANNEL, 0, out -> out.u8(ASK).i64(now));
   }
 
-  /// A node speaks: there is a way to it, perhaps a new one.
+  /// Queries a member's clock when the first message of its current process arrives.
   void contacted(NodeId from) {
     if (asked.add(from) && members().contains(from)) {
       ask(from);
     }
   }
 
-  /// A node's process has ended, and the next may find its clock set.
+  /// Records that a peer's process has exited. Its clock may be set before the next one starts.
   void ended(NodeId peer) {
     asked.remove(peer);
   }
@@ -117,7 +117,8 @@ final class ClockMonitor {
     }
   }
 
-  /// How far this node's clock is ahead of those of most nodes; 0 when that is little.
+  /// Returns how far this node's clock is ahead of the majority, or 0 if it is within the
+  /// tolerance.
   long aheadMillis() {
     return wrong.getOrDefault(self, 0L);
   }

@@ -34,10 +34,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// The work of the catalog's leader while a copy takes the place of a table ([TableCopy]): whoever
-/// copies may end at any moment, and the partitions of the table must not stay locked for it. An
-/// attempt that takes too long has failed as soon as the catalog says so; then its locks go. On the
-/// first loop.
+/// Supervises the cutovers of online migrations ([dev.gamut.model.TableCopy]) on the catalog
+/// leader. A migration's worker can stop at any time, and must not leave the table's partitions
+/// locked. An attempt that takes too long is first marked as failed in the catalog, and then its
+/// locks are released. Runs on the first loop.
 final class CutoverSupervisor {
   private static final long ANSWER_NANOS = 1_000_000_000;
   private static final long PAUSE_NANOS = 50_000_000;
@@ -58,13 +58,13 @@ final class CutoverSupervisor {
   private final Shard first;
   private final CatalogProposals proposals;
 
-  /// Attempts that this leader has seen.
+  /// The attempts and name locks whose expiry this leader has scheduled.
   private final Set<Long> seen = new HashSet<>();
 
-  /// The partitions of each attempt that have yet to take its locks away.
+  /// For each failed attempt, the partitions that have yet to release its locks.
   private final Map<Long, Set<PartitionId>> left = new HashMap<>();
 
-  /// Replaced tables whose items go, or have gone.
+  /// The replaced tables whose items are being deleted or have been deleted.
   private final Set<TableId> emptied = new HashSet<>();
 
   /// When each other node was last reachable.
@@ -81,7 +81,8 @@ final class CutoverSupervisor {
     this.catalog = catalog;
   }
 
-  /// Called by the leader of the catalog when that has changed, and now and then.
+  /// Takes the steps that are due. Called on the catalog leader after each change, and
+  /// periodically.
   void proceed(Catalog latest) {
     logFailures(latest);
     catalog = latest;
@@ -182,7 +183,7 @@ final class CutoverSupervisor {
     }
   }
 
-  /// Starts the time of new locks. Followers do so too, so that an election extends no lock.
+  /// Starts timing new locks. Followers do so too, so that an election does not extend a lock.
   void timeLocks(Catalog latest) {
     Set<Long> locks = new HashSet<>();
     for (TableHistory.Fence fence : latest.history().fences().values()) {
@@ -272,8 +273,8 @@ final class CutoverSupervisor {
     }
   }
 
-  /// A replaced table gives back the room of its changes in time, and that of its items at once,
-  /// unless its replicas are compared with each other by them.
+  /// Reclaims the space of a replaced table. Its items are deleted immediately, unless its replicas
+  /// need them to compare their contents. The table itself is dropped when its retention ends.
   private void lookAfter(Table table) {
     if (table.spec().strategy().ordersWrites() && emptied.add(table.id())) {
       table.partitions().forEach(partition -> empty(table.id(), partition));
@@ -299,7 +300,7 @@ final class CutoverSupervisor {
     if (now != null && TableCopy.switching(now.spec()) == attempt) {
       DefensiveBranch.ABANDONED_CUTOVER_ABORTED.taken();
       proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCK, attempt));
-      // Another node may lead the catalog by now, or the proposal be lost.
+      // The proposal may be lost, or the leader may have changed, so allow another expiry.
       seen.remove(attempt);
     }
   }

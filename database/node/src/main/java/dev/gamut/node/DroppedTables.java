@@ -27,9 +27,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// The work of the catalog's leader for dropped tables: a transaction that was decided there must
-/// be finished elsewhere before the decision goes. So it has each partition end its transactions,
-/// and the catalog forget the table once none has any left. On the first loop.
+/// Completes the removal of dropped tables on the catalog leader. A transaction that was decided in
+/// such a table must be finished in all other tables before its decision is deleted. The leader
+/// therefore has each partition close its transactions, and removes the table from the catalog once
+/// all have done so. Runs on the first loop.
 final class DroppedTables {
   private static final long ANSWER_NANOS = 1_000_000_000;
 
@@ -45,7 +46,7 @@ final class DroppedTables {
   private final CatalogProposals proposals;
   private final MemberLiveness liveness;
 
-  /// The partitions of each table that have yet to say that nothing is left there.
+  /// For each dropped table, the partitions that may still have open transactions.
   private final Map<TableId, Set<PartitionId>> left = new HashMap<>();
 
   private final Set<PartitionId> asked = new HashSet<>();
@@ -61,7 +62,8 @@ final class DroppedTables {
     this.proposals = proposals;
   }
 
-  /// Called by the leader of the catalog when that has changed, and now and then.
+  /// Takes the steps that are due. Called on the catalog leader after each change, and
+  /// periodically.
   void proceed(Catalog catalog) {
     if (!catalog.dropped().isEmpty() && Defect.NEVER_FORGET_DROPPED_TABLE.isPlanted()) {
       return;
@@ -92,11 +94,11 @@ final class DroppedTables {
     left.keySet().retainAll(catalog.dropped().stream().map(Table::id).toList());
   }
 
-  /// Whether so many of its nodes are lost that it will never decide anything again.
+  /// Returns whether a partition has permanently lost its majority.
   ///
   /// The catalog does not advance the moves of a dropped table, so it does not know how far the
-  /// Raft group has come. If that makes a difference, the group is lost only if it remains without
-  /// a leader although all its remaining nodes are running.
+  /// Raft group's membership change has progressed. If that makes a difference, the group is lost
+  /// only if it remains without a leader although all its remaining nodes are running.
   private boolean isLost(Catalog catalog, PartitionDescriptor partition) {
     List<List<NodeId>> groups = possibleGroups(partition);
     long lost = groups.stream().filter(group -> !hasMajority(catalog, group)).count();

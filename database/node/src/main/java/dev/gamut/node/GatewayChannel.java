@@ -15,9 +15,9 @@ import dev.gamut.wire.RedisItems;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Connects the Redis services of the nodes through the peer network, and tells them what they need
-/// to know of this node. Messages may be lost, duplicated or reordered. Earlier releases ignore
-/// them. Thread-safe; callbacks run on the node's loops and must not block.
+/// Connects the Redis services of the nodes through the peer network, and gives them access to this
+/// node's state. Messages may be lost, duplicated or reordered. Earlier releases ignore them.
+/// Thread-safe; callbacks run on the node's loops and must not block.
 public final class GatewayChannel {
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 9);
 
@@ -28,6 +28,8 @@ public final class GatewayChannel {
   /// Confined to the first loop.
   private Network.Receiver receiver = (_, _) -> {};
 
+  /// This node's view of the leader of a partition.
+  ///
   /// @param leader null if this node has no replica or knows no leader
   /// @param needsFullDisk see [Replica#needsFullDisk]
   public record Leadership(@Nullable NodeId leader, boolean needsFullDisk) {}

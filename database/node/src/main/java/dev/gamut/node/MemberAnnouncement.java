@@ -10,10 +10,10 @@ import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.wire.CatalogChange;
 import java.util.function.Consumer;
 
-/// Sees to it that the catalog says of this node what its configuration says: where it is reached,
-/// and in which site it is. A cluster gets its sites that way, node by node as they are started
-/// with them. It proposes the change until the catalog has it, less and less often: an earlier
-/// release may lead, which does not know it. On the first loop.
+/// Keeps this node's addresses and site in the catalog equal to those in its configuration. A
+/// cluster thus acquires its sites as each node is started with one. The change is proposed with
+/// exponential backoff until it is applied, because the leader may run an earlier release that does
+/// not support it. Runs on the first loop.
 final class MemberAnnouncement {
   private static final long PAUSE_NANOS_MIN = 100_000_000L;
   private static final long PAUSE_NANOS_MAX = 10_000_000_000L;
@@ -46,7 +46,7 @@ final class MemberAnnouncement {
     this.keptSite = self.site();
   }
 
-  /// This node has applied another catalog.
+  /// Announces this node if a newly applied catalog differs from its configuration.
   void follow(Catalog catalog) {
     boolean wasThere = isThere;
     Member admitted = catalog.admitted(self);

@@ -15,15 +15,14 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Finds out whether this node is a member still, once nobody leads the catalog for it. When a
-/// cluster is returned to a backup, a node that joined after that was made is none: what it has
-/// belongs to a history that was undone, and it must not serve it. Any member that has the newest
-/// catalog can tell.
+/// Checks whether this node is still a member of its cluster when it knows no catalog leader. After
+/// a cluster is reverted to a backup, a node that joined later is not a member, and must not serve
+/// data from the discarded history. Any member with the newest catalog can respond.
 ///
 /// A node that was declared lost receives no more catalogs, so it learns of that in the same way.
-/// It counts as lost until it has a current catalog in which it is not. On the first loop.
+/// It counts as lost until it has a current catalog in which it is not. Runs on the first loop.
 final class MemberCheck {
-  /// Frames for this one are for no replica.
+  /// The reserved partition id under which membership queries and responses are sent.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 4);
 
   private static final int ASK = 1;
@@ -62,8 +61,8 @@ final class MemberCheck {
     }
   }
 
-  /// Asks the others. The leader also tells lost nodes that run, because a learner that was paused
-  /// still assumes that it has a leader.
+  /// Queries the other members if no leader is known. The leader also notifies lost nodes that are
+  /// running, because a learner that was paused still assumes that it has a leader.
   void runMaintenance() {
     if (standing(self) == GIVEN_UP) {
       declaredLost();
@@ -100,7 +99,8 @@ final class MemberCheck {
     }
   }
 
-  /// This node may be behind with the catalog, and then says nothing.
+  /// Notifies a node that it is lost or not a member, but only if this node's catalog is the
+  /// newest.
   private void answer(NodeId from) {
     if (standing(from) != 0) {
       proposals.checkNewest(
@@ -113,7 +113,7 @@ final class MemberCheck {
     }
   }
 
-  /// What a node is to be told; 0 for nothing.
+  /// Returns the message to send to a node, or 0 if it is a member that is not lost.
   private int standing(NodeId node) {
     Member member = catalog.get().member(node);
     if (member == null) {
@@ -122,7 +122,8 @@ final class MemberCheck {
     return member.state() == Member.State.LOST ? GIVEN_UP : 0;
   }
 
-  /// A catalog that was never changed is that of the configuration: the node may be about to join.
+  /// Stops this node, unless it may be about to join: catalog version 0 only reflects its
+  /// configuration.
   private void end() {
     Catalog known = catalog.get();
     if (known.version() > 0 && known.member(self) != null && !proposals.hasLeader()) {
@@ -150,7 +151,8 @@ final class MemberCheck {
     listeners.forEach(listener -> listener.accept(next));
   }
 
-  /// The others take over what this node had, and it hears no more of the catalog.
+  /// Records that this node was declared lost: others replace its replicas, and it receives no
+  /// catalogs.
   private void declaredLost() {
     if (!isLost) {
       setLost(true);

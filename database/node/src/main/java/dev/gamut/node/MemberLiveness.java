@@ -20,16 +20,16 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Knowledge of the catalog's leader about the other nodes that the catalog does not say: who runs.
-/// Only the choice of what is to be done looks at that; what was chosen is in the catalog, and goes
-/// on under every leader. On the first loop.
+/// Tracks which nodes are running, for the decisions of the catalog leader. Liveness affects only
+/// which changes are proposed. Their effect is stored in the catalog, so any later leader continues
+/// them. Runs on the first loop.
 final class MemberLiveness {
   private static final long SECOND = 1_000_000_000L;
 
-  /// A node that is silent for so long gets no replicas.
+  /// A node that is unresponsive for this long receives no new replicas.
   private static final long SILENT_NANOS = 10 * SECOND;
 
-  /// A replica does not go to a node any more that is silent for so long.
+  /// A move is canceled when its destination has been unresponsive for this long.
   private static final Limit AWAY_NANOS =
       new Limit(
           "catalog.move-abort-delay",
@@ -97,8 +97,8 @@ final class MemberLiveness {
     return partition != null && partition.peers().move() != null;
   }
 
-  /// Why a node cannot be given up for lost; null when it can, or for another change. Also records
-  /// the moves that operators request.
+  /// Returns the rejection of a change that would unsafely declare a node lost, or else null. Also
+  /// records the moves that operators request.
   Result.@Nullable Refused check(CatalogChange change, Catalog catalog) {
     if (change instanceof CatalogChange.MoveReplica move) {
       movedAtNanos.put(move.partition(), shards.first().monotonicNanos());

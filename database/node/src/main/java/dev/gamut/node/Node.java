@@ -127,7 +127,7 @@ public final class Node {
     registry.copies().reportStartsTo(forwarder::closeIdle);
   }
 
-  /// The owner of the shards, which passes on what they tell.
+  /// Handles the callbacks of the shards.
   private final class Owner implements ShardOwner {
     @Override
     public void route(NodeCall call, Shard from) {
@@ -165,7 +165,7 @@ public final class Node {
       onFirst(() -> mode.recoveringChanged(shard, recovering));
     }
 
-    /// A shard may speak while the others are still made.
+    /// Does not use `shards`, because a shard can call back while that field is still unassigned.
     private void onFirst(Runnable task) {
       Loop first = world.loops().getFirst();
       if (first.isCurrent()) {
@@ -193,7 +193,7 @@ public final class Node {
     return shards.first().replicas().get(PartitionId.CATALOG) instanceof QuarantinedReplica;
   }
 
-  /// The other nodes, to whom this one shows that it runs.
+  /// Sends this node's heartbeats, and passes the failure detector's verdicts to the shards.
   private final class Others implements FailureDetector.Others {
     private int reportedPressure;
 
@@ -249,7 +249,7 @@ public final class Node {
     registry.rebalance();
   }
 
-  /// Begins to recover and then to serve; on the first loop.
+  /// Starts recovery, after which the node serves requests; on the first loop.
   public void start() {
     causal.start();
     registry.start();
@@ -270,8 +270,8 @@ public final class Node {
     catalogLatch.await(listener);
   }
 
-  /// Tells `listener` whether the cluster has declared this node lost, whenever that changes. The
-  /// mode does not show it during recovery and shutdown. On the first loop.
+  /// Notifies `listener` whether the cluster has declared this node lost, whenever that changes.
+  /// The mode does not show it during recovery and shutdown. On the first loop.
   public void tellLost(Consumer<Boolean> listener) {
     registry.memberCheck().tellLost(listener);
   }
@@ -281,7 +281,7 @@ public final class Node {
     isStopping = true;
   }
 
-  /// Refuses new work from now on; the world may end a little later.
+  /// Rejects new requests, in preparation for a shutdown.
   public void drain() {
     mode.enter(Mode.DRAINING);
   }
@@ -297,7 +297,8 @@ public final class Node {
         .anyMatch(Replica::hasWritesAtRisk);
   }
 
-  /// Stops every replica; on the first loop, in a world whose loops are one thread or still run.
+  /// Stops every replica; on the first loop. The other loops must share its thread or still be
+  /// running.
   public void close() {
     housekeeping.close();
     catalogLatch.close();
@@ -314,7 +315,7 @@ public final class Node {
         });
   }
 
-  /// The receiver of other nodes' frames; on the first loop.
+  /// Returns the receiver of frames from other nodes; on the first loop.
   public Network.Receiver peers() {
     return relay.receiver(
         new PeerMessageDispatcher(shards, detector, clocks, proposals, registry, gateways, causal));
@@ -325,7 +326,7 @@ public final class Node {
     return gateways;
   }
 
-  /// The handler for the connections of clients that one loop owns.
+  /// Returns the handler for the client connections that a loop owns.
   public Connection.Handler clients(int loopIndex) {
     return shards.all().get(loopIndex).clients();
   }
@@ -334,17 +335,17 @@ public final class Node {
     return self;
   }
 
-  /// For tests, which look at single replicas.
+  /// For tests that inspect individual replicas.
   Shards shards() {
     return shards;
   }
 
-  /// For tests, which bring back an older catalog.
+  /// For tests that apply an older catalog.
   ReplicaRegistry registry() {
     return registry;
   }
 
-  /// The state of the request chain, in words; on the first loop.
+  /// Returns the label of the node's [Mode]; on the first loop.
   public String mode() {
     return mode.current().label();
   }
@@ -357,7 +358,7 @@ public final class Node {
     return isStalled && mode.current() == Mode.NORMAL ? "disk stalled" : mode();
   }
 
-  /// The last catalog that this node has applied; on the first loop.
+  /// Returns the latest catalog that this node has applied; on the first loop.
   public Catalog catalog() {
     return catalog.get();
   }
@@ -367,13 +368,13 @@ public final class Node {
     catalog.tellAccess(listener);
   }
 
-  /// @param listener hears each catalog, beginning with that of now; on the first loop
+  /// Passes the current catalog and each later one to `listener`; on the first loop.
   public void tellCatalog(Consumer<Catalog> listener) {
     catalog.tellCatalog(listener);
   }
 
-  /// The interfaces of this node, which are a client of the cluster, tell of a circuit breaker;
-  /// from any thread.
+  /// Records a state change of a circuit breaker of this node's gateways, which are clients of the
+  /// cluster. Thread-safe.
   public void breakerChanged(ChannelStatus status) {
     shards.first().run(() -> breakers.changed("gateway", status));
   }
@@ -383,7 +384,7 @@ public final class Node {
     shards.first().run(() -> hostFigures = figures);
   }
 
-  /// Gathers how the node is from all its loops; from any loop, answered on the first.
+  /// Collects the metrics of all loops. Can be called on any loop; `answer` runs on the first.
   public void metrics(Consumer<NodeMetrics> answer) {
     MetricsCollector collector =
         new MetricsCollector(shards, figures -> answer.accept(metricsOf(figures)));
@@ -407,11 +408,11 @@ public final class Node {
         named);
   }
 
-  /// Moves leadership away from a node that is about to stop, so that writers need not wait for an
-  /// election (Raft §3.10). The node serves meanwhile. One attempt for each replica of a loop; on
-  /// that loop.
+  /// Transfers leadership away from a node that is about to stop, so that writers need not wait for
+  /// an election (Raft §3.10). The node continues to serve. Makes one attempt for each replica of a
+  /// loop; on that loop.
   ///
-  /// @return whether some of them lead still
+  /// @return whether any of those replicas is still a leader
   public boolean resignLeadership(int loopIndex) {
     boolean leads = false;
     for (Replica replica : shards.all().get(loopIndex).replicas().values()) {
@@ -420,8 +421,8 @@ public final class Node {
     return leads;
   }
 
-  /// How much this node leads: two for each partition of a table, one for the catalog, which so
-  /// decides only between equals. For a world whose loops are one thread.
+  /// Returns this node's leadership weight: 2 for each table partition that it leads, and 1 for the
+  /// catalog, which thus only breaks ties. All loops must share one thread.
   public int leading() {
     int weight = 0;
     for (Shard shard : shards.all()) {
@@ -435,7 +436,7 @@ public final class Node {
     return weight;
   }
 
-  /// By how much the clock of this machine is ahead of those of most nodes; on the first loop.
+  /// Returns how far this node's clock is ahead of the majority; on the first loop.
   public long clockAheadMillis() {
     return clocks.aheadMillis();
   }

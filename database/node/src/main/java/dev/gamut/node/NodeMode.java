@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Which requests a node takes at present. On the first loop.
+/// Determines the node's [Mode], which decides which requests it accepts. Runs on the first loop.
 final class NodeMode {
   private final Consumer<String> events;
   private final Consumer<Mode> changed;
@@ -24,10 +24,10 @@ final class NodeMode {
   private boolean isDiskInDoubt;
   private Mode mode = Mode.RECOVERING;
 
-  /// The mode if there were room, and no replica recovered.
+  /// The mode that the life cycle requests. Other conditions override it only if it is normal.
   private Mode intended = Mode.RECOVERING;
 
-  /// @param changed hears of every new mode
+  /// @param changed receives each new mode
   NodeMode(Consumer<String> events, Consumer<Mode> changed, BooleanSupplier isCatalogQuarantined) {
     this.isCatalogQuarantined = isCatalogQuarantined;
     this.events = events;
@@ -38,7 +38,7 @@ final class NodeMode {
     return mode;
   }
 
-  /// A node that drains keeps draining, even if its recovery ends meanwhile.
+  /// Requests a mode. A draining node keeps draining, even if its recovery completes.
   void enter(Mode next) {
     if (intended != Mode.DRAINING) {
       intended = next;
@@ -46,7 +46,7 @@ final class NodeMode {
     enterWhatIsDue();
   }
 
-  /// @param why which of the shard's files has no room; empty when all have
+  /// @param why describes the file that the shard cannot write; empty if it can write again
   /// @param isFault whether the cause is an I/O error other than a full disk
   void diskSpaceChanged(Shard shard, String why, boolean isFault) {
     Mode cause = isFault ? Mode.UNWRITABLE : Mode.FULL;

@@ -1,7 +1,7 @@
 package dev.gamut.node;
 
-/// The node was removed from its cluster, and ends as it should: nothing is wrong with it. Its
-/// message says what is left to do.
+/// Stops a node that was removed from its cluster. This is an expected exit, not a failure. The
+/// message gives the remaining steps for the operator.
 public final class NodeRemovedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

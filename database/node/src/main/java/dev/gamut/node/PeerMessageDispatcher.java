@@ -19,7 +19,8 @@ import dev.gamut.node.shard.Shards;
 import dev.gamut.wire.MessageBatch;
 import java.util.List;
 
-/// Hands what comes from other nodes to the shards that it concerns; on the first loop.
+/// Dispatches the messages of other nodes to this node's services and shards. Runs on the first
+/// loop.
 final class PeerMessageDispatcher implements Network.Receiver {
   private final Shards shards;
   private final ClockMonitor clocks;

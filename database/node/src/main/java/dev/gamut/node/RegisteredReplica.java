@@ -11,31 +11,32 @@ import dev.gamut.node.statemachine.StateMachine;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A replica that belongs here. What is still being started is changed and ended later.
+/// The registry's entry for a replica on this node. A replica that is still starting is
+/// reconfigured or removed only after it has started.
 final class RegisteredReplica {
   final StateMachine machine;
   final StrategyKind kind;
 
-  /// Of its own: a source is for one loop.
+  /// The replica's own random source, because a source is confined to one loop.
   final RandomSource entropy;
 
   PartitionDescriptor descriptor;
 
-  /// The version of the catalog that it is started under.
+  /// The catalog version at which the replica was started.
   long begunUnder;
 
-  /// Those that its replica was told of since it was begun; null for nothing yet.
+  /// The index definitions that were last passed to the replica, or null if none were.
   @Nullable List<IndexSpec> indexes;
 
-  /// What its replica knows of its table; null when it may be older than what is known here.
+  /// The table specification that the replica has, or null if it may be outdated.
   @Nullable TableSpec spec;
 
-  /// The end of the log that it recovered. Used only on the loop of the replica.
+  /// The last index of the recovered log. Used only on the replica's loop.
   long recoveredIndex;
 
   boolean started;
 
-  /// Whether it could not be started: perhaps it can under another catalog.
+  /// Whether the replica could not be started. A later catalog may allow it to start.
   boolean absent;
 
   RegisteredReplica(
@@ -49,8 +50,8 @@ final class RegisteredReplica {
     this.kind = kind;
   }
 
-  /// Whether a description is of this replica, and not of another one in the same place. A replica
-  /// under Raft that left and came back knows all that it ever promised, so it is the same.
+  /// Returns whether a descriptor refers to this replica, and not to a successor on the same node.
+  /// A Raft replica that left its group and rejoined retains its term and vote, so it is the same.
   boolean is(PartitionDescriptor next, NodeId self) {
     if (kind.ordersWrites()) {
       return true;

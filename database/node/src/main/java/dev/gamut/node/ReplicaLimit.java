@@ -17,21 +17,20 @@ import dev.gamut.wire.Result;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Refuses tables with which the nodes would have more replicas than they can keep alive: each
-/// replica takes memory, and time for its heartbeats, and a cluster with too many of them does not
-/// even get to dropping a table.
+/// Rejects catalog changes that would give the nodes more replicas than they can sustain. Each
+/// replica needs memory and CPU time for heartbeats, and a cluster with too many cannot even drop a
+/// table.
 ///
-/// It is asked where the catalog's leader takes a change, before that is proposed. What is in the
-/// log is applied whatever it comes to, so that all nodes, old ones too, make the same catalog of
-/// it. Lives on the first loop.
+/// The catalog leader checks the limit before it proposes a change. A change in the log is applied
+/// regardless, so that nodes of all releases compute the same catalog. Runs on the first loop.
 final class ReplicaLimit {
   private final int replicasMax;
   private final Supplier<Catalog> catalog;
 
-  /// Of tables that are proposed, and not yet in the catalog.
+  /// The number of replicas of tables that have been proposed but are not yet in the catalog.
   private long underWay;
 
-  /// @param replicasMax that a node holds on average
+  /// @param replicasMax the limit on the average number of replicas per node
   ReplicaLimit(int replicasMax, Supplier<Catalog> catalog) {
     this.replicasMax = replicasMax;
     this.catalog = catalog;
@@ -41,11 +40,11 @@ final class ReplicaLimit {
     return replicasMax;
   }
 
-  /// Why a change cannot be taken by the catalog's leader here; null when it can.
+  /// Returns the rejection of a change that would exceed the limit, or null.
   Result.@Nullable Refused check(CatalogChange change) {
     Catalog catalog = this.catalog.get();
     return switch (change) {
-      // If there is such a table, perhaps this very call made it, and asks again.
+      // If the table exists, this may be a retry of the request that created it.
       case CatalogChange.CreateTable(TableSpec spec) when catalog.table(spec.name()) == null ->
           check(spec.name(), PlacementRules.replicas(catalog, spec), true);
       case CatalogChange.OfRestore(RestoreStep.Stage(TableSpec wanted, _, _))
@@ -63,12 +62,12 @@ final class ReplicaLimit {
     };
   }
 
-  /// Of a table, which its global indexes have as well.
+  /// Returns a table's total number of replicas, which each of its global indexes needs as well.
   private long replicas(@Nullable Table table) {
     return table == null ? 0 : PlacementRules.replicas(catalog.get(), table.spec());
   }
 
-  /// How many more replicas a table gets; 0 for what cannot be.
+  /// Returns how many replicas an alteration adds, or 0 if it is invalid.
   private long more(@Nullable Table table, TableAlteration altered) {
     if (table == null) {
       return 0;
@@ -108,7 +107,7 @@ final class ReplicaLimit {
                 isNew ? "create it with fewer partitions" : "add nodes"));
   }
 
-  /// The same call, which counts until it is answered.
+  /// Wraps a request to create a table, so that its replicas count until it completes.
   NodeCall counted(NodeCall call) {
     if (!(call.request().operation() instanceof CatalogChange.CreateTable(TableSpec spec))) {
       return call;

@@ -47,26 +47,28 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Which replicas live on this node: those that the catalog gives it, and no others. Follows every
-/// catalog that this node applies, beginning with its own replica of the catalog.
+/// Starts, reconfigures and removes this node's replicas, so that it runs exactly those that the
+/// catalog assigns to it. Starts the catalog's own replica first, and then follows every catalog
+/// that the node applies.
 final class ReplicaRegistry {
   private static final String LEFT =
       " was removed from the cluster: stop its service, and delete its data directory";
 
-  /// In this time no group takes a replica back and lets it vote.
+  /// A confirmation that arrives within this time is still valid: no Raft group can add a replica
+  /// back and make it a voter so quickly.
   private static final long ANSWER_NANOS = 100_000_000L;
 
-  /// Where all answers take longer, as between distant sites, so many are as good.
+  /// This many consecutive slow confirmations count as a fast one, as needed between distant sites.
   private static final int SLOW_ANSWERS_MAX = 5;
 
-  /// Until it is asked again whether this node has the newest catalog.
+  /// The delay before checking again whether this node has the newest catalog.
   private static final long PAUSE_NANOS = 200_000_000L;
 
   private final NodeContext node;
   private final Shards shards;
   private final NodeId self;
 
-  /// What was begun to be started here, by partition; on the first loop.
+  /// The replicas that are starting or running, by partition. Confined to the first loop.
   private final SortedMap<PartitionId, RegisteredReplica> tenants = new TreeMap<>();
 
   /// The replicas that are assigned to this node and start once it has accepted them.
@@ -90,18 +92,18 @@ final class ReplicaRegistry {
   private final Runnable whenServing;
   private Loop.@Nullable Timer following;
 
-  /// Of the last catalog of which it is known that it was the newest.
+  /// The latest catalog version that was confirmed to be the newest.
   private long newestVersion = -1;
 
   private boolean isAsking;
 
-  /// Answers one after the other that took so long that they may be outdated.
+  /// The number of consecutive confirmations that were slow enough to be outdated.
   private int slowAnswers;
 
   private int starting;
   private boolean serving;
 
-  /// @param whenServing called once all replicas have begun
+  /// @param whenServing called once all replicas have started
   ReplicaRegistry(
       NodeContext node, CatalogProposals proposals, MemberLiveness liveness, Runnable whenServing) {
     NodeSettings settings = node.settings();
@@ -157,8 +159,8 @@ final class ReplicaRegistry {
         });
   }
 
-  /// A damaged replica of the catalog is built anew from a snapshot that may be older than what
-  /// this node has followed: replicas that it does not know yet stay.
+  /// Adjusts the replicas to a catalog. An older catalog is ignored: a damaged catalog replica is
+  /// rebuilt from a snapshot that may not list all replicas that this node already runs.
   void follow(Catalog catalog) {
     if (catalog.version() < node.catalog().get().version()) {
       return;
@@ -171,7 +173,7 @@ final class ReplicaRegistry {
       return;
     }
     if (hasLeft(catalog)) {
-      // Whoever told of this catalog may still be at work.
+      // Posted, because the caller may still be applying this catalog.
       NodeRemovedException removed = new NodeRemovedException(self + LEFT);
       shards.first().loop().post(() -> node.world().fatal().accept(removed));
       return;
@@ -191,7 +193,8 @@ final class ReplicaRegistry {
       PartitionId id = tenant.descriptor.id();
       if (tenant.started && id.equals(PartitionId.CATALOG)) {
         PartitionDescriptor next = CatalogStateMachine.descriptor(catalog.members());
-        // One that is given up for lost and runs still hears no more of the catalog.
+        // A running node that was declared lost keeps its descriptor, and receives no more
+        // catalogs.
         change(tenant, next.replicas().contains(self) ? next : tenant.descriptor);
       } else if (tenant.started) {
         change(tenant, partitions.get(id));
@@ -230,8 +233,8 @@ final class ReplicaRegistry {
     begin(tenant);
   }
 
-  /// Whether the node was a member and is none any more. A catalog of before it joined does not
-  /// have it either.
+  /// Returns whether this node was removed. A catalog from before it joined does not list it
+  /// either.
   private boolean hasLeft(Catalog catalog) {
     return catalog.member(self) == null && self.compareTo(catalog.nextNode()) < 0;
   }
@@ -242,7 +245,8 @@ final class ReplicaRegistry {
     memberCheck.runMaintenance();
   }
 
-  /// Whoever leads the catalog moves replicas to nodes that join, and from those that leave.
+  /// On the catalog leader, proposes the replica moves that are due, and advances cutovers and the
+  /// removal of dropped tables.
   void rebalance() {
     switches.timeLocks(node.catalog().get());
     if (memory.isThere() && proposals.isLeader()) {
@@ -254,7 +258,7 @@ final class ReplicaRegistry {
     }
   }
 
-  /// Tells a replica what has changed of its table; null when that is gone.
+  /// Passes changed indexes and settings to a replica. `table` is null if it no longer exists.
   private void define(RegisteredReplica tenant, @Nullable Table table) {
     LocalIndexes indexes = tenant.machine.indexes();
     List<IndexSpec> specs = table == null ? List.of() : table.indexes();
@@ -275,11 +279,11 @@ final class ReplicaRegistry {
     }
   }
 
-  /// The catalog in the store may be older than the last one that this node knew. Under that a
-  /// replica may have come back that an earlier one does not have: so none ends before it is
-  /// reached.
+  /// Reconfigures or removes a replica. No replica is removed before the catalog has been
+  /// recovered: the stored catalog may be older than the last one that this node knew, which may
+  /// have assigned the replica to this node again.
   ///
-  /// @param next how the catalog describes it now; null when there is no such partition any more
+  /// @param next the partition's current descriptor, or null if the partition no longer exists
   private void change(RegisteredReplica tenant, @Nullable PartitionDescriptor next) {
     PartitionId id = tenant.descriptor.id();
     if (tenant.descriptor.equals(next)) {
@@ -305,9 +309,9 @@ final class ReplicaRegistry {
     }
   }
 
-  /// This node may be behind with the catalog, by the versions under which a replica under Raft
-  /// came back. Its group counts on that by then, so it must not go before it is known that the
-  /// newest catalog does not have it here.
+  /// Returns whether a replica that the catalog no longer assigns to this node may be removed. This
+  /// node may lag behind a version that added a Raft replica back, and the group then relies on it.
+  /// So a Raft replica is removed only under a catalog that is confirmed to be the newest.
   private boolean isGone(RegisteredReplica tenant) {
     long version = node.catalog().get().version();
     if (!tenant.kind.ordersWrites() || version == newestVersion) {
@@ -318,7 +322,7 @@ final class ReplicaRegistry {
     return false;
   }
 
-  /// Follows the catalog again once it is known whether it is the newest.
+  /// Checks whether the catalog is the newest, and then follows it again.
   private void askForNewest(long version) {
     if (isAsking || version == newestVersion) {
       return;
@@ -350,7 +354,8 @@ final class ReplicaRegistry {
     return RandomSource.seeded(node.world().entropy().nextLong());
   }
 
-  /// On the first loop's own shard, with a store that answers at once, it has begun on return.
+  /// Registers and starts a replica. On the first shard, with a synchronous store, the replica has
+  /// started when this returns.
   private void begin(RegisteredReplica tenant) {
     PartitionDescriptor descriptor = tenant.descriptor;
     tenants.put(descriptor.id(), tenant);
@@ -396,7 +401,7 @@ final class ReplicaRegistry {
             });
   }
 
-  /// Records of a replica were lost in the journal: it is built anew from the other replicas.
+  /// Rebuilds a replica from the other replicas, because the journal has lost some of its records.
   void rebuild(Shard shard, PartitionId partition) {
     Replica replica = shard.replicas().get(partition);
     PartitionHost host = shard.hosts().get(partition);
@@ -410,7 +415,7 @@ final class ReplicaRegistry {
     shards.first().run(() -> restart(shard, partition, state));
   }
 
-  /// @param state term and vote, which the replica must not forget with its log
+  /// @param state the term and vote, which the replica must retain although it loses its log
   private void restart(Shard shard, PartitionId partition, Bytes state) {
     RegisteredReplica tenant = tenants.get(partition);
     if (tenant == null || !tenant.started) {
@@ -418,7 +423,7 @@ final class ReplicaRegistry {
     }
     RecoveredGroup damaged = RecoveredGroup.damaged(partition, state);
     if (!tenant.kind.ordersWrites()) {
-      // It may have changed with the catalog since it was begun.
+      // The catalog may have changed the replica since it started, so register it again.
       found.damaged(damaged);
       tenants.remove(partition);
       follow(node.catalog().get());

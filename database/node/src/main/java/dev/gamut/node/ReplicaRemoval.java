@@ -20,7 +20,7 @@ import dev.gamut.node.strategy.replica.ReplicaObserver;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Ends replicas that have no place on this node any more, and forgets what is left of them.
+/// Stops the replicas that are no longer assigned to this node, and deletes their data.
 final class ReplicaRemoval {
   private final NodeId self;
   private final Shards shards;
@@ -30,7 +30,7 @@ final class ReplicaRemoval {
   private boolean sweptOrdered;
   private boolean sweptForeign;
 
-  /// @param probe hears of each replica that ends; null for nobody
+  /// @param probe notified of each removed replica, or null
   ReplicaRemoval(
       NodeId self, Shards shards, RecoveredReplicas recovered, @Nullable ReplicaObserver probe) {
     this.probe = probe;
@@ -39,9 +39,10 @@ final class ReplicaRemoval {
     this.recovered = recovered;
   }
 
-  /// Forgets what is left of replicas that went while this node was down, or before. The first
-  /// catalog that is followed comes from the store, and no restart finds an older one. Replicas
-  /// under Raft may have come back by a later one, and are forgotten once this node has the newest.
+  /// Deletes the remains of replicas that were removed before this process started. The first
+  /// catalog that is followed comes from the store, and no restart finds an older one. A later
+  /// catalog may have added a Raft replica back, so those are deleted only under the newest
+  /// catalog.
   void sweep(Catalog catalog, Set<PartitionId> wanted, boolean isNewest) {
     if (!swept) {
       swept = true;
@@ -86,12 +87,11 @@ final class ReplicaRemoval {
         });
   }
 
-  /// What is kept beside the journal says that the replica has left: after a crash the store may
-  /// have an older catalog, which still names it. Without that mark, the replica would start again
-  /// empty, and accept writes for a table that was dropped or replaced.
+  /// Removes a replica, and leaves a marker in the journal. After a crash, the store may have an
+  /// older catalog that still lists the replica. Without the marker, it would start again empty,
+  /// and accept writes for a table that was dropped or replaced.
   ///
-  /// @param next how the catalog describes the partition without this replica; null when its table
-  ///   was dropped
+  /// @param next the partition's descriptor without this replica, or null if its table was dropped
   void end(PartitionDescriptor descriptor, @Nullable PartitionDescriptor next) {
     long epoch = next == null ? descriptor.epoch() + 1 : next.epoch();
     end(descriptor, mark(descriptor, epoch), next);

@@ -49,7 +49,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Takes an admitted request to the replica that it is for, or says why it cannot.
+/// Routes an admitted request to the replica of its partition, forwards it, or rejects it.
 final class Router {
   /// Followers accept every entry, so their leader protects the space they reserve for deletes.
   private static final Result.Refused NO_QUORUM_WITH_SPACE =
@@ -68,7 +68,7 @@ final class Router {
   private final RebuildGate rebuilds;
   private final CatalogResponder catalogReads;
 
-  /// @param metrics answers with how the node is
+  /// @param metrics collects the node's metrics and passes them to a callback
   Router(
       NodeContext node,
       ReplicaRegistry registry,
@@ -239,7 +239,7 @@ final class Router {
         && !replica.status().role().equals("leader");
   }
 
-  /// A change of a document as its table is now.
+  /// Applies the table's current limits to a document update. Other calls are returned unchanged.
   private static NodeCall within(NodeCall call, Replica replica, Shard shard) {
     Operation asked = call.request().operation();
     TableId table = replica.descriptor().table();
@@ -264,7 +264,8 @@ final class Router {
         (position, askedNanos) -> shard.run(() -> replica.confirmed(position, askedNanos)));
   }
 
-  /// For a partition without a replica here, or not yet: which, only the first loop knows.
+  /// Forwards or rejects a request for a partition that has no running replica on this node. Runs
+  /// on the first loop, which alone knows whether one is starting.
   private void passOn(NodeCall call) {
     PartitionId partition = call.request().envelope().partition();
     if (call instanceof ForwardedCall passed && !registry.isTenant(partition)) {
@@ -289,7 +290,8 @@ final class Router {
   private Result.@Nullable Refused check(NodeCall call, Replica replica, Shard shard) {
     Envelope envelope = call.request().envelope();
     PartitionDescriptor descriptor = replica.descriptor();
-    // A caller that may not read a range table does not know its epochs, and a cut names no keys.
+    // A caller that may not read a range table does not know its epochs, and a snapshot has no
+    // keys.
     boolean needsEpoch =
         !(call.request().operation() instanceof Operation.SnapshotOperation of && of.isScoped());
     if (needsEpoch
@@ -359,7 +361,7 @@ final class Router {
           forCatalog || replica.holdsLocks()
               ? notHere()
               : RestoreCheck.checkVersion(step, shard.clusterVersion());
-      // Leaders ask it of themselves.
+      // Only a partition's leader issues this operation, to itself.
       case Operation.KeepChanges _ -> notHere();
       case Operation.Get(Bytes encodedKey) ->
           forCatalog ? notHere() : checkKey(encodedKey, descriptor, shard);
@@ -371,9 +373,9 @@ final class Router {
     };
   }
 
-  /// Whether it may be asked of a table whose place a copy has taken: only its changes are left,
-  /// transactions that others have yet to finish, and what leaderless replicas know of writes that
-  /// are repeated.
+  /// Returns whether a replaced table still serves a request. It retains only its change feed, the
+  /// transactions that other tables have yet to finish, and the outcomes with which leaderless
+  /// replicas deduplicate retried writes.
   private static boolean isForReplaced(NodeCall call, PartitionDescriptor descriptor) {
     Operation operation = call.request().operation();
     return (operation instanceof Operation.ReadChanges && !operation.equals(FeedEnd.REQUEST))
@@ -383,7 +385,7 @@ final class Router {
         || operation.kind() == OperationKind.END_TRANSACTION;
   }
 
-  /// Whoever leads the catalog decides.
+  /// Validates a catalog change on the leader. Followers do not check it.
   private Result.@Nullable Refused checkChange(
       CatalogChange change, NodeCall call, Replica catalog) {
     if (!catalog.status().role().equals("leader")) {
@@ -409,8 +411,9 @@ final class Router {
     return refused == null ? replicaLimit.check(change) : refused;
   }
 
-  /// A node ends when it hears that it has left. Were it one of two that vote on the catalog, the
-  /// other could not even take it out of their group any more.
+  /// Delays a removal until the catalog's voters can do without the node. A node exits when it
+  /// learns of its removal. If it were one of two voters, the other could not remove it from the
+  /// group.
   private Result.@Nullable Refused checkLeaving(NodeId leaving, Replica votes) {
     boolean isInUse =
         catalog.get().partitionsWithReplicas().values().stream()
@@ -434,11 +437,12 @@ final class Router {
     return checkKey(write.encodedKey(), descriptor, shard);
   }
 
-  /// What concerns other tables is checked where their partitions are looked for.
+  /// Validates the steps for this table. Those for other tables are validated when their partitions
+  /// are looked up.
   private static Result.@Nullable Refused checkTransaction(
       TransactionRequest request, Replica replica, Shard shard) {
     Operation operation = new Operation.OfTransaction(request);
-    // What is locked already must be finished, whoever comes back.
+    // A transaction that holds locks must be finished, even if the table has changed.
     if (operation.kind() == OperationKind.END_TRANSACTION) {
       return replica.holdsLocks() ? notHere() : null;
     }

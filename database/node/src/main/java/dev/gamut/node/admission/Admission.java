@@ -31,10 +31,11 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
   private static final double NANOS = 1e9;
 
-  /// Callers with less time are refused at once.
+  /// A request with less time remaining is queued only as part of a burst.
   private static final long PATIENT_NANOS = 4_000_000_000L;
 
-  /// Who has time waits a quarter of it at the most.
+  /// A request is queued only if its remaining time is at least this multiple of the estimated
+  /// wait.
   private static final int PARTS_WAITED = 4;
 
   /// The size of a burst that is queued regardless of the estimated wait. A loop that has been idle
@@ -48,11 +49,12 @@ public final class Admission {
   /// A load that exceeds [#BURST_MAX] is no burst, until nothing has been rejected for this long.
   private static final double BURST_RECOVERY_SECONDS = 1;
 
-  /// Between two samples no more passes than is so many times the longest delay of work: the load
-  /// may have multiplied since the last one.
+  /// Caps the work admitted between two samples at this multiple of the maximum queueing delay,
+  /// because the load may have multiplied since the last sample.
   private static final int DELAYS_AT_ONCE = 5;
 
-  /// A table that has so small a part of that passes still: it was not what multiplied.
+  /// A table that has used less than this fraction (1/n) of the cap is exempt: it did not cause the
+  /// spike.
   private static final int MODEST_PART = 8;
 
   private static final RarePath SHARE_EXCEEDED = new RarePath("admission.share-exceeded");
@@ -70,16 +72,16 @@ public final class Admission {
   private final RefusalCounters refused = new RefusalCounters();
   private long adjustedNanos;
 
-  /// Since the last sample, and how many may at the most.
+  /// The requests admitted and served since the last sample, and the cap on those admitted.
   private long passed;
 
   private long served;
   private double most;
 
-  /// Requests that wait.
+  /// The number of queued requests.
   private int held;
 
-  /// Requests that were let in and have no answer yet.
+  /// The number of admitted requests that have no response yet.
   private int underWay;
 
   private boolean isReleasing;
@@ -96,12 +98,12 @@ public final class Admission {
     return throughput.requestsIn(DELAYS_AT_ONCE * config.delayNanosMax() / NANOS);
   }
 
-  /// @param ofPartitions the table of each partition, by its number
+  /// @param ofPartitions the table of each partition, indexed by partition id
   public void apply(List<@Nullable TableId> ofPartitions) {
     tables.apply(ofPartitions);
   }
 
-  /// Null lets the request pass.
+  /// Returns the rejection of a request, or null if it is admitted.
   public Result.@Nullable Refused check(Envelope request) {
     Priority priority = request.priority();
     TableId table = tables.tableOf(request.partition());
@@ -120,10 +122,10 @@ public final class Admission {
     return of.refusal();
   }
 
-  /// Has a request wait that was refused, when its caller has the time.
+  /// Queues a rejected request if its deadline allows, and returns whether it did.
   ///
-  /// @param refusal what [#check] answered, or another stage
-  /// @param proceed is run when the request may pass; it then passes [#check]
+  /// @param refusal the rejection by [#check] or by another stage; only the former is queued
+  /// @param proceed runs when the request is released, and [#check] then admits it
   boolean hold(Envelope request, Result.Refused refusal, Runnable proceed) {
     TableId table = tables.tableOf(request.partition());
     if (table == null || request.remainingNanos() <= BURST_REMAINING_NANOS) {
@@ -153,7 +155,8 @@ public final class Admission {
     return request.remainingNanos() >= Math.max(PATIENT_NANOS, waitNanos * PARTS_WAITED);
   }
 
-  /// Requests that wait; [#release] must be called every few milliseconds while there are any.
+  /// Returns the number of queued requests. While there are any, [#release] must be called every
+  /// few milliseconds.
   public int held() {
     return held;
   }
@@ -172,23 +175,23 @@ public final class Admission {
     passed += released;
   }
 
-  /// Whether so many requests are under way that the node can be late because of them.
+  /// Returns whether enough requests are in flight to be the cause of a delay.
   boolean hasMany() {
     return underWay >= config.underWayMin();
   }
 
-  /// A request that passed here was let in.
+  /// Counts a request that has passed all admission stages.
   public void admitted() {
     underWay++;
   }
 
-  /// A request that was let in has its answer.
+  /// Counts an admitted request that has completed.
   public void served() {
     underWay--;
     served++;
   }
 
-  /// Whether nobody asked for anything since the last sample.
+  /// Returns whether no request is queued, and no table has had requests recently.
   boolean isQuiet() {
     return held == 0 && interactive.isQuiet() && batch.isQuiet() && background.isQuiet();
   }
@@ -201,7 +204,7 @@ public final class Admission {
     };
   }
 
-  /// Says how busy the node is now: at every sample.
+  /// Adjusts the limits to the node's current load. Called at every sample.
   void adjust(long nowNanos, LoopLoad load) {
     double seconds = Math.max(1, nowNanos - adjustedNanos) / NANOS;
     adjustedNanos = nowNanos;
@@ -215,7 +218,7 @@ public final class Admission {
       throughput.overestimated();
     }
     double wanted = held > 0 ? RateLimit.NONE : asked;
-    // Before a limit is found, what was served may have been all that was asked.
+    // Before a limit exists, throughput may reflect the demand and not the capacity.
     boolean isFirst = allLimit.perSecond() == RateLimit.NONE;
     double possible = isFirst ? throughput.requestsIn(1) : 0;
     allLimit.adjust(load.queue(), seconds, wanted, Math.max(possible, throughput.perSecond()));
@@ -237,23 +240,23 @@ public final class Admission {
     background.limit(Math.min(left, backgroundLimit.perSecond()), sampleSeconds);
   }
 
-  /// Requests refused since the start, here and by others who count them here.
+  /// Returns the counts of rejections since the start, to which other stages add theirs.
   public RefusalCounters refused() {
     return refused;
   }
 
-  /// Null for the catalog, and for a partition that this node does not know.
+  /// Returns a partition's table, or null for the catalog and for an unknown partition.
   public @Nullable TableId tableOf(PartitionId partition) {
     return tables.tableOf(partition);
   }
 
-  /// Finds a request's table, and what that asks for, in two steps without hashing: every request
-  /// does.
+  /// Finds a request's table and its [TableRequests] in two indexed lookups. Every request needs
+  /// them, so they avoid hashing.
   private static final class TableLoads {
-    /// By the number of the partition; the catalog's own has none, and so is never refused.
+    /// Indexed by partition id. The catalog has no entry, so its requests are never rejected.
     private List<@Nullable TableId> tables = List.of();
 
-    /// By the number of the table, and of the class of priority.
+    /// Indexed by table id and then by priority.
     private final List<TableRequests @Nullable []> requests = new ArrayList<>();
 
     void apply(List<@Nullable TableId> ofPartitions) {
@@ -281,17 +284,17 @@ public final class Admission {
     }
   }
 
-  /// Measures the throughput of a loop: how many requests it serves a second, and how much work one
-  /// is.
+  /// Measures the throughput of a loop, and the working time that one request costs.
   private static final class Throughput {
-    /// Turns differ, and a long one serves nobody until it ends.
+    /// The smoothing period. Loop iterations vary, and a long one completes no request until it
+    /// ends.
     private static final double MEMORY_SECONDS = 0.1;
 
-    /// The most that was served lately is nearer to what can be served than what is served now,
-    /// which may be less for want of requests that passed.
+    /// The decay period of the peak rate. A recent peak estimates the capacity better than the
+    /// current rate, which may be low because few requests were admitted.
     private static final double PEAK_SECONDS = 0.5;
 
-    /// A loop that works less does so for something else.
+    /// Below this utilization, background work dominates, so the cost of a request is not updated.
     private static final double WORKING_MIN = 0.25;
 
     private static final double SMOOTHING = 0.1;
@@ -301,7 +304,7 @@ public final class Admission {
     private double perSecond;
     private double workSeconds = FIRST_WORK_SECONDS;
 
-    /// @param working share of the time in which the loop worked
+    /// @param working the loop's utilization, from 0 to 1
     void add(double seconds, long served, double working) {
       double now = served / seconds;
       smoothed += seconds / (seconds + MEMORY_SECONDS) * (now - smoothed);
@@ -312,7 +315,7 @@ public final class Admission {
       }
     }
 
-    /// One request is less work than was thought.
+    /// Lowers the estimated cost of a request.
     void overestimated() {
       workSeconds *= 1 - SMOOTHING;
     }
@@ -321,7 +324,7 @@ public final class Admission {
       return perSecond;
     }
 
-    /// How many requests are so much work.
+    /// Returns how many requests the loop can serve in the given working time.
     double requestsIn(double seconds) {
       return seconds / workSeconds;
     }

@@ -2,16 +2,16 @@ package dev.gamut.node.admission;
 
 import dev.gamut.base.Invariant;
 
-/// When a node refuses requests because it is busy.
+/// Configures when an overloaded node rejects requests.
 ///
-/// @param sampleNanos how often a loop that has work looks how busy it is; 0 for never, and then
-///   nothing is refused for it. Shorter reacts sooner, and costs a timer and a turn each time
-/// @param delayNanosMax how long requests may wait for a loop. Less refuses interactive requests in
-///   bursts that would have passed; more lets the latency of all grow so far
-/// @param underWayMin so many requests at a time are never too many for a loop: if it is late all
-///   the same, then for another reason, such as code that is not compiled yet
-/// @param batchBusyMax how busy a node may be with batch work, from 0 to 1
-/// @param backgroundBusyMax how busy it may be with background work
+/// @param sampleNanos how often a busy loop samples its load; 0 disables admission control. A
+///     shorter interval reacts sooner, but each sample costs a timer and a loop iteration
+/// @param delayNanosMax how long requests may wait for a loop. A lower value rejects more bursts of
+///     interactive requests; a higher value lets the latency of all requests grow to it
+/// @param underWayMin the number of requests in flight below which a loop is never overloaded: a
+///     delay then has another cause, such as code that is not compiled yet
+/// @param batchBusyMax the utilization, from 0 to 1, above which batch work is throttled
+/// @param backgroundBusyMax the utilization above which background work is throttled
 public record AdmissionConfig(
     long sampleNanos,
     long delayNanosMax,
@@ -35,12 +35,13 @@ public record AdmissionConfig(
     return new AdmissionConfig(25 * MILLI, 20 * MILLI, 50, 0.85, 0.75);
   }
 
-  /// Refuses nothing because a node is busy: only its memory bounds what is under way.
+  /// Disables admission control, so that only the memory budget bounds the requests in flight.
   public static AdmissionConfig off() {
     return new AdmissionConfig(0, 20 * MILLI, 50, 0.85, 0.75);
   }
 
-  /// For loops that need much longer for a request than those of servers.
+  /// Returns a copy with another `underWayMin`, for loops that are much slower than those of a
+  /// server.
   public AdmissionConfig withUnderWayMin(int requests) {
     return new AdmissionConfig(
         sampleNanos, delayNanosMax, requests, batchBusyMax, backgroundBusyMax);

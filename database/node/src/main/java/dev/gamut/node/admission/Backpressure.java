@@ -56,7 +56,7 @@ public final class Backpressure {
           RETRY_MILLIS,
           null);
 
-  /// The reason makes a client try another replica, which `OVERLOADED` does not.
+  /// Uses `RECOVERING`, which makes a client try another replica, unlike `OVERLOADED`.
   private static final Result.Refused USE_OTHER_REPLICA =
       Result.Refused.of(
           Result.Reason.RECOVERING, "this node's store is catching up: retry on another replica");
@@ -82,7 +82,9 @@ public final class Backpressure {
   private long stalls;
   private long requestCount;
 
-  /// @param delayedWrites since the start
+  /// The counters of one loop since the start.
+  ///
+  /// @param delayedWrites how many writes were delayed
   /// @param stalls how often the pressure of the loop's store has reached 1
   public record Metrics(long delayedWrites, long stalls) {}
 
@@ -239,7 +241,7 @@ public final class Backpressure {
   /// Runs the next step of an index build, of expiry or of a tombstone sweep, now or within
   /// [WritePacer#DELAY_NANOS_MAX].
   ///
-  /// @param bytes that a step writes to each replica
+  /// @param bytes the amount that a step writes to each replica
   public void paceMaintenance(PartitionDescriptor partition, long bytes, Runnable step) {
     double highest = Math.max(pressure.local(), pressure.ofReplicas(partition.replicas()));
     pacer.submit(partition.id(), Traffic.BACKGROUND, highest, bytes, step);

@@ -11,16 +11,16 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// The services that tables give up at present, as they declared it: while the node is overloaded,
-/// and while a flag says so. On one loop.
+/// Determines which services each table currently suspends, as its settings declare: while the node
+/// is overloaded, or while the table's flag is on. Confined to one loop.
 ///
-/// Overload counts once it has lasted, and is over only when nothing has been heard of it for much
-/// longer: otherwise what the tables give up would end it, and begin it again, all the time.
+/// An overload starts only after it has persisted, and ends only after a much longer quiet period.
+/// Otherwise, the degradation would end the overload, and the state would oscillate.
 public final class Degradations {
   private static final long BEGIN_NANOS = 1_000_000_000;
   private static final long END_NANOS = 10 * BEGIN_NANOS;
 
-  /// Signs of overload that are further apart are not of the same one.
+  /// Signs of overload that are further apart than this belong to different episodes.
   private static final long GAP_NANOS = BEGIN_NANOS / 2;
 
   private static final Degradation SCANS_OFF = Degradation.NONE.withoutScans();
@@ -59,10 +59,10 @@ public final class Degradations {
     }
   }
 
-  /// Hears how busy the node is, at every sample.
+  /// Takes a load sample.
   ///
-  /// @param allRefused requests that were refused for it, since the start
-  /// @return whether overload has begun or ended, and a table declared something for that
+  /// @param allRefused the number of requests rejected for overload since the start
+  /// @return whether an overload has started or ended, and some table declares a degradation
   boolean sample(long nowNanos, LoopLoad load, long allRefused) {
     boolean isSign = load.queue() >= 1 || load.disk() >= 1 || allRefused > refused;
     refused = allRefused;
@@ -81,7 +81,7 @@ public final class Degradations {
     return isOverloaded;
   }
 
-  /// The services that a table gives up now.
+  /// Returns the services that a table currently suspends.
   public Degradation of(TableId table) {
     if (declared.isEmpty()
         || !(isOverloaded || byFlag.contains(indexed.getOrDefault(table, table)))) {
@@ -90,7 +90,7 @@ public final class Degradations {
     return indexed.containsKey(table) ? SCANS_OFF : declared.getOrDefault(table, Degradation.NONE);
   }
 
-  /// The tables that give something up now.
+  /// Returns the tables that are currently degraded.
   Set<TableId> tables() {
     return Set.copyOf(isOverloaded ? declared.keySet() : byFlag);
   }

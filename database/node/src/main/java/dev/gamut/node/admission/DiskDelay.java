@@ -1,17 +1,19 @@
 package dev.gamut.node.admission;
 
-/// How long appends wait until they are durable, beside how long that usually takes: measured of
-/// one batch between two samples. Whether a sync is under way says nothing, since under any load
-/// there always is one.
+/// Measures how long journal appends wait to become durable, relative to the disk's usual latency.
+/// One batch is timed between two samples. Whether a sync is in progress is not a useful signal,
+/// because under any load there always is one.
 public final class DiskDelay {
-  /// A batch may wait for the sync before it, and syncs differ.
+  /// The tolerated multiple of the usual latency. A batch may wait for the previous sync, and syncs
+  /// vary.
   private static final double TIMES_USUAL = 8;
 
-  /// However slow the disk usually is.
+  /// Caps the tolerated latency at this multiple of the maximum delay, however slow the disk
+  /// usually is.
   private static final double TIMES_MAX = 10;
 
-  /// What is usual falls at once and doubles in some minutes: a disk that is overloaded for long
-  /// must not become the usual one.
+  /// The usual latency falls quickly but takes minutes to double, so that a long overload does not
+  /// become the baseline.
   private static final double FALL = 0.2;
 
   private static final double RISE = 1.0001;
@@ -33,7 +35,7 @@ public final class DiskDelay {
   private long tookNanos;
   private double usualNanos;
 
-  /// Whether the next batch is to be measured.
+  /// Returns whether the next batch should be timed.
   public boolean isDue() {
     return !isWaiting && !isMeasured;
   }
@@ -97,7 +99,9 @@ public final class DiskDelay {
     return isHanging;
   }
 
-  /// @param turnNanos which the answer of the disk may have waited for the loop
+  /// Returns the measured latency relative to the tolerated one; above 1, the disk is overloaded.
+  ///
+  /// @param turnNanos how long the disk's completion may have waited for the loop
   double sample(long nowNanos, long turnNanos, long delayNanosMax) {
     long waited = isWaiting ? nowNanos - begunNanos : isMeasured ? tookNanos : 0;
     double nanos = Math.max(0, waited - turnNanos);

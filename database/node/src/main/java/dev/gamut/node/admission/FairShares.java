@@ -3,28 +3,28 @@ package dev.gamut.node.admission;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The requests of one class of priority on one loop, by table. When not all can pass, tables get
-/// the same rate at the most (max-min fairness): who asks for less gets all of it, and what is left
-/// goes to the others.
+/// Divides the request rate of one priority class on one loop among the tables, by max-min
+/// fairness. If not all requests can be admitted, all tables have the same rate limit: a table
+/// below it is not throttled, and the others share the remainder.
 final class FairShares {
   private static final int ROUNDS_MAX = 20;
 
-  /// Requests come unevenly.
+  /// The headroom over the average rate between two samples, because requests arrive unevenly.
   private static final double BURST = 2;
 
-  /// A second; a table below that is forgotten.
+  /// A table with fewer requests per second is no longer tracked.
   private static final double RATE_MIN = 0.5;
 
   private final List<TableRequests> active = new ArrayList<>();
   private boolean limited;
 
-  /// Whether some table asks for less than its share.
+  /// Whether some table requests less than its share.
   private boolean hasModest;
 
   private double asked;
   private double passed;
 
-  /// How many of a table pass until the next sample at the most.
+  /// The maximum number of requests of one table that are admitted until the next sample.
   private double most = RateLimit.NONE;
 
   boolean pass(TableRequests of) {
@@ -35,7 +35,7 @@ final class FairShares {
     return of.pass();
   }
 
-  /// Why requests that do not pass are refused.
+  /// Returns the cause under which rejections are counted.
   RefusalCounters.Cause cause() {
     return hasModest ? RefusalCounters.Cause.TABLE_SHARE : RefusalCounters.Cause.BUSY;
   }
@@ -44,7 +44,7 @@ final class FairShares {
     return active.isEmpty();
   }
 
-  /// Begins to count anew.
+  /// Computes the rates since the last sample, and resets the counts.
   void measure(double seconds) {
     double allAsked = 0;
     double allPassed = 0;
@@ -58,12 +58,12 @@ final class FairShares {
     active.removeIf(FairShares::isGone);
   }
 
-  /// A second, smoothed.
+  /// Returns the smoothed number of arriving requests per second.
   double asked() {
     return asked;
   }
 
-  /// A second, between the last two samples.
+  /// Returns the admitted requests per second between the last two samples.
   double passed() {
     return passed;
   }
@@ -76,7 +76,7 @@ final class FairShares {
     return true;
   }
 
-  /// Returns how many passed of those that waited.
+  /// Releases the queued requests that the rate allows, and returns their number.
   int release(double seconds, double perSecondMax) {
     int released = 0;
     for (int i = 0; i < active.size(); i++) {
@@ -101,8 +101,8 @@ final class FairShares {
     return released;
   }
 
-  /// @param perSecond what may pass of all
-  /// @param sampleSeconds until the next time
+  /// @param perSecond the rate limit for all tables together
+  /// @param sampleSeconds the time until the next sample
   void limit(double perSecond, double sampleSeconds) {
     if (perSecond == RateLimit.NONE && !limited) {
       return;
@@ -115,7 +115,7 @@ final class FairShares {
     }
   }
 
-  /// The rate c for which the sum of min(rate of a table, c) is what may pass.
+  /// Returns the rate c for which the sum of min(table's rate, c) over all tables is `perSecond`.
   private double fairRate(double perSecond) {
     double each = perSecond / Math.max(1, active.size());
     for (int round = 0; round < ROUNDS_MAX; round++) {

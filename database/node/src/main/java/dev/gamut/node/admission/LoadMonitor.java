@@ -1,13 +1,14 @@
 package dev.gamut.node.admission;
 
-/// Measures how busy a loop is, from samples that the loop takes of itself.
+/// Computes a loop's load from samples that the loop takes of itself.
 ///
-/// A sample is a timer, which may be late, and then a task that it posts, which runs when the loop
-/// has done everything that came before: as long as that takes, a request waits too.
+/// A sample consists of a timer, which may fire late, and a task that the timer posts. The task
+/// runs after all work that is already queued, so its wait is also the wait of a request.
 public final class LoadMonitor {
   private static final double SMOOTHING = 0.3;
 
-  /// A loop gets half of a processor at least, or its trouble is not that of its requests.
+  /// At most this multiple of the loop's own work counts as queueing. If a loop gets less than half
+  /// a CPU, the rest of its delay is not caused by its requests.
   private static final int TIMES_WORK = 2;
 
   private final long delayNanosMax;
@@ -21,11 +22,13 @@ public final class LoadMonitor {
     this.delayNanosMax = delayNanosMax;
   }
 
+  /// The measurements of one sample.
+  ///
   /// @param nowNanos when the task ran
-  /// @param workedNanos how long the loop has worked in all
-  /// @param lateNanos how late the timer was
-  /// @param turnNanos from the timer to the task
-  /// @param turnWorkNanos how long the loop worked between them
+  /// @param workedNanos the loop's total working time
+  /// @param lateNanos how late the timer fired
+  /// @param turnNanos the time from the timer to the task
+  /// @param turnWorkNanos the loop's working time between the timer and the task
   record Sample(
       long nowNanos, long workedNanos, long lateNanos, long turnNanos, long turnWorkNanos) {}
 
@@ -33,8 +36,7 @@ public final class LoadMonitor {
     long elapsed = Math.max(1, sample.nowNanos - sampledNanos);
     double share = (double) (sample.workedNanos - workedNanos) / elapsed;
     double working = sampledNanos == 0 ? 0 : load.working() + SMOOTHING * (share - load.working());
-    // A single late timer is a pause that is over. Late again, it shows that the loop is kept from
-    // its processor.
+    // One late timer is a past pause. Two in a row show that the loop is starved of CPU time.
     long delay = Math.max(sample.turnNanos, Math.min(sample.lateNanos, lateNanos));
     sampledNanos = sample.nowNanos;
     workedNanos = sample.workedNanos;

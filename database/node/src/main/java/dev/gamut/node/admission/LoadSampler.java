@@ -12,17 +12,18 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Has a loop look how busy it is, and tells its [Admission]: often while there are requests or
-/// much to do, and once a second otherwise. On that loop.
+/// Samples a loop's load for its [Admission]: frequently while the loop has requests or other work,
+/// and otherwise once a second. Runs on that loop.
 public final class LoadSampler {
   private static final long IDLE_NANOS = 1_000_000_000L;
 
-  /// How often requests that wait are looked at, and how much time counts when that was long ago.
+  /// The interval at which queued requests are released, and the most time that one release
+  /// credits.
   private static final long RELEASE_NANOS = 2_000_000;
 
   private static final long RELEASE_NANOS_MAX = 20_000_000;
 
-  /// A loop that works less has nothing to tell.
+  /// A loop with a lower utilization counts as idle.
   private static final double IDLE = 0.25;
 
   private final Loop loop;
@@ -41,16 +42,16 @@ public final class LoadSampler {
   private boolean isClosed;
   private boolean wasTold;
 
-  /// How busy the node's other loops are, by their index: a request is work for the loop of its
-  /// partition too.
+  /// The load of the node's other loops, by index. A request also costs work on its partition's
+  /// loop.
   private final Map<Integer, LoopLoad> elsewhere = new TreeMap<>();
 
-  /// How busy a shard's loop and its disk are, and what was refused for want of something.
+  /// The load of a shard's loop and disk, and its rejected requests.
   ///
-  /// @param refused a copy of its own
-  /// @param isRefusing whether it was refused a few seconds ago
-  /// @param held requests that wait for their table's share
-  /// @param degraded tables that give something up, as they declared
+  /// @param refused a copy of the counters
+  /// @param isRefusing whether a request was rejected in the last few seconds
+  /// @param held the number of requests that wait for their table's share
+  /// @param degraded the tables that are currently degraded
   public record LoadMetrics(
       LoopLoad load,
       RefusalCounters refused,
@@ -59,7 +60,7 @@ public final class LoadSampler {
       Set<TableId> degraded,
       Backpressure.Metrics pacing) {}
 
-  /// @param others hears how busy the loop is
+  /// @param others passes this loop's load to the other loops
   public LoadSampler(
       Loop loop,
       Clock clock,
@@ -117,7 +118,7 @@ public final class LoadSampler {
     }
   }
 
-  /// There are requests.
+  /// Resumes frequent sampling, because requests have arrived.
   public void wake() {
     if (isIdle && next != null) {
       next.cancel();
@@ -129,7 +130,7 @@ public final class LoadSampler {
     elsewhere.put(other, load);
   }
 
-  /// Has a request wait that was refused, when that is better; see [Admission#hold].
+  /// Queues a rejected request if possible; see [Admission#hold].
   public boolean hold(Envelope request, Result.Refused refusal, Runnable proceed) {
     if (!admission.hold(request, refusal, proceed)) {
       return false;
@@ -181,7 +182,7 @@ public final class LoadSampler {
     boolean isQuiet = admission.isQuiet() && load.busy() < IDLE && load.store() == 0;
     LoopLoad ofNode = elsewhere.values().stream().reduce(load, LoopLoad::max);
     backpressure.update(load.store(), ofNode.store());
-    // A node that is late without them has another trouble: it has just started, say.
+    // With few requests in flight, a delay has another cause, such as a recent start.
     LoopLoad ofRequests = admission.hasMany() ? ofNode : LoopLoad.NONE;
     if (degradations.sample(now, ofRequests, admission.refused().all())) {
       events.accept(
@@ -218,8 +219,9 @@ public final class LoadSampler {
     return Math.round(100 * busy) + "%";
   }
 
-  /// Whether a loop refuses requests for want of something: from the first one until none was
-  /// refused for some seconds, so that a log has two lines for it and not one a request.
+  /// Tracks a period in which a loop rejects requests, from the first rejection until there has
+  /// been none for several seconds. The log thus has two lines per episode instead of one per
+  /// request.
   static final class RefusalEpisode {
     private static final long QUIET_NANOS = 5_000_000_000L;
 
@@ -229,14 +231,14 @@ public final class LoadSampler {
     private long lastNanos;
     private boolean isOn;
 
-    /// The result of a look.
+    /// How an update has changed the episode.
     enum Change {
       NONE,
       BEGINS,
       ENDS
     }
 
-    /// @param allRefused since the start of the node
+    /// @param allRefused the number of rejections since the node started
     Change look(long nowNanos, long allRefused) {
       boolean more = allRefused > refused;
       if (more) {
@@ -261,7 +263,7 @@ public final class LoadSampler {
       return isOn;
     }
 
-    /// Of this time, or of the last.
+    /// Returns the number of rejections in the current or last episode.
     long refused() {
       return refused - refusedBefore;
     }

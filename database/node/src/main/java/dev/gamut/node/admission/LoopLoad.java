@@ -1,19 +1,19 @@
 package dev.gamut.node.admission;
 
-/// How busy a loop and its disk are: 0 when they do nothing, 1 when they do as much as they can
-/// without making requests wait, more when requests wait longer than they should.
+/// The load of a loop and its disk: 0 when they are idle, 1 at the most that they can do without
+/// delaying requests, and higher when requests wait too long.
 ///
-/// @param working share of the time in which the loop works
-/// @param late how long events wait for the loop, beside how long they may
-/// @param queue the same, as far as they wait for other work of this loop and not for a processor
-///   that others have: only that gets less when requests are refused
-/// @param disk how long appends wait until they are durable, beside how long they may
+/// @param working the fraction of time in which the loop works
+/// @param late how long events wait for the loop, relative to the maximum delay
+/// @param queue the part of `late` that is spent behind other work of this loop and not waiting for
+///     a CPU; rejecting requests reduces only this part
+/// @param disk how long appends wait to become durable, relative to the tolerated latency
 /// @param store the pressure of the loop's store, which affects only writes; see [Backpressure]
 public record LoopLoad(double working, double late, double queue, double disk, double store) {
   public static final LoopLoad NONE = new LoopLoad(0, 0, 0, 0, 0);
 
-  /// A loop that works all the time need not be late, and one that shares its processor with too
-  /// many others is late though it works little.
+  /// Returns the higher of utilization and delay. A fully utilized loop need not be late, and a
+  /// loop that is starved of CPU time is late although it works little.
   public double loop() {
     return Math.max(working, late);
   }

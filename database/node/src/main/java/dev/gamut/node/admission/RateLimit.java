@@ -1,11 +1,10 @@
 package dev.gamut.node.admission;
 
-/// How many requests a second may pass, found by trying: while there is too much pressure the limit
-/// is a little less than what is served, and otherwise it rises slowly, faster the longer all is
-/// well.
+/// An adaptive limit on requests per second. Under excessive pressure, the limit drops slightly
+/// below the throughput. Otherwise it rises, and accelerates the longer the pressure stays low.
 ///
-/// A limit that nobody reaches stays for a while, so that a load which comes and goes does not have
-/// to be measured anew each time.
+/// A limit that is not reached remains for some seconds, so that an intermittent load need not be
+/// measured again each time.
 final class RateLimit {
   static final double NONE = Double.POSITIVE_INFINITY;
 
@@ -15,7 +14,8 @@ final class RateLimit {
   private static final double GROWTH_MAX = 0.05;
   private static final double GROWTH_OF_GROWTH = 1.05;
 
-  /// Some always pass: what they meet shows when it is better.
+  /// The lowest limit. Some requests always pass, so that their latency shows when the overload
+  /// ends.
   private static final double LEAST = 40;
 
   private static final double UNUSED_SECONDS_MAX = 5;
@@ -24,16 +24,16 @@ final class RateLimit {
   private double growth = GROWTH;
   private double unusedSeconds;
 
-  /// Once may be a pause that is over.
+  /// Whether the last sample had excessive pressure. A single one may be caused by a past pause.
   private boolean wasPressed;
 
   double perSecond() {
     return perSecond;
   }
 
-  /// @param pressure over 1 when too much passes
-  /// @param asked a second
-  /// @param served a second
+  /// @param pressure above 1 if too many requests are admitted
+  /// @param asked the arriving requests per second
+  /// @param served the served requests per second
   void adjust(double pressure, double seconds, double asked, double served) {
     boolean lasts = wasPressed;
     wasPressed = pressure > 1;

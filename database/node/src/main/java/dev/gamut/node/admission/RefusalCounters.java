@@ -2,17 +2,17 @@ package dev.gamut.node.admission;
 
 import dev.gamut.model.Priority;
 
-/// Requests that one loop refused for want of something, by the priority they had.
+/// Counts the requests that one loop has rejected for lack of a resource, by priority and cause.
 public final class RefusalCounters {
-  /// The resource of which there was not enough.
+  /// The resource that was exhausted.
   public enum Cause {
-    /// The node is busy, and this class of priority gives way.
+    /// The node is overloaded, and throttles this priority class.
     BUSY,
-    /// The node is busy, and the request's table asks for more than others do.
+    /// The node is overloaded, and the request's table exceeds its fair share.
     TABLE_SHARE,
-    /// Too much is under way.
+    /// The requests in flight have exhausted the memory budget.
     MEMORY,
-    /// Too much is under way, most of it for the request's table.
+    /// The requests in flight use too much memory, most of it for the request's table.
     TABLE_MEMORY,
     /// The stores of the partition's replicas cannot keep up with its writes.
     STORE

@@ -4,33 +4,33 @@ import dev.gamut.wire.Result;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of one table to one loop in one class of priority, and how much of that passes.
+/// Measures and limits the requests for one table in one priority class on one loop.
 final class TableRequests {
   private static final double MEMORY_SECONDS = 0.1;
   private static final double RETRY_MILLIS = 25;
   private static final long RETRY_MILLIS_MAX = 1_000;
 
-  /// Since the last sample.
+  /// The requests that have arrived and were admitted since the last sample.
   int asked;
 
   int passed;
 
-  /// A second, smoothed.
+  /// The smoothed number of arriving requests per second.
   double rate;
 
-  /// The part of the requests that passes, spread evenly over them.
+  /// The fraction of requests that is admitted, spread evenly over them.
   private double part = 1;
 
   private double credit;
 
-  /// How many pass until the next sample at the most, should more come than came until now.
+  /// The maximum number of requests admitted until the next sample, in case the rate rises.
   private double most = Double.POSITIVE_INFINITY;
 
   private double perSecond = Double.POSITIVE_INFINITY;
 
   private Result.@Nullable Refused refusal;
 
-  /// Requests that wait until the table may have more; the first came first.
+  /// The requests that wait for the table's share, in order of arrival.
   private final ArrayDeque<Runnable> held = new ArrayDeque<>(0);
 
   private double releases;
@@ -54,15 +54,15 @@ final class TableRequests {
     return true;
   }
 
-  /// Begins to count anew.
+  /// Updates the rate, and resets the counts.
   void measure(double seconds) {
     rate += seconds / (seconds + MEMORY_SECONDS) * (asked / seconds - rate);
     asked = 0;
     passed = 0;
   }
 
-  /// @param perSecond what it may have
-  /// @param most until the next sample
+  /// @param perSecond the table's rate limit
+  /// @param most the maximum number of requests admitted until the next sample
   void limit(double perSecond, double most) {
     part = rate <= perSecond ? 1 : perSecond / rate;
     this.perSecond = perSecond;
@@ -70,9 +70,9 @@ final class TableRequests {
     refusal = null;
   }
 
-  /// How long one more would wait.
+  /// Returns how long an additional queued request would wait.
   ///
-  /// @param perSecondMax that the loop can serve
+  /// @param perSecondMax the loop's capacity
   double waitSeconds(double perSecondMax) {
     return (held.size() + 1) / Math.min(perSecond, perSecondMax);
   }
@@ -85,7 +85,7 @@ final class TableRequests {
     return !held.isEmpty();
   }
 
-  /// Runs those that waited and may pass by now.
+  /// Runs the queued requests that the rate allows, and returns their number.
   int release(double seconds, double perSecondMax) {
     int released = 0;
     releases = Math.min(releases + Math.min(perSecond, perSecondMax) * seconds, held.size());
@@ -102,7 +102,7 @@ final class TableRequests {
     held.remove().run();
   }
 
-  /// The same for all that are refused until the next sample: refusing has to be cheap.
+  /// Returns the rejection, which is cached until the next sample because rejecting must be cheap.
   Result.Refused refusal() {
     Result.Refused same = refusal;
     if (same == null) {
@@ -112,10 +112,10 @@ final class TableRequests {
     return same;
   }
 
-  /// The answer to a request that is refused because the node is busy. The pause grows with the
-  /// part of requests that is refused, so that retries do not add to the load.
+  /// Returns the rejection for an overloaded node. The retry delay grows with the fraction of
+  /// requests that is rejected, so that retries do not add to the load.
   ///
-  /// @param part of such requests that passes
+  /// @param part the fraction of such requests that is admitted
   static Result.Refused busy(double part) {
     long millis = (long) Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS / Math.max(0.001, part));
     return new Result.Refused(

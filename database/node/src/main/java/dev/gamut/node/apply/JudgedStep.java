@@ -11,27 +11,28 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest.Step;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction makes of one of its keys. It is settled before the transaction is decided,
-/// and written as it is afterwards.
+/// The effect of a transaction on one key. It is computed before the transaction is decided, and
+/// written unchanged afterward.
 ///
-/// `encoded key bytes · flags u8 · end i64 · value`, the last two if flagged.
+/// The format is `encoded key bytes · flags u8 · end i64 · value`. The last two fields are present
+/// only if flagged.
 ///
 /// @param isWritten false for a key that was only read
-/// @param next what the key is to hold; null for nothing
-/// @param endMillis when an item is gone by itself: what was read, or what a change has left as
-///   long as it was; [Long#MAX_VALUE] for never, or if a time to live counts from when it is
-///   written
+/// @param next the new value, or null for none
+/// @param endMillis the expiration time of an item that was read, that an update leaves to expire
+///     as before, or that a put gives an absolute expiration time; [Long#MAX_VALUE] if the item
+///     does not expire, or if its TTL counts from the time of the write
 public record JudgedStep(
     Bytes encodedKey, boolean isWritten, @Nullable Value next, long endMillis) {
-  /// Of an item that does not go by itself.
+  /// The `endMillis` of an item without a fixed expiration time.
   public static final long ENDLESS = Long.MAX_VALUE;
 
   private static final int WRITTEN = 1;
   private static final int HOLDS = 2;
   private static final int ENDS = 4;
 
-  /// @param held what the key holds at the time of the entry; null for nothing
-  /// @param next what it is to hold; null for nothing
+  /// @param held the key's item at the time of the log entry, or null
+  /// @param next the key's new item, or null
   static JudgedStep of(Step step, @Nullable Item held, @Nullable Item next) {
     Operation.Write write = step.write();
     boolean keepsEnd =
@@ -46,7 +47,7 @@ public record JudgedStep(
             : endMillis);
   }
 
-  /// What the key holds once it is written; null for nothing.
+  /// Returns the key's item after the write, or null if it has none.
   public @Nullable Item item(Version version) {
     if (next == null) {
       return null;

@@ -11,20 +11,24 @@ import dev.gamut.wire.Operation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What comes of a write where writes are in one order: a function of it and of what its key holds.
+/// The result of evaluating a write in a partition with totally ordered writes. It depends only on
+/// the write and on the key's current item.
 ///
-/// @param isStored whether the key is to hold something else from now on
-/// @param next what that is; null for nothing
+/// @param isStored whether the key's stored item changes
+/// @param next the new item, or null if it is deleted
 public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next) {
-  /// Whether what comes of a write depends on what its key holds. If not, that need not be read.
+  /// Returns whether a write's result depends on the current item. If not, the item need not be
+  /// read.
   public static boolean dependsOnItem(Operation.Write write) {
     return write instanceof Operation.Update
         || !(write.condition().ofItem() instanceof Condition.Always);
   }
 
-  /// @param held what the key holds; null for nothing
-  /// @param readMillis what had expired by then is not there
-  /// @param version of what is written
+  /// Evaluates a write.
+  ///
+  /// @param held the key's stored item, or null
+  /// @param readMillis an item that has expired by this time counts as absent
+  /// @param version the version of the write
   /// @param comparesJson whether an expected document is compared as JSON, and not by its bytes
   public static JudgedWrite of(
       Operation.Write write,
@@ -62,7 +66,7 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
     return current == null ? Version.NONE : current.single().version();
   }
 
-  /// Whether a condition holds of an item, null for none.
+  /// Returns whether an item, which is null if absent, satisfies a condition.
   static boolean holds(Condition condition, @Nullable Item current, boolean comparesJson) {
     return switch (condition) {
       case Condition.Always() -> true;

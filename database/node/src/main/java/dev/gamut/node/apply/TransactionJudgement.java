@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What comes of the steps of a transaction in one partition: a function of them, of what their
-/// keys hold, of a time and of limits. All are judged before any is written, since a batch takes
-/// nothing back.
+/// Evaluates the steps of a transaction in one partition. The result depends only on the steps,
+/// their current items, the time and the limits. All steps are evaluated before any is written,
+/// because a store batch cannot be rolled back.
 public final class TransactionJudgement {
   private final List<Step> steps;
   private final long readMillis;
@@ -27,13 +27,13 @@ public final class TransactionJudgement {
   private long writtenBytes;
   private long replacedBytes;
 
-  /// How much one transaction may write in a partition. A few bytes can change documents of a
-  /// megabyte each, and all are written in one batch.
+  /// The limits on what one transaction writes in a partition. A few bytes of updates can change
+  /// documents of a megabyte each, and all are written in one batch.
   ///
-  /// @param replacedBytes of what the written keys held
-  /// @param tooMuchReplaced what is said beyond that
+  /// @param replacedBytes the limit on the total size of the overwritten values
+  /// @param tooMuchReplaced the error message if that limit is exceeded
   public record Bounds(long writtenBytes, long replacedBytes, String tooMuchReplaced) {
-    /// The same text for both.
+    /// Uses the error message of `writtenBytes` for both limits.
     public Bounds(long writtenBytes, long replacedBytes) {
       this(writtenBytes, replacedBytes, tooMuchWritten(writtenBytes));
     }
@@ -45,8 +45,8 @@ public final class TransactionJudgement {
     }
   }
 
-  /// @param readMillis what had expired by then is not there
-  /// @param version of what is written
+  /// @param readMillis an item that has expired by this time counts as absent
+  /// @param version the version of the transaction's writes
   public TransactionJudgement(List<Step> steps, long readMillis, Version version, Bounds bounds) {
     this.steps = steps;
     this.readMillis = readMillis;
@@ -54,16 +54,17 @@ public final class TransactionJudgement {
     this.bounds = bounds;
   }
 
-  /// Whether what comes of a step depends on what its key holds. If not, that need not be read.
+  /// Returns whether a step's result depends on the current item. If not, the item need not be
+  /// read.
   public static boolean dependsOnItem(Step step) {
     Operation.Write write = step.write();
     return !(step.read() instanceof Condition.Always)
         || (write != null && JudgedWrite.dependsOnItem(write));
   }
 
-  /// Judges the next step.
+  /// Evaluates the next step.
   ///
-  /// @param item what its key holds; null for nothing
+  /// @param item the stored item of its key, or null
   public void judge(@Nullable Item item) {
     Step step = steps.get(judged.size());
     Item current = item == null || item.deadlineMillis() <= readMillis ? null : item;
@@ -120,18 +121,18 @@ public final class TransactionJudgement {
     };
   }
 
-  /// Why the transaction cannot be; null if it can. That others have written comes first: the
-  /// caller may want something else then.
+  /// Returns why the transaction aborts, or null if it can commit. A conflict with another write
+  /// takes precedence, because the caller may then retry with different steps.
   public Outcome.@Nullable Aborted fault() {
     return collision == null ? refusal : collision;
   }
 
-  /// What becomes of the keys, in the order of the steps.
+  /// Returns the effects on the keys, in the order of the steps.
   public List<JudgedStep> steps() {
     return List.copyOf(judged);
   }
 
-  /// Bytes of what the written keys held.
+  /// Returns the total size of the overwritten values.
   public long replacedBytes() {
     return replacedBytes;
   }

@@ -38,16 +38,16 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the catalog that follows from a change: a function of the catalog, so that every node
-/// comes to the same.
+/// The result of applying a change to the catalog. It depends only on the catalog and the log
+/// entry, so every node computes the same.
 ///
-/// @param catalog after it; null when nothing changes, because there is such a thing already or
-///   none
-/// @param refused why it cannot be; null when it can
+/// @param catalog the next catalog; null if the change is rejected, if the object to create already
+///     exists, or if the object to remove does not
+/// @param refused the rejection, or null
 record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
   private static final Alteration NOTHING = new Alteration(null, null);
 
-  /// @param entry that has the change
+  /// @param entry the log entry that contains the change
   static Alteration of(Catalog catalog, LogEntry entry, CatalogChange change) {
     long version = entry.index();
     return switch (change) {
@@ -181,7 +181,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     return new Alteration(null, Result.Refused.of(reason, why));
   }
 
-  /// Rejects a change of a table that is part of a conversion or a restore.
+  /// Rejects a change of a table that is part of a migration or a restore.
   private static Alteration busy(Catalog catalog, Table table) {
     String owner = catalog.ownerOf(table);
     return refused(
@@ -191,7 +191,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
             : CopyRules.isBeingCopied(owner));
   }
 
-  /// Only what the catalog says of a node changes by it, not which nodes there are.
+  /// Updates a member's addresses and site. An announcement never adds a member.
   private static Alteration announce(Catalog catalog, long version, Member said) {
     Member member = catalog.admitted(said);
     List<Member> members = new ArrayList<>(catalog.members());
@@ -262,7 +262,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         : made(TableMigrations.withoutRelated(catalog, version, table).without(version, name));
   }
 
-  /// The first split of a table wins, so a retry does no harm.
+  /// Splits a table that has no partitions yet. The first split wins, so a retry is harmless.
   private static Alteration preSplit(
       Catalog catalog, LogEntry entry, TableId id, @Nullable List<Bytes> splitAt) {
     Table table = catalog.table(id);
@@ -336,7 +336,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     };
   }
 
-  /// @param change throws an [IllegalArgumentException] when the table cannot be so
+  /// @param change throws an [IllegalArgumentException] if the resulting table would be invalid
   private static Alteration alter(
       Catalog catalog, long version, String name, UnaryOperator<Table> change) {
     Table table = catalog.table(name);
@@ -427,7 +427,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
                     found.indexes().stream().filter(each -> !each.name().equals(index)).toList()));
   }
 
-  /// Returns whether a table is the target of a restore or a conversion. A conversion that release
+  /// Returns whether a table is the target of a restore or a migration. A migration that release
   /// 0.4.0 started is exempt: nodes of that release apply the drop, and all catalogs must agree.
   private static boolean hasFixedIndexes(Catalog catalog, Table table) {
     TableId original = TableCopy.original(table.spec());

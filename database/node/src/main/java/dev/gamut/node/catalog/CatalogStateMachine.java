@@ -62,8 +62,8 @@ public final class CatalogStateMachine implements StateMachine {
   private Catalog catalog;
   private boolean changed;
 
-  /// @param first what the catalog is before any entry: the cluster as it was set up
-  /// @param listener hears every catalog once it is in the store
+  /// @param first the catalog before any log entry, which describes the cluster as it was created
+  /// @param listener receives every catalog once it is in the store
   public CatalogStateMachine(
       Store store, PartitionDescriptor descriptor, Catalog first, Consumer<Catalog> listener) {
     this.store = store;
@@ -76,8 +76,8 @@ public final class CatalogStateMachine implements StateMachine {
     this.catalog = first;
   }
 
-  /// The catalog's own group: the first few members vote, the others learn. Nodes that are about to
-  /// leave come last, and those that are lost are not waited for.
+  /// Returns the descriptor of the catalog's own Raft group. The first few members vote, and the
+  /// others are learners. Draining nodes come last, and lost nodes are omitted.
   public static PartitionDescriptor descriptor(List<Member> members) {
     List<NodeId> all = new ArrayList<>();
     members.stream().filter(Member::takesReplicas).forEach(member -> all.add(member.id()));
@@ -107,7 +107,7 @@ public final class CatalogStateMachine implements StateMachine {
     done.result(known == null ? make(change, command, entry) : answer(change, known));
   }
 
-  /// Of a change whose repetition does no harm no outcome is kept.
+  /// Applies a change and records its outcome, unless the change is harmless to repeat.
   private Result make(CatalogChange change, Command command, LogEntry entry) {
     Alteration made = Alteration.of(catalog, entry, change);
     if (made.refused() != null) {
@@ -145,8 +145,8 @@ public final class CatalogStateMachine implements StateMachine {
     return answer(change, outcome);
   }
 
-  /// The table that a change drops, if it may have decided transactions that others have yet to
-  /// finish. Earlier releases forget it at once.
+  /// Returns the table that a change drops if it may have decided transactions that other tables
+  /// have yet to finish, or else null. Earlier releases remove such a table immediately.
   private @Nullable Table dropped(CatalogChange change, Command command) {
     Table table = change instanceof CatalogChange.DropTable(var name) ? catalog.table(name) : null;
     return table != null

@@ -14,13 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Nodes that join a cluster and leave it, as the catalog sees them. An id is never given a second
-/// time: what a node that left still says must not be taken for another one's. A function of the
-/// catalog, so that every node makes the same of it.
+/// Validates and applies the catalog changes by which nodes join and leave the cluster. A node id
+/// is never reused, so that messages from a removed node cannot be attributed to another one. The
+/// results depend only on the catalog, so every node computes the same.
 final class ClusterMembers {
   private ClusterMembers() {}
 
-  /// Why a node cannot join; null when it can, or has.
+  /// Returns why a node cannot join, or null if it can or already has.
   static Result.@Nullable Refused refusal(Catalog catalog, CatalogChange.AddMember of) {
     Member known = of.isMadeIn(catalog) ? catalog.member(of.node()) : null;
     if (known != null) {
@@ -50,7 +50,7 @@ final class ClusterMembers {
                 catalog.nextNode(), of.node()));
   }
 
-  /// The catalog with a node more; the same when it has joined.
+  /// Returns the catalog with a new member, or the same catalog if the node has already joined.
   static Catalog add(Catalog catalog, long version, CatalogChange.AddMember of) {
     if (of.isMadeIn(catalog)) {
       return catalog;
@@ -63,7 +63,7 @@ final class ClusterMembers {
         .withMembers(version, members);
   }
 
-  /// Why a node cannot have this state; null when it can.
+  /// Returns why a node cannot enter a state, or null if it can.
   static Result.@Nullable Refused refusal(Catalog catalog, NodeId node, Member.State state) {
     Member member = catalog.member(node);
     if (member == null) {
@@ -81,8 +81,8 @@ final class ClusterMembers {
     return null;
   }
 
-  /// Why a table cannot do without a node; null when it can. Also one that has nothing of it yet
-  /// may be the last that could take over from others.
+  /// Returns why a table cannot do without a node, or null if it can. Even a node that has no
+  /// replica of the table may be the last one that could receive replicas from others.
   static @Nullable String wrong(Catalog catalog, Table table, Member member) {
     boolean isThere =
         table.partitions().stream()
@@ -171,7 +171,7 @@ final class ClusterMembers {
             SystemReplicas.lower(catalog.withMembers(version, members), version), version);
   }
 
-  /// Why a node cannot leave; null when it can, or has left.
+  /// Returns why a node cannot be removed, or null if it can or already has been.
   static Result.@Nullable Refused refusalToRemove(Catalog catalog, NodeId node) {
     if (catalog.member(node) == null) {
       return node.value() < catalog.nextNode().value() && catalog.hasOtherMembers()
@@ -195,7 +195,7 @@ final class ClusterMembers {
                 node, replicas, node));
   }
 
-  /// The counter of ids rises past the node, also where no node had joined before.
+  /// Removes a member. The id counter is raised past it, even in a cluster that no node has joined.
   static Catalog remove(Catalog catalog, long version, NodeId node) {
     List<Member> members = new ArrayList<>(catalog.members());
     return members.removeIf(member -> member.id().equals(node))

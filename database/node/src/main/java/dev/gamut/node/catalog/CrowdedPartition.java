@@ -14,7 +14,7 @@ import java.util.List;
 ///
 /// @param replicas the replicas in that site
 record CrowdedPartition(Table table, PartitionDescriptor partition, List<Member> replicas) {
-  /// Returns those that can be repaired now.
+  /// Returns the crowded partitions that can be repaired now.
   static List<CrowdedPartition> find(Catalog catalog, Rebalancing.Silence silence) {
     List<CrowdedPartition> found = new ArrayList<>();
     for (Table table : catalog.tables().values()) {

@@ -18,15 +18,15 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Chooses the replicas of new partitions: consistent hashing with bounded load (Mirrokni et al.
-/// 2018) over highest-random-weight order (Thaler and Ravishankar 1998), so that a node more or
-/// less moves few partitions and no node holds more than a quarter above its share. Among the
-/// chosen, the one that is the preferred leader of fewest partitions comes first.
+/// Chooses the replicas of new partitions by consistent hashing with bounded load (Mirrokni et al.
+/// 2018) over highest-random-weight order (Thaler and Ravishankar 1998). Adding or removing a node
+/// thus affects few partitions, and no node exceeds its share by more than a quarter. Of the chosen
+/// nodes, the one that is the preferred leader of the fewest partitions comes first.
 ///
-/// Where every node has a site, replicas are spread over the sites as evenly as that load allows,
-/// and the preferred leader is in a site that has most: it finds a majority as near as can be.
-/// [SiteTolerance] takes precedence over the load. A multi-leader table has all its replicas in
-/// each site, so there the share is that of the site's nodes.
+/// If every node has a site, replicas are spread over the sites as evenly as the load bound allows.
+/// The preferred leader is in a site with the most replicas, so that its majority is as near as
+/// possible. [SiteTolerance] takes precedence over the load bound. A multi-leader table has a full
+/// set of replicas in each site, so its share is computed over the site's nodes.
 final class Placement {
   private static final double LOAD_MAX = 1.25;
 
@@ -37,7 +37,7 @@ final class Placement {
   private final Map<NodeId, Integer> replicas = new TreeMap<>();
   private final Map<NodeId, Integer> leaders = new TreeMap<>();
 
-  /// @param placing what is placed
+  /// @param placing the table whose partitions are placed
   Placement(Catalog catalog, TableSpec placing) {
     List<Member> members = members(catalog, placing);
     nodes = members.stream().map(Member::id).sorted().toList();
@@ -58,8 +58,8 @@ final class Placement {
     }
   }
 
-  /// Nodes that join are left out while there are enough others: they may not run yet, and take
-  /// over their share when they do.
+  /// Returns the eligible nodes. Joining nodes are omitted if there are enough others: they may not
+  /// be running yet, and receive their share by rebalancing when they are.
   private static List<Member> members(Catalog catalog, TableSpec table) {
     List<Member> all = catalog.replicaNodes();
     List<Member> active =
@@ -73,15 +73,14 @@ final class Placement {
     return areEnough ? active : all;
   }
 
-  /// @param placed replicas that agree, preferred leader first
+  /// @param placed the replicas of one group, preferred leader first
   private void count(List<NodeId> placed) {
     placed.forEach(node -> replicas.merge(node, 1, Integer::sum));
     leaders.merge(placed.getFirst(), 1, Integer::sum);
   }
 
-  /// The replicas of a new partition of a table, preferred leader first; counts them as placed. Of
-  /// a multi-leader table, those of each site one after the other, in the order of the sites'
-  /// names.
+  /// Chooses and counts the replicas of a new partition, preferred leader first. For a multi-leader
+  /// table, returns those of each site in turn, ordered by site name.
   List<NodeId> place(PartitionId partition, TableSpec table) {
     List<NodeId> placed = new ArrayList<>();
     if (table.strategy().isOfSites()) {
@@ -96,8 +95,8 @@ final class Placement {
     return List.copyOf(placed);
   }
 
-  /// One after the other, each goes to the site that has fewest of them, and of those to the one
-  /// whose nodes hold least. Nodes that have reached the bound are left out while there are others.
+  /// Places each replica in the site that has the fewest so far, and among those in the site with
+  /// the least loaded nodes. Nodes that have reached the load bound are used last.
   private List<NodeId> spread(PartitionId partition, int replicaCount) {
     int bound = bound(nodes, replicaCount);
     List<List<NodeId>> bySite = new ArrayList<>(sites.values());
@@ -133,7 +132,8 @@ final class Placement {
     return replicas.getOrDefault(node, 0);
   }
 
-  /// How many replicas one of these nodes may hold once a partition more is placed among them.
+  /// Returns how many replicas each of these nodes may have after one more partition is placed on
+  /// them.
   private int bound(List<NodeId> among, int replicaCount) {
     int total = among.stream().mapToInt(this::held).sum();
     double share = (double) (total + replicaCount) / among.size();
@@ -146,7 +146,7 @@ final class Placement {
         .toList();
   }
 
-  /// The replicas of a partition among some nodes.
+  /// Chooses a partition's replicas among the given nodes.
   private List<NodeId> choose(PartitionId partition, List<NodeId> among, int replicaCount) {
     int bound = bound(among, replicaCount);
     List<NodeId> order = ordered(partition, among);
@@ -156,7 +156,7 @@ final class Placement {
         chosen.add(node);
       }
     }
-    // The bound leaves room for every replica in sum, but perhaps not on enough different nodes.
+    // The bound provides enough capacity in total, but possibly not on enough distinct nodes.
     for (NodeId node : order) {
       if (chosen.size() < replicaCount && !chosen.contains(node)) {
         chosen.add(node);
@@ -165,9 +165,9 @@ final class Placement {
     return chosen;
   }
 
-  /// Counts them as placed.
+  /// Moves the preferred leader to the front, and counts the replicas as placed.
   ///
-  /// @param leading which nodes may lead
+  /// @param leading the nodes that are eligible to lead
   private List<NodeId> leaderFirst(List<NodeId> chosen, List<NodeId> leading) {
     NodeId leader =
         chosen.stream()
@@ -180,8 +180,8 @@ final class Placement {
     return chosen;
   }
 
-  /// Who stands in for them: the next in the partition's order, as many as there are replicas, or
-  /// as there are other nodes.
+  /// Returns a partition's handoff nodes: the first other nodes in its hash order, up to as many as
+  /// it has replicas.
   List<NodeId> fallbacks(PartitionId partition, List<NodeId> homes) {
     return ordered(partition, nodes).stream()
         .filter(node -> !homes.contains(node))

@@ -44,31 +44,31 @@ public final class Rebalancing {
   private final Catalog catalog;
   private final List<CatalogChange.OfNodes> changes = new ArrayList<>();
 
-  /// How many replicas each node has once all that is under way has arrived; by table as well.
+  /// The number of replicas on each node once all moves have completed, in total and by table.
   private final Map<NodeId, Integer> replicas = new TreeMap<>();
 
   private final Map<TableId, Map<NodeId, Integer>> ofTables = new HashMap<>();
   private final Map<NodeId, Integer> leaders = new TreeMap<>();
 
-  /// To whom a replica is under way.
+  /// The nodes that cannot receive another replica of a kind at present.
   private final Set<Receiver> receiving = new HashSet<>();
 
   private final Set<PartitionId> moving = new HashSet<>();
 
-  /// A leaderless replica waits for the node that it comes from, which may be down. The others are
-  /// not to wait for that.
+  /// A destination node and a kind of replica. The move of a leaderless replica waits for its
+  /// source, which may be down, and must not block the moves of other replicas.
   private record Receiver(NodeId node, boolean ofLeaderless) {}
 
   private final Silence silence;
 
-  /// Nodes of which nothing is heard.
+  /// The liveness information that the plan depends on, in addition to the catalog.
   ///
-  /// @param silent get nothing at present, because they may not run, or never have: a partition
-  ///   would count on them, and lose one replica less
-  /// @param away are not waited for any more where a replica is on its way to them
-  /// @param pinned partitions that an operator is moving, and that are not spread meanwhile
+  /// @param silent the nodes that receive no replicas, because they may not be running: a partition
+  ///     that relied on one would tolerate one failure fewer
+  /// @param away the nodes whose incoming moves are canceled
+  /// @param pinned the partitions that an operator is moving, which are not spread over the sites
   public record Silence(Set<NodeId> silent, Set<NodeId> away, Set<PartitionId> pinned) {
-    /// All run.
+    /// All nodes are running.
     public static final Silence NONE = new Silence(Set.of(), Set.of());
 
     public Silence(Set<NodeId> silent, Set<NodeId> away) {
@@ -85,7 +85,7 @@ public final class Rebalancing {
     }
   }
 
-  /// The changes that are due now; nothing while what was begun is still under way.
+  /// Returns the changes that are due if all nodes are running. Moves in progress may defer them.
   public static List<CatalogChange.OfNodes> next(Catalog catalog) {
     return next(catalog, Silence.NONE);
   }
@@ -106,7 +106,7 @@ public final class Rebalancing {
             .allMatch(partition -> missing(table, partition) == 0 && !isAdding(partition));
   }
 
-  /// How many replicas a partition has too few; negative when it has too many.
+  /// Returns how many replicas a partition is missing; negative if it has too many.
   private static int missing(Table table, PartitionDescriptor partition) {
     return table.spec().replicaCount() - partition.replicas().size();
   }
@@ -173,13 +173,13 @@ public final class Rebalancing {
     return ofTables.getOrDefault(table.id(), Map.of()).getOrDefault(node, 0);
   }
 
-  // Tables that get another number of replicas.
+  // Tables whose replica count has changed.
 
   private void resize(Table table, PartitionDescriptor partition) {
     int more = missing(table, partition);
     Move under = partition.peers().move();
     if (under != null) {
-      // The table was altered again.
+      // The table was altered again, so the resize in progress goes in the wrong direction.
       if (under.resizes() && under.isArriving() == more <= 0) {
         giveUp(partition);
       }
@@ -200,8 +200,8 @@ public final class Rebalancing {
     changes.add(new CatalogChange.ResizePartition(partition.id(), node));
   }
 
-  /// Who gets one more; null while all that can are busy, or a node leaves that has one: that moves
-  /// first.
+  /// Chooses the node for an additional replica. Returns null while the best candidates are busy,
+  /// or while a replica is on a leaving node, because that one moves first.
   private @Nullable NodeId newcomer(PartitionDescriptor partition) {
     if (partition.replicas().stream().anyMatch(this::isLeaving)) {
       return null;
@@ -212,8 +212,9 @@ public final class Rebalancing {
         to -> crowding(partition, null, to));
   }
 
-  /// A replica that is on its way to a node which went down goes to another one. What only a
-  /// handoff node had is not given up, and so that goes on when the node is back.
+  /// Cancels a move whose destination is down, so that another node can be chosen. A move is not
+  /// canceled while a handoff node may have the only copy of a write; it resumes when the node
+  /// returns.
   private void giveUpIfAway(PartitionDescriptor partition) {
     Move move = partition.peers().move();
     if (move != null
@@ -279,7 +280,7 @@ public final class Rebalancing {
     return member == null || !member.takesReplicas();
   }
 
-  // Nodes that leave.
+  // Nodes that are leaving.
 
   private void leave(Member member) {
     for (Table table : catalog.tables().values()) {
@@ -303,9 +304,9 @@ public final class Rebalancing {
     }
   }
 
-  /// A move that began before the node was lost goes on without it, or is given up if that was
-  /// where the replica went. One between other nodes is not to wait for the lost replica either: it
-  /// is written off, and moves when the other has.
+  /// Keeps a move from waiting for a lost node. The move continues without a lost source, and is
+  /// canceled if its destination is lost. A lost leaderless replica that is neither is discarded,
+  /// and moves after the current move.
   private void endWaiting(PartitionDescriptor partition, Move move, NodeId lost) {
     if (move.resizes()) {
       endResizing(partition, move, lost);
@@ -321,7 +322,8 @@ public final class Rebalancing {
     }
   }
 
-  /// A replica that is to stay and is lost goes instead of the one that is being removed.
+  /// Keeps a resize from waiting for a lost node. A lost replica is removed instead of a running
+  /// one.
   private void endResizing(PartitionDescriptor partition, Move move, NodeId lost) {
     if (!move.guest().equals(lost)) {
       if (!move.isArriving() && partition.replicas().contains(lost)) {
@@ -340,7 +342,8 @@ public final class Rebalancing {
         && !partition.isRebuilding(lost);
   }
 
-  /// Withdrawn a second time it is not waited for any more.
+  /// Returns whether a move to a lost node is canceled. Canceling a withdrawal stops waiting for
+  /// it.
   private static boolean isGivenUp(Move move) {
     return switch (move.stage()) {
       case RETIRING, JOINING, WITHDRAWING, ADDING -> true;
@@ -348,7 +351,7 @@ public final class Rebalancing {
     };
   }
 
-  /// It hands over to a replica what only it has, and stays away.
+  /// Removes a handoff node, which first hands the writes that only it has to a replica.
   private void retire(PartitionDescriptor partition, Member member) {
     moving.add(partition.id());
     changes.add(
@@ -356,8 +359,8 @@ public final class Rebalancing {
             partition.id(), member.id(), partition.replicas().getFirst(), isLost(member)));
   }
 
-  /// Who takes a replica over: of those that spread it best over the sites the one that has least.
-  /// Null while all of them are busy.
+  /// Chooses the destination of a replica: the least loaded of the nodes that spread the partition
+  /// best over the sites. Returns null while all of those are busy.
   private @Nullable NodeId heir(Table table, PartitionDescriptor partition, Member from) {
     return best(
         partition, to -> mayTake(table, partition, from, to), to -> crowding(partition, from, to));
@@ -386,11 +389,11 @@ public final class Rebalancing {
         && (!table.spec().strategy().isOfSites() || to.site().equals(from.site()));
   }
 
-  /// How unevenly the replicas would be spread over the sites: the sum of the squares of how many
-  /// each has.
+  /// Returns how unevenly the replicas would be spread over the sites, as the sum of the squares of
+  /// the counts per site.
   ///
-  /// @param from who would have none any more; null for nobody
-  /// @param to who would have one; null for nobody
+  /// @param from the node that would lose its replica, or null
+  /// @param to the node that would receive one, or null
   private int crowding(PartitionDescriptor partition, @Nullable Member from, @Nullable Member to) {
     Map<String, Integer> counts = new TreeMap<>();
     for (NodeId node : partition.replicas()) {
@@ -432,9 +435,9 @@ public final class Rebalancing {
     }
   }
 
-  // Nodes that join.
+  // Nodes that are joining.
 
-  /// A replica that a node may take over, and from whom.
+  /// A replica that could move to a joining node, and its current node.
   private record Offer(Table table, PartitionDescriptor partition, Member from) {}
 
   private void join(Member to) {
@@ -467,8 +470,8 @@ public final class Rebalancing {
     }
   }
 
-  /// From the node that has most, of the table of which it has most more, and so that both lead as
-  /// much as the other.
+  /// Ranks the candidates for a move: first by the source's replica count, then by its surplus in
+  /// the table, and then by whether the move balances the preferred leaders.
   private Comparator<Offer> byNeed(NodeId to) {
     return Comparator.comparingInt((Offer offer) -> replicas(offer.from().id()))
         .thenComparingInt(

@@ -11,19 +11,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// When the state of each node and the replicas of each partition changed last, as far as this node
-/// has seen. A change whose answer was lost is sent again, and must not undo what somebody has
-/// decided since: a node that was to leave, and is to stay, would leave all the same. On the first
-/// loop.
+/// Records when this node last saw each member's state and each partition's replicas change. A
+/// change whose response was lost is retried, and the retry must not undo a later decision, for
+/// example by draining a node whose drain was canceled. Runs on the first loop.
 public final class RecentDecisions {
-  /// Longer than any change is repeated.
+  /// Longer than a client retries any change.
   private static final long REMEMBERED_NANOS = 120_000_000_000L;
 
   private final Map<NodeId, Long> ofNodes = new TreeMap<>();
   private final Map<PartitionId, Long> ofPartitions = new TreeMap<>();
   private @Nullable Catalog last;
 
-  /// This node has applied another catalog.
+  /// Records the differences between a newly applied catalog and the previous one.
   public void follow(Catalog next, long nowNanos) {
     Catalog before = last;
     last = next;
@@ -49,9 +48,9 @@ public final class RecentDecisions {
             });
   }
 
-  /// Why a change is not made that was sent before; null when it is, or is the first attempt.
+  /// Returns the rejection of a retry that a later decision may have superseded, or else null.
   ///
-  /// @param ageNanos how long ago it was sent first; 0 for now
+  /// @param ageNanos the time since the first attempt; 0 for the first attempt itself
   public Result.@Nullable Refused check(CatalogChange change, long ageNanos, long nowNanos) {
     Long changed =
         switch (change) {

@@ -89,7 +89,7 @@ public final class ReplacedTables {
   /// Returns the replaced tables that cannot do without a node, and their predecessors, which are
   /// reachable only through them. Returns none if another table prevents the change anyway.
   ///
-  /// @param state that the node is to get
+  /// @param state the node's requested state
   public static List<Table> blocking(Catalog catalog, NodeId node, Member.State state) {
     Member known = catalog.member(node);
     if (known == null || known.with(state).takesReplicas()) {

@@ -23,7 +23,7 @@ final class ReplicaAssignments {
   ///
   /// @param isSupported whether the entry proves that all nodes support pending replicas
   static Catalog track(Catalog before, Catalog next, boolean isSupported) {
-    // An only node loses the catalog together with its replicas.
+    // A single node loses the catalog together with its replicas.
     boolean startsTracking = isSupported && next.members().size() > 1;
     if (!next.pending().isTracked() && !startsTracking) {
       return next;

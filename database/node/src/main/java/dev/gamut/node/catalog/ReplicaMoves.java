@@ -25,9 +25,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Moves of replicas as the catalog sees them: one epoch after the other, one replica of a
-/// partition at a time; and replicas that are written off and rebuilt in their place, beside that.
-/// A function of the catalog, so that every node makes the same of it.
+/// Applies the catalog changes that move, add, remove and rebuild replicas. A partition moves one
+/// replica at a time, in stages, and can rebuild discarded replicas in place concurrently. The
+/// results depend only on the catalog, so every node computes the same.
 final class ReplicaMoves {
   private final Catalog catalog;
   private final long version;
@@ -53,7 +53,7 @@ final class ReplicaMoves {
     this.nextOrigin = catalog.counters().origin();
   }
 
-  /// Why a change cannot be; null when it can.
+  /// Returns why a move is not possible, or null if it is.
   static Result.@Nullable Refused refusal(Catalog catalog, CatalogChange.MoveReplica move) {
     PartitionDescriptor partition = catalog.partitions().get(move.partition());
     if (partition == null) {
@@ -112,9 +112,9 @@ final class ReplicaMoves {
             of.to(), to.site(), of.from(), from.site());
   }
 
-  /// Whether a handoff node of a leaderless partition is to leave it, and so hands over to a
-  /// replica what only it has. Only of nodes that are on their way out of the cluster: earlier
-  /// releases, which know no such nodes, refuse it.
+  /// Returns whether a move removes a handoff node from a leaderless partition, after it has handed
+  /// its writes to a replica. This applies only to nodes that are leaving the cluster: earlier
+  /// releases have no such nodes, and reject the move.
   private static boolean isRetirement(
       Catalog catalog, PartitionDescriptor partition, CatalogChange.MoveReplica of) {
     Member from = catalog.member(of.from());
@@ -124,8 +124,8 @@ final class ReplicaMoves {
         && partition.replicas().contains(of.to());
   }
 
-  /// The catalog after a move was begun that may be. One that has begun goes on without the node
-  /// that it comes from when that turns out to be lost.
+  /// Returns the catalog after a validated move has started. If the move is already in progress and
+  /// its source is reported lost, it continues without the source.
   static Catalog begin(Catalog catalog, long version, CatalogChange.MoveReplica of) {
     ReplicaMoves moving = of(catalog, version, of.partition());
     if (of.lost()) {
@@ -169,7 +169,7 @@ final class ReplicaMoves {
     return with(new Move(from, to, origin, lost, Move.Stage.RETIRING));
   }
 
-  /// A handoff node that leaves does what one does that was to become a replica and does not.
+  /// Removes a handoff node in the same way as the destination of a canceled move.
   private Catalog retire(NodeId node, NodeId replica, boolean lost) {
     int fallback = fallbacks.indexOf(node);
     fallbacks.remove(fallback);
@@ -179,8 +179,8 @@ final class ReplicaMoves {
         : with(new Move(replica, node, origin, false, Move.Stage.WITHDRAWING));
   }
 
-  /// The catalog after a stage has ended, or the move was given up; the same when that had happened
-  /// before.
+  /// Returns the catalog after a move has completed a stage or was canceled, or the same catalog if
+  /// the change is outdated.
   static Catalog advance(Catalog catalog, long version, CatalogChange.AdvanceMove of) {
     PartitionDescriptor partition = catalog.partitions().get(of.partition());
     if (partition == null || partition.stage() != of.stage()) {
@@ -198,7 +198,7 @@ final class ReplicaMoves {
     return switch (under.stage()) {
       case RETIRING -> of.back() ? moving.restoreHandoffNode(under) : moving.join(under);
       case JOINING -> of.back() ? moving.withdraw(under) : moving.replace(under);
-      // Given up again, it is not waited for: the node may be lost.
+      // A second cancellation stops waiting for the node, which may be lost.
       case WITHDRAWING -> {
         if (of.back()) {
           moving.discard(under.guest());
@@ -210,10 +210,10 @@ final class ReplicaMoves {
     };
   }
 
-  /// The members of a group under Raft change in its log. The catalog says what they are to become,
-  /// and hears when they have. Of a move that was given up it may hear that this came too late: the
-  /// new replica had taken the place of a lost one. If that one is lost as well, nobody waits for
-  /// the group to let go of it.
+  /// Advances the move of a Raft replica. The group changes its members in its own log; the catalog
+  /// sets the target, and is notified when it is reached. A cancellation can come too late, after
+  /// the new replica has replaced a lost one. If the new replica is lost as well, the catalog does
+  /// not wait for the group to remove it.
   private Catalog advanceOrdered(Move under, boolean back) {
     if (under.resizes() && !(back && under.isArriving())) {
       return resized(under, back);
@@ -234,9 +234,9 @@ final class ReplicaMoves {
     return with(null);
   }
 
-  /// Whoever was added or removed has a number in the list from now on: should it get a replica
-  /// again, it must not take the partition for a new one. One that was not to be removed after all
-  /// may have left the group already, which takes it in again.
+  /// Completes a resize, and lists the node in `former`, so that it does not mistake the partition
+  /// for a new one if it receives a replica again. If a removal is canceled after the replica has
+  /// left the group, the group adds it again.
   private Catalog resized(Move under, boolean back) {
     NodeId node = under.guest();
     if (under.isArriving() || back) {
@@ -247,8 +247,8 @@ final class ReplicaMoves {
     return with(null);
   }
 
-  /// The catalog after a partition has begun to get one replica more or fewer, or does not wait any
-  /// more for a lost one that is removed; the same when it is not to.
+  /// Returns the catalog after a partition has started to add or remove a replica, or has stopped
+  /// waiting for a lost replica that is being removed. Returns the same catalog if neither applies.
   static Catalog resize(Catalog catalog, long version, CatalogChange.ResizePartition of) {
     PartitionDescriptor partition = catalog.partitions().get(of.partition());
     if (partition == null) {
@@ -334,7 +334,7 @@ final class ReplicaMoves {
         : with(new Move(under.from(), under.to(), origin, false, Move.Stage.LEAVING));
   }
 
-  /// Why a replica cannot be written off; null when it can.
+  /// Returns why a replica cannot be discarded, or null if it can.
   static Result.@Nullable Refused refusal(Catalog catalog, CatalogChange.RebuildReplica of) {
     PartitionDescriptor partition = catalog.partitions().get(of.partition());
     if (partition == null) {
@@ -365,7 +365,8 @@ final class ReplicaMoves {
         : RebuildSafety.risk(spec, partition, of.node());
   }
 
-  /// The catalog after a replica was written off that may be: another begins in its place.
+  /// Returns the catalog after a validated rebuild has replaced a replica by an empty one on its
+  /// node.
   static Catalog begin(Catalog catalog, long version, CatalogChange.RebuildReplica of) {
     ReplicaMoves moving = of(catalog, version, of.partition());
     return moving.partition.originOf(of.node()) == of.origin()
@@ -401,8 +402,8 @@ final class ReplicaMoves {
     return with(under);
   }
 
-  /// The catalog after a replica has taken over what it must; the same when that had happened
-  /// before, or is about an older epoch.
+  /// Returns the catalog after a replica has been rebuilt, or the same catalog if the report is a
+  /// duplicate or refers to an older epoch.
   static Catalog rebuilt(Catalog catalog, long version, CatalogChange.Rebuilt of) {
     PartitionDescriptor partition = catalog.partitions().get(of.partition());
     if (partition == null
@@ -420,7 +421,8 @@ final class ReplicaMoves {
     return with(null);
   }
 
-  /// Where quorums are sloppy and no replica is under way, other nodes stand in again.
+  /// Returns the catalog with the modified partition. With sloppy quorums, missing handoff nodes
+  /// are assigned once no move is in progress.
   private Catalog with(@Nullable Move move) {
     if (move == null && table.spec().quorums().sloppy()) {
       for (NodeId node : new Placement(catalog, table.spec()).fallbacks(partition.id(), replicas)) {
@@ -437,7 +439,7 @@ final class ReplicaMoves {
             : partition.movedTo(replicas, peers);
     List<PartitionDescriptor> partitions = new ArrayList<>(table.partitions());
     partitions.set(partitions.indexOf(partition), next);
-    // Each leaderless replica is locked by itself for a switch to a copy, and a new one is not.
+    // Abort a cutover: it locks each leaderless replica individually, and a new one is not locked.
     TableSpec spec = partition.isLeaderless() ? TableCopy.givenUp(table.spec()) : table.spec();
     return catalog.with(
         version, table.with(spec, partitions), catalog.counters().withOrigin(nextOrigin));

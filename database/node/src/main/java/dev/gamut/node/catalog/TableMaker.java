@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes the table that a specification describes: its partitions' ranges, origins and replicas. A
-/// function of the catalog, so that every node makes the same one.
+/// Creates a table from its specification, with the ranges, origins and replicas of its partitions.
+/// The result depends only on the catalog, so every node computes the same.
 final class TableMaker {
   private TableMaker() {}
 
@@ -43,7 +43,7 @@ final class TableMaker {
 
   /// Gives a table the partitions that a specification describes.
   ///
-  /// @param uncut the same table, which had none; null for a new one
+  /// @param uncut the existing table, which has no partitions; null for a new table
   static Catalog place(
       Catalog catalog, long version, TableId id, TableSpec spec, @Nullable Table uncut) {
     Catalog.Counters counters = catalog.counters();
@@ -74,7 +74,8 @@ final class TableMaker {
     return catalog.with(version, table, next);
   }
 
-  /// One log a partition has one origin; where every replica has its own, each has one.
+  /// Returns how many origins a partition needs: one for a shared log, and otherwise one per
+  /// replica.
   private static int originsOf(TableSpec spec, int replicaCount) {
     return spec.strategy().ordersWrites() ? 1 : replicaCount;
   }

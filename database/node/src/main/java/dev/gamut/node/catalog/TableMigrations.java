@@ -22,17 +22,17 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Computes the catalog when a table is replaced by a copy of itself, see [TableCopy]: the copy and
-/// its indexes begin beside the table, and take its name in one change. Everything that names the
-/// table by its id is for the old one, and ends with it.
+/// Computes the catalog after each step of an online migration; see [TableCopy]. The target table
+/// and its indexes are created alongside the source table, and take over its name in one change.
+/// References by table id continue to mean the source table, and end with it.
 final class TableMigrations {
-  /// For so long a leaderless table that was replaced says what became of writes: longer than it
-  /// remembers them.
+  /// How long a replaced leaderless table serves lookups of write outcomes. This is longer than it
+  /// retains those outcomes.
   private static final long LOOKUP_MILLIS = 60_000;
 
   private TableMigrations() {}
 
-  /// Without the copy of a table, if there is one.
+  /// Returns the catalog without the target tables of a table's migration, if it has one.
   static Catalog withoutCopy(Catalog catalog, long version, Table table) {
     Catalog left = catalog;
     for (Table each : catalog.tables().values()) {
@@ -43,7 +43,7 @@ final class TableMigrations {
     return left;
   }
 
-  /// Also without what is left of the tables that it has replaced.
+  /// Returns the catalog without a table's migration targets and the tables that it has replaced.
   static Catalog withoutRelated(Catalog catalog, long version, Table table) {
     Catalog left = withoutCopy(catalog, version, table);
     for (Table old = catalog.replacedBy(table.id());
@@ -54,11 +54,11 @@ final class TableMigrations {
     return left;
   }
 
-  /// Begins a copy, with the indexes of the table.
+  /// Starts a migration by creating the target table, with the indexes of the source.
   ///
-  /// @param cutover its initial state; null for an entry of release 0.4.0, whose copy records no
-  ///   [TableIdentity] either
-  /// @throws IllegalArgumentException when there can be no such table
+  /// @param cutover the initial cutover state; null for an entry of release 0.4.0, whose target
+  ///     records no [TableIdentity] either
+  /// @throws IllegalArgumentException if the target table would be invalid
   static Catalog begin(
       Catalog catalog, long version, Table table, TableSpec wanted, @Nullable Cutover cutover) {
     TableId id = new TableId(catalog.counters().table());
@@ -111,7 +111,8 @@ final class TableMigrations {
     return table;
   }
 
-  /// Takes a step, if the table is in the state for it.
+  /// Applies a step of a migration, or returns the same catalog if the table's state does not allow
+  /// it.
   static Catalog proceed(Catalog catalog, LogEntry entry, CatalogChange.AdvanceMigration change) {
     long version = entry.index();
     Table table = catalog.table(change.original());
@@ -186,14 +187,15 @@ final class TableMigrations {
     return with(withoutCopy(catalog, version, table), version, table, left);
   }
 
-  /// Whether a table's replicas are not moved or rebuilt. Those of a leaderless copy get their
-  /// items one by one, and say nothing to each other: it begins anew instead.
+  /// Returns whether a table is loaded again from scratch instead of having a replica moved or
+  /// rebuilt. The replicas of a leaderless target are filled individually, and do not replicate to
+  /// each other.
   static boolean beginsAnew(Table table) {
     return TableCopy.isCopy(table.spec()) && table.spec().strategy().hasQuorums();
   }
 
-  /// The catalog after such a copy has lost a replica of this partition, or is to; null for a
-  /// partition of any other table.
+  /// Returns the catalog after such a target has lost a replica of a partition, or is about to.
+  /// Returns null for a partition of any other table.
   static @Nullable Catalog withoutReplica(Catalog catalog, long version, PartitionId id) {
     PartitionDescriptor partition = catalog.partitions().get(id);
     Table copy = partition == null ? null : catalog.table(partition.table());
@@ -206,7 +208,8 @@ final class TableMigrations {
     return table == null ? null : restart(catalog, version, table);
   }
 
-  /// Another copy of the same kind, on the nodes that take replicas now; none if these are too few.
+  /// Replaces the target by an empty one on the nodes that currently accept replicas. Cancels the
+  /// migration if there are too few.
   private static Catalog restart(Catalog catalog, long version, Table table) {
     Table copy = catalog.copyOf(table);
     if (copy == null || PlacementRules.fault(catalog, copy.spec()) != null) {
@@ -221,7 +224,7 @@ final class TableMigrations {
         Cutover.of(table.spec()));
   }
 
-  /// The table of the values that are left over becomes one like any other, or goes.
+  /// Drops the table of the values that could not be converted, or makes it an ordinary table.
   private static Catalog settleLeftOver(
       Catalog catalog, long version, Table table, CatalogChange.MigrationStep step) {
     Table copy = catalog.copyOf(table);
@@ -241,7 +244,8 @@ final class TableMigrations {
                 .named(TableRenames.unusedName(left, table.name(), "siblings")));
   }
 
-  /// The old table stays for its changes, its loss reports or repeated writes; otherwise it ends.
+  /// Replaces the source table by the target. The source is dropped, unless it is still needed for
+  /// its change feed, its loss reports or retried writes.
   private static Catalog replace(Catalog catalog, LogEntry entry, Table table) {
     long version = entry.index();
     Table copy = catalog.copyOf(table);
@@ -273,7 +277,7 @@ final class TableMigrations {
     return next.with(version, table.with(changes).with(List.of()), next.counters());
   }
 
-  /// How long a table stays once it is replaced; 0 for not at all.
+  /// Returns how long a table is retained after it is replaced, or 0 if it is dropped immediately.
   private static long keptMillis(Catalog catalog, Table table, long nowMillis) {
     long keptMillis =
         Math.max(
@@ -291,7 +295,8 @@ final class TableMigrations {
     return Math.max(keptMillis, cutover.keepReportsMillis());
   }
 
-  /// As one that is dropped: what it has decided is finished everywhere first.
+  /// Treats a removed table as dropped, so that the transactions that it has decided are finished
+  /// first.
   private static Catalog ended(Catalog without, Table table) {
     return TransactionTables.fault(table.spec()) == null ? without.keeping(table) : without;
   }

@@ -52,7 +52,7 @@ final class TableRenames {
     return conversionFault(table);
   }
 
-  /// Returns why a table has to keep its name for now, or null. A conversion finds it by that.
+  /// Returns why a table cannot be renamed yet, or null. A migration finds the table by its name.
   static @Nullable String conversionFault(Table table) {
     return TableCopy.copy(table.spec()) == null ? null : CopyRules.isBeingCopied(table.name());
   }

@@ -27,7 +27,8 @@ final class UnstartedReplicas {
         && partition.origin() >= catalog.pending().fromOrigin(partition.replicas().getFirst());
   }
 
-  /// Returns moves that distribute the unstarted replicas of silent nodes over the running ones.
+  /// Returns moves that distribute the unstarted replicas of unresponsive nodes over the running
+  /// ones.
   static List<CatalogChange.OfNodes> plan(Catalog catalog, Set<NodeId> silent) {
     List<NodeId> running =
         catalog.replicaNodes().stream().map(Member::id).filter(id -> !silent.contains(id)).toList();

@@ -5,8 +5,8 @@ import dev.gamut.base.WallTime;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Loop;
 
-/// The time, read once a turn: replicas ask for it at every event, and reading a clock some hundred
-/// thousand times a second costs more than any of them gains by it.
+/// Caches the time for one loop iteration. Replicas need it for every event, and reading the clock
+/// several hundred thousand times a second would cost more than the precision is worth.
 public final class CachedClock {
   private final Clock clock;
   private final Loop loop;
@@ -17,7 +17,7 @@ public final class CachedClock {
   private volatile long roundTripNanos;
   private Now now = new Now(0, 0);
 
-  /// @param askTurnEnd has [#turnEnds] called at the end of the turn
+  /// @param askTurnEnd requests a call of [#turnEnds] at the end of the loop iteration
   public CachedClock(Clock clock, Loop loop, Runnable askTurnEnd) {
     this.clock = clock;
     this.loop = loop;
@@ -28,12 +28,12 @@ public final class CachedClock {
     return now().monotonicNanos();
   }
 
-  /// The latest that the time of day may be.
+  /// Returns the upper bound of the wall-clock time.
   public long wallMillis() {
     return now().wallMillis();
   }
 
-  /// The time that the clock showed when this was the latest that the time of day might be.
+  /// Converts an upper bound from [#wallMillis] to the midpoint of the clock's error interval.
   public long timeOfDay(long latestMillis) {
     WallTime wall = clock.wall();
     return latestMillis - (wall.latestMillis() - ClockReading.middle(wall));
@@ -43,7 +43,7 @@ public final class CachedClock {
     if (!isRead) {
       long nanos = clock.monotonicNanos();
       now = new Now(nanos, corrected.latestMillis(clock.wall(), nanos));
-      // Who looks at a node that stands still, as a simulation does, is in no turn.
+      // A caller outside the loop, such as the simulator, is in no iteration, so nothing is cached.
       if (loop.isCurrent()) {
         isRead = true;
         askTurnEnd.run();
@@ -52,9 +52,9 @@ public final class CachedClock {
     return now;
   }
 
-  /// Goes by what the cluster's clocks show from now on.
+  /// Corrects the wall-clock time to the cluster's agreed time.
   ///
-  /// @param isCertain whether most clocks show that time
+  /// @param isCertain whether a majority of the clocks show that time
   public void follow(ClockReading agreed, boolean isCertain) {
     corrected.follow(agreed, clock.wall(), clock.monotonicNanos());
     isRead = false;
@@ -79,13 +79,13 @@ public final class CachedClock {
     isRead = false;
   }
 
-  /// The time of day as one loop's replicas are told it: what this machine's clock shows, corrected
-  /// when most nodes show another time. Between two comparisons with them a clock that is set is
-  /// noticed because it has moved and monotonic time has not.
+  /// The wall-clock time that one loop's replicas use: this machine's clock, corrected if the
+  /// majority of nodes disagree. Between two comparisons, a clock step is detected against the
+  /// monotonic clock.
   static final class CorrectedTime {
     private static final long MILLI = 1_000_000;
 
-    /// Monotonic time is taken to be no more than an eighth too fast or too slow.
+    /// The monotonic clock is assumed to drift by at most one eighth.
     private static final int DRIFT = 8;
 
     private long correctionMillis;
@@ -93,7 +93,7 @@ public final class CachedClock {
     private long lastMillis;
     private boolean began;
 
-    /// The latest that the time of day may be.
+    /// Returns the upper bound of the corrected wall-clock time.
     long latestMillis(WallTime wall, long nowNanos) {
       long millis = ClockReading.middle(wall);
       if (began) {
@@ -109,7 +109,7 @@ public final class CachedClock {
       return wall.latestMillis() + correctionMillis;
     }
 
-    /// Goes by what the cluster's clocks show from now on.
+    /// Sets the correction from the cluster's agreed time.
     void follow(ClockReading agreed, WallTime wall, long nowNanos) {
       latestMillis(wall, nowNanos);
       correctionMillis = -ClockReading.own(wall, nowNanos).aheadMillis(agreed);

@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The clocks of the cluster's nodes, and which time to go by: the median, so that one clock of
-/// three, or two of five, may be wrong by any amount. Between two that differ the earlier one
-/// counts: a log can wait for a time to come, but cannot go back.
+/// Derives the cluster's time from readings of its nodes' clocks. It is the median, so one clock of
+/// three, or two of five, may be wrong by any amount. Of two middle clocks, the earlier is used,
+/// because a log can wait for a later time but cannot go back.
 ///
-/// A reading is kept when its node is gone: this process's monotonic time goes on for it.
+/// The reading of an unreachable node is retained, and advances with this process's monotonic
+/// clock.
 public final class Clocks {
   private final NodeId self;
   private final long startedNanos;
@@ -46,7 +47,7 @@ public final class Clocks {
     return roundTrips.values().stream().mapToLong(RoundTripEstimate::nanos).max().orElse(0);
   }
 
-  /// Takes what another node's clock showed.
+  /// Records a reading of another node's clock, unless the previous one is better.
   void read(NodeId node, ClockReading reading) {
     ClockReading older = readings.get(node);
     if (older == null || reading.replaces(older)) {
@@ -54,16 +55,16 @@ public final class Clocks {
     }
   }
 
-  /// Takes what this node's clock shows, and forgets nodes that are no members any more.
+  /// Records a reading of this node's clock, and discards those of former members.
   public void readOwn(ClockReading reading, Collection<NodeId> members) {
     readings.keySet().retainAll(members);
     roundTrips.keySet().retainAll(members);
     readings.put(self, reading);
   }
 
-  /// The clock to go by; null while too few are known.
+  /// Returns the median reading, or null until a majority of the clocks have been read.
   ///
-  /// @param members how many nodes the cluster has
+  /// @param members the number of nodes in the cluster
   public @Nullable ClockReading agreed(int members) {
     if (2 * readings.size() <= members) {
       return null;
@@ -73,7 +74,7 @@ public final class Clocks {
     return sorted.get((sorted.size() - 1) / 2);
   }
 
-  /// How far each clock that is wrong is ahead; less than 0 for one that is behind.
+  /// Returns how far each wrong clock is ahead; negative for one that is behind.
   public Map<NodeId, Long> wrong(ClockReading agreed) {
     Map<NodeId, Long> wrong = new TreeMap<>();
     readings.forEach(
@@ -86,8 +87,8 @@ public final class Clocks {
     return wrong;
   }
 
-  /// Whether most of the cluster's clocks show the agreed time: if not, nobody can tell which are
-  /// wrong.
+  /// Returns whether a majority of the clocks show the agreed time. If not, it is unknown which
+  /// clocks are wrong.
   public boolean isCertain(ClockReading agreed, int members) {
     return 2 * (readings.size() - wrong(agreed).size()) > members;
   }

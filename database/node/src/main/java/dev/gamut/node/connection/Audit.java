@@ -18,11 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Says who signed in, what was refused to whom, and who changed tables and users. Where everybody
-/// may do everything there is nothing to say of who proves nothing, and what nodes do by themselves
-/// is in the log.
+/// Writes the audit events: sign-ins, denied requests and changes to the catalog. Anonymous callers
+/// of an open cluster are not audited, nor are the nodes' own requests, which appear in the log.
 ///
-/// The same refusal is told once a minute: a program that keeps trying must not fill the file.
+/// An identical denial is logged once a minute, so that a retrying client cannot fill the file.
 final class Audit {
   private static final String ADMINISTRATOR = "(administrator's certificate)";
 
@@ -51,7 +50,7 @@ final class Audit {
     }
   }
 
-  /// A request has been answered, or refused before anything was done for it.
+  /// Audits a request that has completed or was rejected.
   void answered(Connection connection, Access access, Request request, Result result) {
     if (request.operation() instanceof CatalogChange.PrepareNameChange(var change, _)) {
       // A preparation that succeeds is followed by the change itself.
@@ -75,7 +74,7 @@ final class Audit {
     if (reason != null && !isNews(who + ' ' + kind + ' ' + reason)) {
       return;
     }
-    // Whom another node's gateway speaks for has signed in there.
+    // A user whose request comes through another node's gateway has signed in on that node.
     boolean isOwn = !(connection.caller() instanceof Caller.Node);
     events.accept(
         LogLine.of(
@@ -94,7 +93,7 @@ final class Audit {
             reason));
   }
 
-  /// Whether it is told who does it.
+  /// Returns whether an operation is audited when it succeeds.
   private static boolean isAudited(Operation operation) {
     return operation instanceof CatalogChange
         && !(operation instanceof CatalogChange.GrantClient
@@ -106,7 +105,7 @@ final class Audit {
     return refusals.isNews(refusal, nanoTime.getAsLong());
   }
 
-  /// Null for who is not told of.
+  /// Returns the name under which a caller is audited, or null if it is not audited.
   private static @Nullable String who(Caller caller, String principal, Access access) {
     return switch (caller) {
       case Caller.Anybody _ -> access.isOpen() ? null : "(nobody)";
@@ -138,7 +137,7 @@ final class Audit {
     };
   }
 
-  /// What was changed; null for what has no name.
+  /// Returns the name of the object that a change affects, or null if it has none.
   private static @Nullable String nameOf(CatalogChange change) {
     return switch (change) {
       case CatalogChange.CreateTable(var spec) -> spec.name();

@@ -29,16 +29,17 @@ import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowDetails.Wait;
 import org.jspecify.annotations.Nullable;
 
-/// A client's connection: requests come in frames, and the answers of a turn leave in one.
+/// Serves one client connection: decodes frames of requests, and sends the responses of each loop
+/// iteration in one frame.
 public final class ClientConnection {
-  /// Answers in one frame; a frame may be longer by one answer.
+  /// The size at which a frame of responses is sent. It can be exceeded by one response.
   private static final Limit FRAME_SIZE_MAX = new Limit("connection.frame-bytes", 1 << 20, 1, 500);
 
-  /// Less is not worth looking at.
+  /// A shorter delay in transit is ignored.
   private static final long LATE_NANOS_MIN = 1_000_000;
 
-  /// Beyond this a client reads its answers before it gets more: the connection would be closed
-  /// instead if they went on to gather. See [DeferredReads].
+  /// Beyond this many unsent bytes, reads wait for the client to receive its responses. If more
+  /// accumulated, the connection would be closed. See [DeferredReads].
   private static final long UNREAD_BYTES_MAX = 4 << 20;
 
   private static final Result.Refused UNREAD =
@@ -57,10 +58,10 @@ public final class ClientConnection {
   private final DeferredReads deferred;
   private boolean closed;
 
-  /// Whether the client knows of [SendTime], and uses it.
+  /// Whether the client sends a [SendTime].
   private boolean knowsTime;
 
-  /// Whether more waited for the client than may, when that was last looked at.
+  /// Whether the unsent bytes exceeded [#UNREAD_BYTES_MAX] at the last check.
   private boolean behind;
 
   ClientConnection(
@@ -78,8 +79,8 @@ public final class ClientConnection {
             read -> refuse(read, UNREAD));
   }
 
-  /// Takes a frame of requests. A frame that cannot be read ends the connection: whoever wrote it
-  /// does not speak our language, and nothing behind it can be trusted.
+  /// Handles a frame of requests. A malformed frame closes the connection, because the client does
+  /// not follow the protocol and no later data can be trusted.
   void receive(Bytes frame) {
     behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
     host.load().wake();
@@ -97,8 +98,8 @@ public final class ClientConnection {
     }
   }
 
-  /// How long a frame was on its way, in the buffers of this node and its machine too: a node that
-  /// was paused meets requests that nobody waits for any more.
+  /// Returns how long a frame was in transit, including the time in this machine's buffers. After a
+  /// pause, a node receives requests whose clients have already timed out.
   private long lateNanos(long sentAtNanos) {
     if (sentAtNanos == SendTime.UNKNOWN) {
       return 0;
@@ -145,7 +146,7 @@ public final class ClientConnection {
     write(request.envelope().requestId(), refused, null);
   }
 
-  /// Whether the request waits here until the node is less busy.
+  /// Queues a rejected request until the node is less busy, if possible. Returns whether it did.
   private boolean hold(
       Request request, Result.Refused refused, long arrivedNanos, long transitNanos) {
     if (refused.reason() != Result.Reason.OVERLOADED || !host.chain().hasRoomToHold()) {
@@ -178,7 +179,8 @@ public final class ClientConnection {
     }
   }
 
-  /// Whether a read must wait for those before it.
+  /// Returns whether a request is a read that must wait for the client to receive earlier
+  /// responses.
   private boolean isUnread(Request request) {
     if (behind && request.operation() instanceof Operation.Read) {
       behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
@@ -219,7 +221,7 @@ public final class ClientConnection {
     }
   }
 
-  /// A request of this session. Answers may come from another loop.
+  /// An admitted request of this connection. Its response may come from another loop.
   private final class SessionCall implements NodeCall {
     /// The request as it arrived, before its principal was resolved.
     private final Request received;
@@ -231,12 +233,12 @@ public final class ClientConnection {
     private boolean isAnsweredElsewhere;
     private boolean answered;
 
-    /// What it waits for now; null before the first is told.
+    /// What the request is waiting for; null until the first wait is reported.
     private @Nullable Wait wait;
 
     private long waitsSinceNanos;
 
-    /// What it has waited for the longest.
+    /// The cause of the longest wait so far.
     private @Nullable Wait longestWait;
 
     private long longestWaitNanos;
@@ -365,7 +367,8 @@ public final class ClientConnection {
           : null;
     }
 
-    /// A status names keys, and whoever may see how the nodes are need not be allowed to read all.
+    /// Adapts a result to its caller. A status contains keys, which a caller with the privilege to
+    /// see it may not be allowed to read.
     private Result visible(Result result) {
       if (!(result instanceof Result.StatusResult(NodeStatus status))) {
         return LongTtls.readable(result, request);

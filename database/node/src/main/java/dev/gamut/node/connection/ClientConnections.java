@@ -10,7 +10,7 @@ import dev.gamut.node.request.RequestCounters;
 import dev.gamut.node.strategy.replica.NodeCall;
 import java.util.IdentityHashMap;
 
-/// The clients that are connected to a shard.
+/// Manages the client connections of one shard.
 public final class ClientConnections implements Connection.Handler {
   private static final Limit IN_TRANSIT_BYTES_MAX =
       new Limit("connection.in-transit-bytes", 4 << 20, 1, 20);
@@ -34,10 +34,10 @@ public final class ClientConnections implements Connection.Handler {
 
     void event(String what);
 
-    /// Takes an admitted request to its replica.
+    /// Routes an admitted request to its replica.
     void route(NodeCall call);
 
-    /// Has [ClientConnection#flush] called at the end of the turn.
+    /// Requests a call of [ClientConnection#flush] at the end of the loop iteration.
     void flushAtTurnEnd(ClientConnection connection);
   }
 

@@ -16,28 +16,30 @@ import dev.gamut.storage.Store;
 import java.util.List;
 import java.util.UUID;
 
-/// The settings of a node, which it gets when it starts.
+/// The settings with which a node starts.
 ///
-/// @param members every node of the cluster as it was set up, at its configured address
-/// @param firstMembers the same nodes at the addresses that they had then
-/// @param requestBudgetBytes requests under way in the node, over which it refuses new ones
-/// @param housekeepingNanos how often logs are compacted and leaders balanced; smaller costs work,
-///   larger keeps more of the journal
-/// @param entriesKept of a group's log behind what is flushed, for followers that were away briefly
-/// @param snapshotChunkBytes how much of a snapshot, or of what a replica of a leaderless partition
-///   hands to another, travels in one message
-/// @param gatherBytes of changes that wait in memory to reach the store together
-/// @param recentBytes of keys and values that are read often, kept in memory by each loop; 0 for
-///   none
-/// @param flushBytes of journal after which the store is flushed, so that segments can be recycled
-/// @param dotLogBytes of keys that all replicas of leaderless tables together note for others that
-///   lack them: whoever lacks more walks through everything, and handoff nodes take no more
-/// @param replicasMax that a node holds on average before new tables are refused
-/// @param limits of what replicas keep: the same on all nodes, and the defaults in every server
-/// @param comparing how replicas of leaderless partitions are compared
-/// @param collecting when they let go of what they promised and accepted in Paxos
-/// @param admission when requests are refused because the node is busy
-/// @param isOpen whether callers who prove nothing may do everything
+/// @param members the cluster's founding nodes, at their configured addresses
+/// @param firstMembers the same nodes, at the addresses that they had when the cluster was created
+/// @param requestBudgetBytes the memory for requests in flight, beyond which new ones are rejected
+/// @param housekeepingNanos how often logs are compacted and leaders balanced; a shorter interval
+///     costs work, and a longer one retains more of the journal
+/// @param entriesKept how many flushed entries a log retains for briefly unreachable followers
+/// @param snapshotChunkBytes the message size for snapshots and for transfers of leaderless
+///     replicas
+/// @param gatherBytes how many bytes of changes are buffered before they are written to the store
+/// @param recentBytes the size of each loop's cache of frequently read items; 0 disables it
+/// @param flushBytes how much is written to the journal before the store is flushed, so that
+///     segments can be recycled
+/// @param dotLogBytes the memory in which all leaderless replicas together log the keys that their
+///     peers are missing; beyond it, a peer needs a full scan and handoff nodes accept no more
+///     writes
+/// @param replicasMax the average number of replicas per node beyond which new tables are rejected
+/// @param limits the limits on what replicas retain; equal on all nodes, and the defaults in a
+///     server
+/// @param comparing configures the consistency check of leaderless replicas
+/// @param collecting configures when leaderless replicas discard their Paxos state
+/// @param admission configures when an overloaded node rejects requests
+/// @param isOpen whether unauthenticated callers have all privileges
 /// @param bootstrap whether an empty disk may mean that the cluster is new
 /// @param supported the cluster version that the node announces; the latest in every server
 public record NodeSettings(
@@ -62,11 +64,11 @@ public record NodeSettings(
     boolean isOpen,
     Bootstrap bootstrap,
     ClusterVersion supported) {
-  /// The catalog's log is kept by this many nodes; the others follow it without a vote.
+  /// The maximum number of catalog voters. The other nodes are learners.
   public static final int CATALOG_VOTERS_MAX = SiteTolerance.CATALOG_VOTERS_MAX;
 
-  /// Three nodes of the default memory on two cores stay responsive with more than this, and lose
-  /// their leaders with twice as many.
+  /// The default limit. Three nodes with two cores and the default memory stay responsive with more
+  /// replicas than this, but lose their leaders with twice as many.
   public static final int REPLICAS_MAX = 5_000;
 
   public NodeSettings {
@@ -95,8 +97,8 @@ public record NodeSettings(
     Invariant.require(replicasMax > 0, "at most %d replicas", replicasMax);
   }
 
-  /// The catalog before any entry. All nodes must come to the same, but each has a configuration of
-  /// its own: so it has neither sites nor later addresses, and each node announces its own.
+  /// Returns the catalog before any log entry. It must be equal on all nodes, although each has its
+  /// own configuration. So it has neither sites nor later addresses, which each node announces.
   public Catalog firstCatalog() {
     return Catalog.first(
         cluster,
@@ -105,12 +107,12 @@ public record NodeSettings(
             .toList());
   }
 
-  /// A loop's store as its replicas see it.
+  /// Wraps a loop's store in the write buffer and cache that its replicas use.
   public BufferingStore gathering(Store store) {
     return new BufferingStore(store, gatherBytes, recentBytes);
   }
 
-  /// The same with another admission control, or with none.
+  /// Returns a copy with another admission control configuration.
   public NodeSettings withAdmission(AdmissionConfig other) {
     return with(other, supported);
   }
@@ -145,7 +147,7 @@ public record NodeSettings(
         version);
   }
 
-  /// For a node of its own process.
+  /// Returns the default settings for a node that has a process of its own.
   public static NodeSettings defaults(NodeId self, UUID cluster, List<Member> members) {
     return new NodeSettings(
         self,

@@ -14,17 +14,17 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The interfaces of one node, opened for it by whichever world it lives in.
+/// The I/O interfaces of one node, provided by the server or by the simulator.
 ///
-/// @param loops at least one; a replica belongs to one of them for its life
-/// @param dialer the interface to other nodes as a client has it: called from the first loop, which
-///   hears of the connection
-/// @param stores one for each loop, which may be the same
-/// @param recovered the journal as it was found
-/// @param events hears a line for everything that matters
-/// @param fatal ends the node: called when it must not go on
-/// @param freeDiskBytes of the disk that the node's data is on; negative when that is not known
-/// @param probe watches the replicas; null in a server
+/// @param loops at least one; a replica stays on one loop for its lifetime
+/// @param dialer opens client connections to other nodes; used on the first loop, which also
+///     receives their events
+/// @param stores one for each loop; loops may share a store
+/// @param recovered the journal and its contents at startup
+/// @param events receives the log lines
+/// @param fatal stops the node when it cannot continue
+/// @param freeDiskBytes the free space on the data disk; negative if unknown
+/// @param probe observes the replicas; null in a server
 public record NodeWorld(
     List<Loop> loops,
     Clock clock,

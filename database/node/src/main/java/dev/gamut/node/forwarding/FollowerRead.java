@@ -9,18 +9,18 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
 import org.jspecify.annotations.Nullable;
 
-/// A read that a follower answers if what it has is new enough. If not, the leader is asked for it
-/// here, as a linearizable one, and the follower learns from the answer how new it is: so one read
-/// that goes to the leader pays for many that do not.
+/// A read that a follower serves if its data is recent enough. Otherwise, this node forwards it to
+/// the leader as a linearizable read, and the follower learns from the response how current it is.
+/// One forwarded read thus lets the follower serve many later ones.
 public final class FollowerRead implements NodeCall {
   private final NodeCall asked;
   private final RequestForwarder forwarder;
   private final long begunNanos;
   private final Learner learner;
 
-  /// Hears what a leader has confirmed.
+  /// Receives the log positions that the leader confirms.
   public interface Learner {
-    /// @param position all that was acknowledged before the read began is in the log up to here
+    /// @param position the log up to here contains every write acknowledged before the read started
     void confirmed(long position, long begunNanos);
   }
 
@@ -58,7 +58,7 @@ public final class FollowerRead implements NodeCall {
     }
   }
 
-  /// The same read as the leader gets it.
+  /// Returns the linearizable read that is sent to the leader.
   private NodeCall ofLeader() {
     return OwnCall.at(
         Level.LINEARIZABLE,

@@ -21,10 +21,11 @@ import dev.gamut.wire.Result;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A request whose caller asked that it be passed on if need be. A replica here may answer it; one
-/// that only names another as the leader has not, as long as that one was not asked.
+/// A request whose caller allows forwarding. A local replica may serve it. If a replica redirects
+/// it to the leader, the call is forwarded there instead of being rejected.
 public final class ForwardedCall implements NodeCall {
-  /// Nodes that it is passed on to by this one: a replica, and the leader that it names.
+  /// How many nodes this node forwards a request to: a replica, and the leader that it redirects
+  /// to.
   private static final int HOPS_MAX = 2;
 
   private static final RarePath RESPONSE_LOST = new RarePath("forwarding.response-lost");
@@ -56,7 +57,8 @@ public final class ForwardedCall implements NodeCall {
     this.forwarder = forwarder;
   }
 
-  /// Wakes the forwarder when the call may be late, or its node silent.
+  /// Wakes the forwarder to check whether the call has timed out or its destination is
+  /// unresponsive.
   final class Alarm extends TimedTask {
     @Override
     public void fire(long nowNanos) {
@@ -74,12 +76,12 @@ public final class ForwardedCall implements NodeCall {
     return caller.deadlineNanos();
   }
 
-  /// Answers with the result of a replica, here or at a node that the call was passed on to.
+  /// Handles the result of a local or remote replica, and follows a redirect to the leader.
   @Override
   public void answer(Result result, @Nullable Receipt receipt) {
     NodeId leader = result instanceof Result.Refused refused ? leader(refused) : null;
     if (leader != null) {
-      // A node that only names another does not count the request.
+      // A node that only redirects does not count the request.
       isAnsweredElsewhere = false;
     }
     if (result instanceof Result.Refused refused && leader != null && hops < HOPS_MAX) {
@@ -99,13 +101,13 @@ public final class ForwardedCall implements NodeCall {
     isAnsweredElsewhere = true;
   }
 
-  /// What is answered if nobody can be reached: nobody has it then, and the last who had has
-  /// refused it.
+  /// Returns the response for a call that cannot be delivered: the last redirect, if there was one.
+  /// No node can still execute the request in that case.
   Result.Refused refusal() {
     return refusal == null ? RequestForwarder.NOBODY_REACHED : refusal;
   }
 
-  /// Whether somebody has named the only one who may carry it out.
+  /// Returns whether a replica has redirected the call, so that only the leader may execute it.
   boolean isForLeader() {
     return refusal != null;
   }
@@ -123,26 +125,26 @@ public final class ForwardedCall implements NodeCall {
     return held;
   }
 
-  /// It counts against the bound of what is passed on, until it is answered.
+  /// Marks the call as counting against the forwarding budget until it completes.
   void hold() {
     held = true;
   }
 
-  /// It goes to this node now. Each hop is a request of its own: one that was given up may still
-  /// lie in the queue of its channel.
+  /// Creates the next hop. Each hop is a separate request, because an abandoned one may still be in
+  /// its channel's queue.
   Hop sendTo(NodeId to, TableId table, Step step) {
     Hop next = new Hop(to, table, step);
     hop = next;
     return next;
   }
 
-  /// Where it went last.
+  /// Returns the latest hop.
   Hop hop() {
     Invariant.check(hop != null, "not passed on to anybody yet");
     return Objects.requireNonNull(hop);
   }
 
-  /// A request that was sent on to another node.
+  /// One request to another node on behalf of this call.
   final class Hop extends ChannelRequest {
     final NodeId to;
     private final TableId table;
@@ -218,14 +220,14 @@ public final class ForwardedCall implements NodeCall {
 
     @Override
     protected void unsent(String why) {
-      // One whose time was up may still lie in the queue.
+      // A call that has timed out may still have been in the queue.
       if (!isEnded) {
         forwarder.unsent(ForwardedCall.this);
       }
     }
   }
 
-  /// It was sent, and its answer cannot come any more: a write may have taken effect, or may yet.
+  /// Ends a call that was sent but can receive no response. A write then has an unknown outcome.
   void lost(Outcome.Cause cause) {
     boolean inDoubt = request().operation().changes() && hop().step != Step.GET_CATALOG;
     end(

@@ -10,7 +10,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Response;
 
-/// A request that a node answers at once. It keeps a connection open while the node holds back all
+/// A request that a node answers immediately. It keeps a connection open while the node delays all
 /// other responses, as during a cutover. Closing it would make the outcomes of writes unknown.
 final class KeepAlive extends ChannelRequest {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;

@@ -37,15 +37,15 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Passes on what a caller cannot bring to a replica itself, because it reaches other nodes only:
-/// to a replica, or to the leader that one names. This node then is that one's client, over a
-/// [RequestChannel] as clients have it. What is passed on is never passed on again.
+/// Forwards the requests of clients that cannot reach a replica themselves, to a replica or to the
+/// leader that a replica redirects to. This node acts as a client of that node, over a
+/// [RequestChannel]. A forwarded request is never forwarded again.
 ///
-/// What a relay says of a request is true of the whole way: refused only as long as nobody has it
-/// who might carry it out, unknown when that is in doubt. It never sends a request a second time
-/// after that: only its caller knows whether that is safe.
+/// The response holds for the whole path: a request is rejected only if no node can still execute
+/// it, and its outcome is unknown if that is in doubt. Such a request is never resent, because only
+/// its caller knows whether that is safe.
 ///
-/// On the node's first loop; requests come from all.
+/// Runs on the first loop, and accepts requests from all loops.
 public final class RequestForwarder {
   public static final Result.Refused NOBODY_REACHED =
       refused(Result.Reason.NOT_REACHED, "this node cannot reach a replica of the partition");
@@ -58,12 +58,12 @@ public final class RequestForwarder {
   private static final Result.Refused TOO_LATE =
       Result.Refused.of(Result.Reason.TOO_LATE, "the request timed out before it was forwarded");
 
-  /// Of the memory for requests under way, one of so many parts is for what is passed on.
+  /// Forwarded requests may use this fraction (1/n) of the memory budget for requests in flight.
   public static final int BUDGET_PARTS = 4;
 
   private static final long MILLI = 1_000_000;
 
-  /// How often is looked at whether an answer is late, or its node silent.
+  /// How often a call is checked for a timeout or an unresponsive destination.
   private static final Limit LOOK_NANOS =
       new Limit(
           "forwarding.check-interval",
@@ -87,7 +87,7 @@ public final class RequestForwarder {
   private final RequestChannels channels;
   private final DeadlineQueue queue;
 
-  /// Who answered last, of each partition; only looked up.
+  /// The replica to try first for each partition, usually the last to respond. Never iterated.
   private final Map<PartitionId, NodeId> preferred = new HashMap<>();
 
   /// Until when slow replicas are used too, because another one could not serve a request.
@@ -106,15 +106,15 @@ public final class RequestForwarder {
 
   /// The services of the node that forwarding needs.
   ///
-  /// @param channels of the loop that it lives on
-  /// @param changes hears of the breakers of its channels
+  /// @param channels the I/O interfaces of the forwarder's loop
+  /// @param changes receives the state changes of the channels' circuit breakers
   public record Dependencies(
       NodeId self,
       RequestChannels.Dependencies channels,
       Supplier<Catalog> catalog,
       Consumer<ChannelStatus> changes) {}
 
-  /// @param bytesMax of requests that are passed on and not answered yet
+  /// @param bytesMax the memory budget for forwarded requests in flight
   public RequestForwarder(Dependencies dependencies, long bytesMax, RequestCounters counts) {
     this.dependencies = dependencies;
     this.bytesMax = bytesMax;
@@ -146,7 +146,7 @@ public final class RequestForwarder {
     isPermitted = permitted;
   }
 
-  /// How the nodes look that requests were passed on to.
+  /// Returns the status of the channel to each node that requests were forwarded to.
   public List<ChannelStatus> statuses() {
     return channels.statuses();
   }
@@ -179,9 +179,9 @@ public final class RequestForwarder {
     }
   }
 
-  /// Passes a request on, from any loop.
+  /// Forwards a request. Can be called on any loop.
   ///
-  /// @param to the only one who may carry it out; null for any replica
+  /// @param to the only node that may execute the request, or null for any replica
   public void pass(ForwardedCall call, @Nullable NodeId to) {
     Loop loop = dependencies.channels().loop();
     if (loop.isCurrent()) {
@@ -231,8 +231,8 @@ public final class RequestForwarder {
     return call.request().envelope().partition();
   }
 
-  /// The replica that answered last, or else the first that is fit; when none is, one that can at
-  /// least be tried.
+  /// Chooses the preferred replica if it is healthy, or else the first healthy one, or else any
+  /// that can be tried. Returns null if there is none.
   private @Nullable NodeId choose(PartitionId partition, long nowNanos) {
     List<NodeId> replicas = candidates(partition);
     NodeId first = preferred.get(partition);
@@ -255,7 +255,7 @@ public final class RequestForwarder {
     return usable;
   }
 
-  /// Null for this node itself, and for one that is no member.
+  /// Returns the channel to a node, or null for this node and for a node that is not a member.
   private @Nullable RequestChannel channel(NodeId to) {
     if (to.equals(dependencies.self())) {
       return null;
@@ -305,7 +305,8 @@ public final class RequestForwarder {
         : descriptor.participants();
   }
 
-  /// Where sites take writes by themselves, what is passed on stays in this node's.
+  /// Records this node's site and the multi-leader tables, whose requests are forwarded within the
+  /// site.
   private void noteSites(Catalog catalog) {
     for (List<NodeId> nodes : Member.sites(catalog.members()).values()) {
       site = nodes.contains(dependencies.self()) ? nodes : site;
@@ -317,7 +318,7 @@ public final class RequestForwarder {
             .collect(Collectors.toSet());
   }
 
-  /// A node has answered; what it cannot do another replica may.
+  /// Handles a response. After a retryable rejection, later requests prefer another replica.
   void answered(ForwardedCall call, Response answer) {
     PartitionId partition = partition(call);
     if (answer.result() instanceof Result.Refused refused && refused.reason().isRetryable()) {
@@ -363,7 +364,7 @@ public final class RequestForwarder {
     }
   }
 
-  /// It was certainly not delivered: another replica gets it, or it is refused.
+  /// Handles a call that was certainly not delivered: tries another replica, or rejects it.
   void unsent(ForwardedCall call) {
     turnFrom(partition(call), call.hop().to);
     if (call.isForLeader()) {
@@ -385,8 +386,8 @@ public final class RequestForwarder {
     queue.set(call.alarm, Math.min(call.deadlineNanos(), nowNanos + LOOK_NANOS.get()));
   }
 
-  /// Ends a call that is late, takes one that still waits for a silent node to another, and gives
-  /// up a connection on which nothing is heard.
+  /// Ends a call that has timed out, reroutes one that is still queued for an unreachable node, and
+  /// lets the channel close an unresponsive connection.
   void lookAt(ForwardedCall call, long nowNanos) {
     RequestChannel channel = channel(call.hop().to);
     boolean isLate = nowNanos >= call.deadlineNanos();

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How a node is, and what it has counted since the start: for status and metrics.
+/// A node's current state and its counters since the start, for the status and the metrics.
 ///
-/// @param clockAheadMillis how far its clock is ahead of those of most nodes, less than 0 when it
-///   is behind; 0 when the difference is too small to matter
-/// @param freeDiskBytes of the disk that its data is on; negative when that is not known
-/// @param breakers towards each other node
+/// @param clockAheadMillis how far the node's clock is ahead of the majority; negative if it is
+///     behind, and 0 within the tolerance
+/// @param freeDiskBytes the free space on the data disk; negative if unknown
+/// @param breakers the circuit breaker for each other node
 /// @param hostFigures see [HostFigures]
 public record NodeMetrics(
     NodeId node,
@@ -31,13 +31,13 @@ public record NodeMetrics(
     shards = List.copyOf(shards);
   }
 
-  /// A circuit breaker towards another node.
+  /// The state of the circuit breaker for another node.
   ///
   /// @param openings how often it has opened
-  /// @param isOpen whether requests that others can serve go past that node now
+  /// @param isOpen whether requests that other nodes can serve currently avoid that node
   public record Breaker(long openings, boolean isOpen) {}
 
-  /// Of all loops.
+  /// Returns the replicas of all shards.
   public List<NodeStatus.ReplicaStatus> allReplicas() {
     return shards.stream().flatMap(shard -> shard.replicas().stream()).toList();
   }

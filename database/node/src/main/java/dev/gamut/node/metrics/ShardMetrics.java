@@ -13,17 +13,18 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/// How one shard is, and what it has counted since the start.
+/// A shard's current state and its counters since the start.
 ///
-/// @param requests a copy of its own
-/// @param recent what it was asked for in the last seconds
-/// @param requestBytes of requests under way
-/// @param requestBytesMax beyond which requests are refused
-/// @param sessions clients' connections
-/// @param dataBytes of its store, about
-/// @param pressed partitions that keep a journal segment which the journal needs
-/// @param figures what else is to be seen of replicas, by name
-/// @param tableEvents those of each table that the catalog has, also of replicas that left
+/// @param requests a copy of the counters
+/// @param recent the requests of the last few seconds
+/// @param requestBytes the memory used by requests in flight
+/// @param requestBytesMax the memory budget beyond which requests are rejected
+/// @param sessions the number of client connections
+/// @param dataBytes the approximate size of the shard's store
+/// @param pressed the number of partitions that prevent a needed journal segment from being
+///     recycled
+/// @param figures further metrics of the replicas, by name
+/// @param tableEvents the event counts of each table in the catalog, including its removed replicas
 public record ShardMetrics(
     Mode mode,
     DiskSpace room,

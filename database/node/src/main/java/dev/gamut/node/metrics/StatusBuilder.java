@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A node's figures as its status says them.
+/// Converts a node's [NodeMetrics] to the [NodeStatus] that clients receive.
 public final class StatusBuilder {
   private StatusBuilder() {}
 
@@ -85,15 +85,14 @@ public final class StatusBuilder {
     named.put("journal_records", metrics.journal().records());
   }
 
-  /// Of a figure that several loops have: sizes add up, and of times since something the last
-  /// counts.
+  /// Combines a metric of two loops. Sizes and counts are added; of two ages, the lower is used.
   private static long combined(String name, long one, long other) {
     boolean isTotal =
         name.endsWith("_bytes") || name.startsWith("replicas_") || name.startsWith("transfers_");
     return isTotal ? one + other : Math.min(one, other);
   }
 
-  /// Of requests that are alike in all that a figure names, the slowest.
+  /// Adds the slowest request of each kind, where requests with the same metric name are one kind.
   private static void putSlowest(List<ShardMetrics> shards, Map<String, Long> named) {
     Map<String, TableTimes.Slow> slowest = new TreeMap<>();
     for (ShardMetrics shard : shards) {

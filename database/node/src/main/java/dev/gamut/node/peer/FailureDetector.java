@@ -10,27 +10,25 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Notices for all groups at once that another node has fallen silent: it froze, or its power or
-/// its network failed, and no connection tells of that. Groups that it led elect another leader
-/// without waiting for their election timeouts.
+/// Detects, for all replication groups together, that another node has become unresponsive: it
+/// froze, or its power or network failed, without a connection being closed. The groups that it led
+/// then elect a new leader without waiting for their election timeouts.
 ///
-/// Nodes tell each other twice a heartbeat that they run. Two things keep a busy machine from
-/// looking like a dead node:
+/// Nodes send each other a liveness message twice per heartbeat interval. Two rules keep a busy
+/// machine from being mistaken for a failed node. First, silence is counted only while this node is
+/// running, because messages stay unread while its own loop is paused. Second, a node that has
+/// recovered from a pause is temporarily allowed 1.5 times that pause, up to the minimum election
+/// timeout, after which followers start an election anyway.
 ///
-/// - Silence is the time during which this node itself ran and heard nothing. While its own loop
-///   stood still, what others said lay unread.
-/// - A node that came back from a pause is allowed half as long again for a while, and at most the
-///   least election timeout: after that followers act by themselves.
-///
-/// On the first loop.
+/// Runs on the first loop.
 public final class FailureDetector {
-  /// Frames for this one are for no replica.
+  /// The reserved partition id under which liveness messages are sent.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 3);
 
   private static final int LOOKS_A_BEAT = 4;
   private static final int LOOKS_A_MESSAGE = 2;
 
-  /// A pause is remembered for so many looks, or up to twice as many: 30 s with the defaults.
+  /// A pause is remembered for this many checks, or up to twice as many: 30 s with the defaults.
   private static final Limit LOOKS_REMEMBERED = new Limit("peer.pause-memory", 600, 20, 200);
 
   private final Loop loop;
@@ -43,33 +41,33 @@ public final class FailureDetector {
   private long lookedAtNanos;
   private long looks;
 
-  /// For how long this node has run and listened.
+  /// How long this node has been running, without its own pauses.
   private long ranNanos;
 
   private Loop.@Nullable Timer next;
 
-  /// Whom it tells, and what it tells of.
+  /// Sends the liveness messages and receives the detector's verdicts.
   public interface Others {
-    /// Tells all other nodes that this one runs.
+    /// Sends a liveness message to all other nodes.
     void tellAlive();
 
-    /// A node is silent; said once of each silence.
+    /// Reports that a node has become unresponsive, once for each period of silence.
     void fellSilent(NodeId peer);
 
     /// Reports each change of [FailureDetector#isAlive], starting with the first contact.
     default void aliveChanged(NodeId peer, boolean isAlive) {}
   }
 
-  /// How silent a node is, and was.
+  /// The liveness state of one peer.
   private static final class Peer {
     long silentNanos;
     boolean isReported;
     boolean wasAlive;
 
-    /// Whether its process has ended; replicas are told that by others.
+    /// Whether the peer's process has exited. Replicas are notified of that separately.
     boolean hasEnded;
 
-    /// The longest pause from which it came back, of late and before that.
+    /// The longest pause from which the peer recovered, in the current and in the previous period.
     long pausedNanos;
 
     long pausedEarlierNanos;
@@ -123,7 +121,7 @@ public final class FailureDetector {
     }
   }
 
-  /// A node speaks, whatever it says.
+  /// Records that a message of any kind has arrived from a node.
   public void contacted(NodeId from) {
     Peer peer = peers.computeIfAbsent(from, _ -> new Peer());
     if (peer.hasEnded) {
@@ -138,7 +136,7 @@ public final class FailureDetector {
     reportAlive(from, peer);
   }
 
-  /// A node's process has ended.
+  /// Records that a node's process has exited.
   public void ended(NodeId peer) {
     Peer known = peers.get(peer);
     if (known != null) {
@@ -147,19 +145,19 @@ public final class FailureDetector {
     }
   }
 
-  /// Whether a node runs and is reached from here, as far as is known.
+  /// Returns whether a node is believed to be running and reachable from this one.
   public boolean isAlive(NodeId node) {
     Peer peer = peers.get(node);
     return peer != null && !peer.hasEnded && peer.silentNanos < silenceNanosMax;
   }
 
-  /// Whether a node's process is known to have ended, and none has come in its place.
+  /// Returns whether a node's process is known to have exited, and no new one has made contact.
   public boolean hasEnded(NodeId node) {
     Peer peer = peers.get(node);
     return peer != null && peer.hasEnded;
   }
 
-  /// Whether nothing was heard of a node for so long, while this one listened.
+  /// Returns whether a node has sent nothing for the given time, not counting this node's pauses.
   public boolean isSilentFor(NodeId node, long nanos) {
     Peer peer = peers.get(node);
     return (peer == null ? ranNanos : peer.silentNanos) >= nanos;

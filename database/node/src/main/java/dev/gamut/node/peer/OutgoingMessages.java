@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// The messages of a shard's replicas to other nodes in a turn: a frame for each of them.
+/// Batches the messages that a shard's replicas send in one loop iteration into one frame per peer.
 public final class OutgoingMessages {
-  /// Messages to one peer in one frame; a frame may be longer by one message.
+  /// The size at which a frame is sent early. It can be exceeded by one message.
   private static final Limit FRAME_SIZE_MAX = new Limit("peer.frame-bytes", 1 << 20, 1, 500);
 
   private final Network network;

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The circuit breakers that this node has towards others, as those who pass requests on here and
-/// the interfaces for HTTP and gRPC tell of them. On the first loop.
+/// Tracks and logs the circuit breakers that the request forwarder and the HTTP and gRPC gateways
+/// have for other nodes. Runs on the first loop.
 public final class PeerBreakers {
   private static final long TRIAL_NANOS = 2_000_000_000L;
 
@@ -24,15 +24,15 @@ public final class PeerBreakers {
   private final Supplier<Catalog> catalog;
   private final Consumer<String> events;
 
-  /// By who tells and by address.
+  /// Keyed by the breaker's owner and the peer's address.
   private final Map<String, Open> notClosed = new TreeMap<>();
 
   private final Map<NodeId, Long> openings = new TreeMap<>();
 
   /// A circuit breaker that has opened.
   ///
-  /// @param untilNanos when requests try that node again, and soon have shown how it is: nobody may
-  ///   have any for it, and then it is not avoided
+  /// @param untilNanos when trial requests will have tested the peer again. If there are none, the
+  ///     breaker is not reported as open after this time
   private record Open(String address, long untilNanos) {}
 
   public PeerBreakers(
@@ -43,7 +43,9 @@ public final class PeerBreakers {
     this.events = events;
   }
 
-  /// @param caller whose breaker it is
+  /// Records a state change of a breaker.
+  ///
+  /// @param caller the component that owns the breaker
   public void changed(String caller, ChannelStatus status) {
     NodeId peer = nodeAt(status.address());
     if (peer == null) {
@@ -74,7 +76,7 @@ public final class PeerBreakers {
     return null;
   }
 
-  /// Of each other node, how often a breaker towards it has opened, and whether one is not closed.
+  /// Returns, for each other node, how often a breaker for it has opened and whether one is open.
   public Map<NodeId, NodeMetrics.Breaker> metrics() {
     long now = clock.monotonicNanos();
     Map<NodeId, NodeMetrics.Breaker> all = new TreeMap<>();

@@ -19,7 +19,7 @@ public final class PeerReachability {
     alive.put(peer, isAlive);
   }
 
-  /// Returns whether a peer has stopped, or has been silent for an election timeout.
+  /// Returns whether a peer has stopped, or has been unresponsive for an election timeout.
   public boolean isUnreachable(NodeId peer, long uptimeNanos) {
     return !alive.getOrDefault(peer, uptimeNanos < FIRST_CONTACT_NANOS);
   }

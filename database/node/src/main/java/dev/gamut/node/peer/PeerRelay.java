@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// Routes frames around a failed link through a third node, so that no protocol has to.
 ///
 ///     request   a node that receives nothing directly from a member sends it an empty frame
-///               through every peer that it does hear
+///               through every peer that it can reach
 ///     detour    the member sends its frames through the first of those relays, for as long as
 ///               requests keep arriving through it; the requester answers the same way
 ///     probe     both keep sending probes over the direct link; when they arrive, the requests

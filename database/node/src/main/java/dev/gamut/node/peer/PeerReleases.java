@@ -46,7 +46,7 @@ public final class PeerReleases {
     return null;
   }
 
-  /// Those that the log would have by their names.
+  /// Returns the names of the table options that a change writes to the log.
   private static Set<String> options(Operation change) {
     return switch (change) {
       case CatalogChange.AlterTable(_, var altered) -> altered.options().keySet();

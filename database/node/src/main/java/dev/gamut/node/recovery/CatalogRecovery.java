@@ -47,17 +47,18 @@ import org.jspecify.annotations.Nullable;
 public final class CatalogRecovery {
   private static final long PAUSE_NANOS = 20_000_000L;
 
-  /// After how many pauses the log says what is waited for: ten seconds.
+  /// The number of polls, ten seconds in total, after which the reason for the wait is logged.
   private static final int PAUSES_UNTIL_TOLD = 500;
 
-  /// In the place of an origin: the disk was empty, and it is not known yet what it had held.
+  /// Stored instead of an origin while the disk is known to be empty, but not which replicas it
+  /// had.
   private static final long NOT_HEARD = 0;
 
-  /// More nodes than this are a majority of the catalog's voters, see [Bootstrap].
+  /// More founding nodes than this are a majority of the catalog's voters. See [Bootstrap].
   private static final int FEW_FOUNDERS = 2;
 
-  /// Nodes that miss another one dial it about every four seconds where it does not answer, and in
-  /// turns where it was before.
+  /// How long a node on a new host waits to be contacted by an existing cluster. Peers dial an
+  /// unreachable member about every four seconds, alternating with its previous address.
   private static final long LISTEN_NANOS = 8_000_000_000L;
 
   /// How long a node withholds its catalog from clients while a leader may still send a newer one.
@@ -71,7 +72,7 @@ public final class CatalogRecovery {
   private final RecoveredReplicas found;
   private boolean current;
 
-  /// How far the catalog's log reached when this node began, or when it had recovered what it lost;
+  /// The last index of the catalog's log at startup, or after the replica recovered lost entries;
   /// -1 while it recovers.
   private long knownIndex = -1;
 
@@ -81,19 +82,19 @@ public final class CatalogRecovery {
   private long startedNanos;
   private boolean there;
 
-  /// Whether the disk has all that it had, if only of an earlier time.
+  /// Whether the disk has this node's data, possibly as an older copy, and did not start empty.
   private boolean whole;
 
-  /// Whether nobody had anything when this node began: it may know tables by now, but lost none.
+  /// Whether no node had data when this one started. It may know tables by now, but has lost none.
   private boolean newCluster;
 
   /// Whether the disk is empty and the cluster is not new: only the other nodes have the catalog.
   private boolean isElsewhere;
 
-  /// Whether the store says that the disk was found empty.
+  /// Whether the store records that the node started with an empty disk.
   private boolean isNoted;
 
-  /// Goes on once it is known whether others call; null while nobody waits for that.
+  /// Resumes startup after the wait for a contact from an existing cluster; null outside that wait.
   private @Nullable Runnable listening;
 
   private Loop.@Nullable Timer waiting;
@@ -109,7 +110,7 @@ public final class CatalogRecovery {
     this.found = found;
   }
 
-  /// Reads what the store has of a disk that was lost earlier.
+  /// Reads the record of an earlier disk loss, and records an empty disk. Then calls `done`.
   public void load(Runnable done) {
     first.store().get(StoreKeys.lost(), lost -> first.run(() -> loaded(lost, done)));
   }
@@ -135,7 +136,7 @@ public final class CatalogRecovery {
       case NEW_CLUSTER -> next.run();
       case NEW_HOST -> {
         if (isNoted && members.size() == 1) {
-          // Others had called before this restart.
+          // An existing cluster contacted this node before the restart.
           isElsewhere();
           next.run();
         } else {
@@ -180,8 +181,8 @@ public final class CatalogRecovery {
                 + " gamut serve --new-cluster"));
   }
 
-  /// Another node speaks. One that the configuration does not name has joined the cluster, which so
-  /// is not new.
+  /// Records a message from a peer. A peer that is not in the configuration joined later, which
+  /// proves that the cluster is not new.
   public void contacted(NodeId from) {
     if (listening != null && members.stream().noneMatch(member -> member.id().equals(from))) {
       isElsewhere();
@@ -189,8 +190,8 @@ public final class CatalogRecovery {
     }
   }
 
-  /// That the disk was empty must outlast a crash: the journal soon knows the catalog's group
-  /// again. An only node that is new has lost nothing.
+  /// Durably records that the disk was empty, because the journal will soon contain the catalog's
+  /// group again. The only node of a new cluster has lost nothing, and needs no record.
   private void note(Runnable done) {
     if (isNoted || isFounder()) {
       done.run();
@@ -200,7 +201,7 @@ public final class CatalogRecovery {
     }
   }
 
-  /// Nobody else can say what an only node had: without a catalog it is new.
+  /// Returns whether this is the only node of a new cluster: no other node can have its catalog.
   private boolean isFounder() {
     return members.size() == 1 && !isElsewhere;
   }
@@ -230,11 +231,13 @@ public final class CatalogRecovery {
     newCluster = true;
   }
 
-  /// Whether it is known which replicas this node had.
+  /// Returns whether it is known which replicas this node had.
   public boolean isThere() {
     return there;
   }
 
+  /// Polls until the catalog is current.
+  ///
   /// @param recovered called when [#isThere] or [#isCurrent] becomes true
   public void await(Runnable recovered) {
     if (!isCurrent()) {
@@ -269,8 +272,8 @@ public final class CatalogRecovery {
     waiting = first.loop().schedule(due, () -> await(recovered));
   }
 
-  /// An older copy does not know how far its log had reached. It has all of that once it has
-  /// applied an entry of the present leader's term.
+  /// Waits until an entry of the current leader's term is applied. A node with an older copy of its
+  /// disk does not know how far its log had reached, but has all those entries by then.
   private void awaitTerm(AppliedPosition applied, Runnable recovered) {
     Replica replica = first.replicas().get(PartitionId.CATALOG);
     if (replica != null
@@ -292,8 +295,9 @@ public final class CatalogRecovery {
     }
   }
 
-  /// All replicas that the catalog has on this node by now were lost with its disk, unless they are
-  /// pending or the cluster is new. That must survive a restart, since nothing else shows it.
+  /// Durably records that the replicas which the catalog assigns to this node were lost with its
+  /// disk, unless they are pending or the cluster is new. Nothing else would show that after a
+  /// restart.
   private void noteLost(Runnable recovered) {
     long origin = catalog.get().counters().origin();
     boolean isNew = newCluster || origin == Catalog.Counters.FIRST.origin();
@@ -306,7 +310,7 @@ public final class CatalogRecovery {
     if (isNew && !isNoted) {
       done.run();
     } else if (isNew) {
-      // Were that lost in a crash, replicas that have logged nothing yet would be taken for lost.
+      // If a crash lost this deletion, replicas with an empty log would be considered lost.
       write(new Store.Batch().delete(StoreKeys.lost()), () -> store.flush(() -> {}));
       done.run();
     } else {
@@ -339,7 +343,7 @@ public final class CatalogRecovery {
       if (knownIndex < 0) {
         knownIndex = status.last();
       }
-      // A tail that was not committed may have been taken away: nothing there is waited for.
+      // An uncommitted tail may have been truncated, and is not waited for.
       boolean hasAppliedLog = status.applied() >= Math.min(knownIndex, status.last());
       if (!whole || found.isOlder()) {
         current = hasAppliedLog;

@@ -99,7 +99,7 @@ final class DiskReports {
     save(durable);
   }
 
-  /// Replaces a node's report. A new disk is saved at once, and progress by [#runMaintenance].
+  /// Replaces a node's report. A new disk is saved immediately, and progress by [#runMaintenance].
   ///
   /// @param saved runs once a new disk is durably recorded
   void put(NodeId node, JournalPosition position, Runnable saved) {

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// first loop.
 ///
 ///     report    each node periodically sends its [JournalPosition], which the others store
-///     ask       a starting node names its disk to each peer, and asks for its own last report; the
+///     ask       a starting node describes its disk to each peer, and asks for its own last report; the
 ///               peer responds once it has durably recorded the disk
 ///     confirm   replicas communicate with a peer only after it has reported no later state
 ///     recover   otherwise, the node records that it is outdated and starts a new generation; if
@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// [RecoveredReplicas] lets just enough outdated replicas vote for a majority that includes all
 /// intact ones.
 public final class OlderCopyMonitor {
-  /// Frames for this one are for no replica.
+  /// The reserved partition id under which journal positions are exchanged.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 2);
 
   /// How long replicas wait for responses before they start. It only avoids a restart.
@@ -76,7 +76,7 @@ public final class OlderCopyMonitor {
   /// The peers that know of no later state.
   private final Set<NodeId> confirmed = new TreeSet<>();
 
-  /// The peers that were asked in response to a message since the last [#askPeers].
+  /// The peers that were queried in response to a message since the last [#askPeers].
   private final Set<NodeId> prompted = new TreeSet<>();
 
   /// Where the journal ended when this node started.
@@ -136,9 +136,9 @@ public final class OlderCopyMonitor {
     doubtListener.accept(survey != null || isRestarting || awaitsResponse);
   }
 
-  /// Finds out whether the disk is an older copy, and tells that to what was found on it.
+  /// Checks whether the disk is an older copy, and records the result in [RecoveredReplicas].
   ///
-  /// @param done called before any replica may begin
+  /// @param done called when replicas may start
   public void check(Runnable done) {
     first.store().get(StoreKeys.copies(), note -> first.run(() -> loaded(note, done)));
   }
@@ -185,7 +185,7 @@ public final class OlderCopyMonitor {
     askPeers();
   }
 
-  /// Repeats the question to the members whose response is needed. Called with every heartbeat.
+  /// Repeats the query to the members whose response is needed. Called with every heartbeat.
   public void askPeers() {
     if (survey != null && survey.isComplete(others(), first.monotonicNanos())) {
       isOlder(survey.result());
@@ -195,7 +195,7 @@ public final class OlderCopyMonitor {
     reportDoubt();
   }
 
-  /// Asks a node that has sent a message, which this node's catalog may not list yet.
+  /// Queries a node that has sent a message, which this node's catalog may not list yet.
   public void contacted(NodeId from) {
     if (needsAnswer(from) && prompted.add(from)) {
       ask(from);
@@ -313,7 +313,8 @@ public final class OlderCopyMonitor {
     }
   }
 
-  /// A copy of this disk has taken the node's place while this process was running.
+  /// Handles the report that a copy of this disk has replaced the node while this process was
+  /// running.
   private void superseded(NodeId from, JournalPosition later) {
     reportedGeneration = Math.max(reportedGeneration, later.generation());
     isOlder(new Rollback(List.of(), List.of(from)));
@@ -378,7 +379,7 @@ public final class OlderCopyMonitor {
     isRecovering = true;
     startGeneration();
     isRestarting = begin == null;
-    // Nothing may begin before the note is durable.
+    // No replica may start before the note is durable.
     write(
         new CopyNote(began.generation(), CopyNote.RECOVERING, rollback),
         () -> {
@@ -393,7 +394,7 @@ public final class OlderCopyMonitor {
         });
   }
 
-  /// All replicas have begun, and each knows by itself what it must recover.
+  /// Records that all replicas have started, so that each tracks its own recovery from here on.
   public void replicasBegan() {
     reportDoubt();
     if (found.isOlder() && !isRestarting) {

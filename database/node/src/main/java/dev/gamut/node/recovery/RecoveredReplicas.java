@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Replicas recovered from the journal at start. An entry is removed once its replica runs. On the
-/// first loop.
+/// Provides the state with which each replica starts: what the journal contained at startup, and
+/// whether the replica was lost, damaged or reverted to an older copy. An entry is discarded when
+/// its replica is removed. Runs on the first loop.
 public final class RecoveredReplicas {
   private final Map<PartitionId, RecoveredGroup> groups;
 
@@ -33,10 +34,11 @@ public final class RecoveredReplicas {
   /// Replicas with an origin below this may be among those whose records were lost.
   private long doubtedBelow;
 
-  /// Whether the disk is an older copy of itself, and the node has not recovered from that.
+  /// Whether the disk is an older copy from which the node had not recovered when this process
+  /// started.
   private boolean older;
 
-  /// Replicas of leaderless tables with an origin below this are of an older copy.
+  /// Leaderless replicas with an origin below this come from an older copy of the disk.
   private long olderBelow;
 
   private Rollback rollback = Rollback.NONE;
@@ -44,20 +46,20 @@ public final class RecoveredReplicas {
   /// The leaderless replicas that this process has found to be outdated.
   private final Set<Long> outdatedOrigins = new HashSet<>();
 
-  /// @param unexplained whether records were lost of nobody knows which replicas
+  /// @param unexplained whether the journal has lost records that cannot be attributed to a replica
   public RecoveredReplicas(Map<PartitionId, RecoveredGroup> groups, boolean unexplained) {
     this.groups = new TreeMap<>(groups);
     this.doubtedBelow = unexplained ? Long.MAX_VALUE : 0;
   }
 
-  /// Whether the journal knows nothing of this node's part in the cluster: then the node is new, or
-  /// has lost its disk.
+  /// Returns whether the journal has no catalog, in which case the node is new or has lost its
+  /// disk.
   boolean isEmpty() {
     return !groups.containsKey(PartitionId.CATALOG);
   }
 
-  /// Nothing is here of the catalog, and other nodes have it: its replica waits for a snapshot,
-  /// like one that had left.
+  /// Records that only other nodes have the catalog. Its replica then waits for a snapshot, like
+  /// one that has left its group.
   void catalogIsElsewhere() {
     PartitionId id = PartitionId.CATALOG;
     Bytes state = ConsensusStarter.markOfLeft();
@@ -69,7 +71,8 @@ public final class RecoveredReplicas {
     lostBelow = origin;
   }
 
-  /// What is here of any replica is not all that this node had, and it may have had others.
+  /// Records that the disk is an older copy: any replica on it may be incomplete, and some may be
+  /// missing.
   void isOlderCopy() {
     older = true;
     olderBelow = Long.MAX_VALUE;
@@ -95,15 +98,15 @@ public final class RecoveredReplicas {
     return olderBelow;
   }
 
-  /// This node knows the catalog again: replicas that are made from now on were not here before.
+  /// Records that the catalog is recovered. Replicas that are created later cannot have lost data.
   void catalogIsCurrent(Catalog catalog) {
     doubtedBelow = Math.min(doubtedBelow, catalog.counters().origin());
     olderBelow = Math.min(olderBelow, catalog.counters().origin());
   }
 
-  /// The journal's content for a replica on this node; null for nothing. One that it does not know
-  /// is new, unless it may have been here when the disk, or records of nobody knows whom, were
-  /// lost.
+  /// Returns the state with which a replica starts, or null if it starts empty. A replica that is
+  /// not in the journal is new, unless it may have existed when the disk or unattributed records
+  /// were lost.
   public @Nullable RecoveredGroup of(
       PartitionDescriptor partition, StrategyKind kind, NodeId self) {
     PartitionId id = partition.id();
@@ -175,9 +178,10 @@ public final class RecoveredReplicas {
     return kind.ordersWrites() ? partition.origin() : partition.originOf(node);
   }
 
-  /// A log under Raft is true as far as it goes, but votes and acknowledgements are forgotten. Of
-  /// two replicas the other took part in every election and has all that was committed: then this
-  /// one may vote by what it has.
+  /// Returns the state of a Raft replica on an older copy of the disk. Its log is valid but may be
+  /// short, and it has forgotten votes and acknowledgments. In a group of two, the other replica
+  /// took part in every election and has all committed entries, so this one may vote with the log
+  /// it has.
   private static @Nullable RecoveredGroup ofOlderCopy(
       PartitionId id, @Nullable RecoveredGroup group, int replicas) {
     if (group != null) {
@@ -186,11 +190,11 @@ public final class RecoveredReplicas {
     return replicas > 2 ? RecoveredGroup.damaged(id, Bytes.EMPTY) : null;
   }
 
-  /// Of which replicas something is, though this node has left them for good. Of a damaged one it
-  /// is not known in which epoch it was.
+  /// Returns the replicas that are in the journal although this node has permanently left them.
+  /// Damaged replicas are omitted, because their epoch is unknown.
   ///
-  /// @param ordered whether of replicas under Raft, which do not know that they have left;
-  ///   otherwise of all others
+  /// @param ordered true for the Raft replicas that have not recorded their removal, false for all
+  ///     others
   public List<PartitionId> left(Catalog catalog, Set<PartitionId> wanted, boolean ordered) {
     List<PartitionId> left = new ArrayList<>();
     groups.forEach(
@@ -219,12 +223,12 @@ public final class RecoveredReplicas {
     return ordered != ConsensusStarter.hasLeft(group.state());
   }
 
-  /// Records were lost since.
+  /// Records that a replica has lost records since the node started.
   public void damaged(RecoveredGroup group) {
     groups.put(group.id(), group);
   }
 
-  /// The replica was dropped.
+  /// Records that a replica was removed.
   public void ended(PartitionId id) {
     groups.remove(id);
     ended.add(id);

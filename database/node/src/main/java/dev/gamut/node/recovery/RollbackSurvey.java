@@ -11,7 +11,7 @@ final class RollbackSurvey {
   /// Long enough for two surveys that start together to notice each other.
   private static final long DURATION_NANOS = 3_000_000_000L;
 
-  /// How long to wait for a silent member, which may be restarting in order to recover.
+  /// How long to wait for an unresponsive member, which may be restarting in order to recover.
   private static final long SILENCE_NANOS = 15_000_000_000L;
 
   private final NodeId self;
