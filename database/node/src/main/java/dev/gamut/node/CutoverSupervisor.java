@@ -15,9 +15,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PauseLimit;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.catalog.ReplacedTables;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.OwnCall;
@@ -89,8 +89,9 @@ final class CutoverSupervisor {
     timeLocks(latest);
     Set<Long> there = new HashSet<>();
     for (Table table : latest.tables().values()) {
-      long switching = TableCopy.switching(table.spec());
-      long unlocking = TableCopy.unlocking(table.spec());
+      TableState state = TableState.of(table);
+      long switching = state.cutoverAttempt();
+      long unlocking = state.unlockingAttempt();
       there.add(switching);
       there.add(unlocking);
       if (switching != 0 && isInterrupted(table, switching)) {
@@ -111,7 +112,7 @@ final class CutoverSupervisor {
     }
     for (Table table : latest.tables().values()) {
       adjustLimit(table);
-      if (TableCopy.isReplaced(table.spec())) {
+      if (TableState.of(table).isReplaced()) {
         lookAfter(table);
       }
     }
@@ -168,7 +169,7 @@ final class CutoverSupervisor {
 
   /// Makes the default limit of a cutover follow the [PauseLimit].
   private void adjustLimit(Table table) {
-    Cutover cutover = Cutover.of(table.spec());
+    Cutover cutover = TableState.of(table).cutover();
     if (cutover == null || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return;
     }
@@ -189,7 +190,7 @@ final class CutoverSupervisor {
     for (TableHistory.Fence fence : latest.history().fences().values()) {
       locks.add(fence.lock());
     }
-    latest.tables().values().forEach(table -> locks.add(TableCopy.switching(table.spec())));
+    latest.tables().values().forEach(table -> locks.add(TableState.of(table).cutoverAttempt()));
     for (Member member : latest.members()) {
       if (isReachable(member.id())) {
         reachedNanos.put(member.id(), first.monotonicNanos());
@@ -228,12 +229,12 @@ final class CutoverSupervisor {
   /// Logs an aborted attempt, and again when the node that ran it has reported its last step.
   private void logFailures(Catalog latest) {
     for (Table table : latest.tables().values()) {
-      Cutover now = Cutover.of(table.spec());
+      Cutover now = TableState.of(table).cutover();
       if (now == null || now.failedAttempts() == 0) {
         continue;
       }
       Table earlier = catalog.table(table.id());
-      Cutover before = earlier == null ? null : Cutover.of(earlier.spec());
+      Cutover before = earlier == null ? null : TableState.of(earlier).cutover();
       if (before == null
           || before.failedAttempts() != now.failedAttempts()
           || before.failedStep() != now.failedStep()) {
@@ -279,7 +280,7 @@ final class CutoverSupervisor {
     if (table.spec().strategy().ordersWrites() && emptied.add(table.id())) {
       table.partitions().forEach(partition -> empty(table.id(), partition));
     }
-    if (first.time().wallMillis() >= TableCopy.until(table.spec())) {
+    if (first.time().wallMillis() >= TableState.of(table).retainedUntilMillis()) {
       proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.FORGET, 0));
     }
   }
@@ -297,7 +298,7 @@ final class CutoverSupervisor {
 
   private void giveUp(Table table, long attempt) {
     Table now = catalog.table(table.id());
-    if (now != null && TableCopy.switching(now.spec()) == attempt) {
+    if (now != null && TableState.of(now).cutoverAttempt() == attempt) {
       DefensiveBranch.ABANDONED_CUTOVER_ABORTED.taken();
       proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCK, attempt));
       // The proposal may be lost, or the leader may have changed, so allow another expiry.

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Delays a drop, rename or restore by a client up to release 0.5.0, which does not probe the nodes
-/// itself. The change proceeds once the nodes that have sent nothing since its arrival could form no
-/// quorum of its tables. Runs on the first loop.
+/// itself. The change proceeds once the nodes that have sent nothing since its arrival could form
+/// no quorum of its tables. Runs on the first loop.
 ///
 /// @param proceed passes the request to the catalog's replica
 record NameChangeProbe(

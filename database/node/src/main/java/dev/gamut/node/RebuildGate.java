@@ -10,7 +10,7 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.RebuildSafety;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.shard.NodeContext;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.leaderless.LeaderlessReplica;
@@ -39,7 +39,7 @@ record RebuildGate(NodeContext node, MemberLiveness liveness) {
     NodeId self = node.settings().self();
     if (partition == null
         || table == null
-        || TableCopy.isCopy(table.spec())
+        || TableState.of(table).isTarget()
         || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
         || replica == null
         || !self.equals(replica.status().leader())) {

@@ -8,9 +8,9 @@ import dev.gamut.model.Degradation;
 import dev.gamut.model.Level;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.admission.Backpressure;
 import dev.gamut.node.admission.RefusalCounters;
 import dev.gamut.node.forwarding.FollowerRead;
@@ -18,9 +18,11 @@ import dev.gamut.node.forwarding.ForwardedCall;
 import dev.gamut.node.forwarding.RequestForwarder;
 import dev.gamut.node.metrics.NodeMetrics;
 import dev.gamut.node.metrics.StatusBuilder;
+import dev.gamut.node.recovery.CatalogRecovery;
 import dev.gamut.node.request.DegradedCall;
 import dev.gamut.node.request.GenerationCheck;
 import dev.gamut.node.request.RestoreCheck;
+import dev.gamut.node.request.VisibleCatalog;
 import dev.gamut.node.request.WriteCheck;
 import dev.gamut.node.shard.AppliedCatalog;
 import dev.gamut.node.shard.NodeContext;
@@ -44,6 +46,7 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.RequestRules;
 import dev.gamut.wire.RequestShape;
 import dev.gamut.wire.Result;
+import dev.gamut.wire.RoundTripReport;
 import dev.gamut.wire.TransactionRequest;
 import java.util.List;
 import java.util.function.Consumer;
@@ -239,7 +242,7 @@ final class Router {
         && !replica.status().role().equals("leader");
   }
 
-  /// Applies the table's current limits to a document update. Other calls are returned unchanged.
+  /// Applies the tables' current document size limits to the updates in a request.
   private static NodeCall within(NodeCall call, Replica replica, Shard shard) {
     Operation asked = call.request().operation();
     TableId table = replica.descriptor().table();
@@ -328,7 +331,7 @@ final class Router {
     }
     TableSpec table = shard.specOf(descriptor.table());
     boolean isReplaced =
-        (table != null && TableCopy.isReplaced(table)) || replica.hasDroppedItems();
+        (table != null && TableState.of(table).isReplaced()) || replica.hasDroppedItems();
     if (isReplaced && !isForReplaced(call, descriptor)) {
       return Refusals.REPLACED;
     }
@@ -480,5 +483,19 @@ final class Router {
     TableSpec table = shard.specOf(descriptor.table());
     String fault = table == null ? null : WriteCheck.keyFault(encodedKey, table);
     return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
+  }
+
+  /// Serves this node's copy of the catalog, with a [RoundTripReport].
+  private record CatalogResponder(NodeContext node, CatalogRecovery recovery) {
+    void answer(NodeCall call, long knownVersion) {
+      if (!recovery.isCurrent()) {
+        call.refuse(Result.Reason.RECOVERING, "this node has not recovered the catalog yet");
+        return;
+      }
+      long nanos = node.shards().first().time().withRoundTrips(0, 1);
+      call.answer(
+          VisibleCatalog.answer(node.catalog().get(), call.request(), knownVersion),
+          RoundTripReport.of(call.request(), node.settings().self(), nanos));
+    }
   }
 }

@@ -5,11 +5,11 @@ import dev.gamut.base.Invariant;
 /// Configures when an overloaded node rejects requests.
 ///
 /// @param sampleNanos how often a busy loop samples its load; 0 disables admission control. A
-///     shorter interval reacts sooner, but each sample costs a timer and a loop iteration
+///   shorter interval reacts sooner, but each sample costs a timer and a loop iteration
 /// @param delayNanosMax how long requests may wait for a loop. A lower value rejects more bursts of
-///     interactive requests; a higher value lets the latency of all requests grow to it
+///   interactive requests; a higher value lets the latency of all requests grow to it
 /// @param underWayMin the number of requests in flight below which a loop is never overloaded: a
-///     delay then has another cause, such as code that is not compiled yet
+///   delay then has another cause, such as code that is not compiled yet
 /// @param batchBusyMax the utilization, from 0 to 1, above which batch work is throttled
 /// @param backgroundBusyMax the utilization above which background work is throttled
 public record AdmissionConfig(

@@ -6,7 +6,7 @@ package dev.gamut.node.admission;
 /// @param working the fraction of time in which the loop works
 /// @param late how long events wait for the loop, relative to the maximum delay
 /// @param queue the part of `late` that is spent behind other work of this loop and not waiting for
-///     a CPU; rejecting requests reduces only this part
+///   a CPU; rejecting requests reduces only this part
 /// @param disk how long appends wait to become durable, relative to the tolerated latency
 /// @param store the pressure of the loop's store, which affects only writes; see [Backpressure]
 public record LoopLoad(double working, double late, double queue, double disk, double store) {

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// @param isWritten false for a key that was only read
 /// @param next the new value, or null for none
 /// @param endMillis the expiration time of an item that was read, that an update leaves to expire
-///     as before, or that a put gives an absolute expiration time; [Long#MAX_VALUE] if the item
-///     does not expire, or if its TTL counts from the time of the write
+///   as before, or that a put gives an absolute expiration time; [Long#MAX_VALUE] if the item does
+///   not expire, or if its TTL counts from the time of the write
 public record JudgedStep(
     Bytes encodedKey, boolean isWritten, @Nullable Value next, long endMillis) {
   /// The `endMillis` of an item without a fixed expiration time.
@@ -35,16 +35,19 @@ public record JudgedStep(
   /// @param next the key's new item, or null
   static JudgedStep of(Step step, @Nullable Item held, @Nullable Item next) {
     Operation.Write write = step.write();
-    boolean keepsEnd =
-        write == null || (write instanceof Operation.Update of && of.change().ttlMillis() == 0);
-    long endMillis = held == null || !keepsEnd ? ENDLESS : held.deadlineMillis();
+    long endMillis =
+        switch (write) {
+          case null -> endOf(held);
+          case Operation.Update update -> update.change().ttlMillis() == 0 ? endOf(held) : ENDLESS;
+          case Operation.Put put -> put.expiresAtMillis() > 0 ? endOf(next) : ENDLESS;
+          case Operation.Delete _ -> ENDLESS;
+        };
     return new JudgedStep(
-        step.encodedKey(),
-        write != null,
-        next == null ? null : next.single().value(),
-        write instanceof Operation.Put put && put.expiresAtMillis() > 0 && next != null
-            ? next.deadlineMillis()
-            : endMillis);
+        step.encodedKey(), write != null, next == null ? null : next.single().value(), endMillis);
+  }
+
+  private static long endOf(@Nullable Item item) {
+    return item == null ? ENDLESS : item.deadlineMillis();
   }
 
   /// Returns the key's item after the write, or null if it has none.

@@ -20,8 +20,11 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
   /// Returns whether a write's result depends on the current item. If not, the item need not be
   /// read.
   public static boolean dependsOnItem(Operation.Write write) {
-    return write instanceof Operation.Update
-        || !(write.condition().ofItem() instanceof Condition.Always);
+    return switch (write) {
+      case Operation.Update _ -> true;
+      case Operation.Put _, Operation.Delete _ ->
+          !(write.condition().ofItem() instanceof Condition.Always);
+    };
   }
 
   /// Evaluates a write.

@@ -16,7 +16,6 @@ import dev.gamut.model.InstanceFlag;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Member;
 import dev.gamut.model.PlacementRules;
-import dev.gamut.model.PlannedSplit;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
@@ -24,6 +23,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.User;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.model.lock.LocksTable;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 /// entry, so every node computes the same.
 ///
 /// @param catalog the next catalog; null if the change is rejected, if the object to create already
-///     exists, or if the object to remove does not
+///   exists, or if the object to remove does not
 /// @param refused the rejection, or null
 record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
   private static final Alteration NOTHING = new Alteration(null, null);
@@ -186,7 +186,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     String owner = catalog.ownerOf(table);
     return refused(
         Result.Reason.BAD_REQUEST,
-        TableRestore.isStaged(table.spec())
+        TableState.of(table).isStaged()
             ? TableRestore.isBeingRestored(owner)
             : CopyRules.isBeingCopied(owner));
   }
@@ -247,10 +247,10 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     if (table == null) {
       return NOTHING;
     }
-    if (TableCopy.isCopy(table.spec())) {
+    if (TableState.of(table).isTarget()) {
       return busy(catalog, table);
     }
-    if (GlobalIndex.isTable(table.spec())) {
+    if (TableState.of(table).isGlobalIndex()) {
       return refused(
           Result.Reason.BAD_REQUEST,
           "'" + name + "' is an index: drop it with `gamut index drop`, or drop its table");
@@ -271,7 +271,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     }
     if (splitAt != null
         && !splitAt.isEmpty()
-        && splitAt.size() < PlannedSplit.partitions(table.spec())) {
+        && splitAt.size() < TableState.of(table).plannedPartitions()) {
       return copy(catalog, entry, table.spec().cutAt(splitAt));
     }
     if (table.isCut()) {
@@ -343,8 +343,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     if (table == null) {
       return refused(Result.Reason.NOT_FOUND, "table '" + name + "' does not exist");
     }
-    if (TableCopy.isCopy(table.spec())
-        || (TableCopy.copy(table.spec()) != null && !Defect.ALTER_WHILE_COPIED.isPlanted())) {
+    TableState state = TableState.of(table);
+    if (state.isTarget() || (state.isMigrating() && !Defect.ALTER_WHILE_COPIED.isPlanted())) {
       return busy(catalog, table);
     }
     try {
@@ -362,8 +362,8 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     }
     if (known != null
         && index.scope() == IndexSpec.Scope.GLOBAL
-        && TableCopy.copy(known.spec()) == null
-        && !TableCopy.isCopy(known.spec())) {
+        && !TableState.of(known).isMigrating()
+        && !TableState.of(known).isTarget()) {
       return createGlobal(catalog, version, known, index);
     }
     return alter(
@@ -406,7 +406,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
 
   private static Alteration drop(Catalog catalog, long version, String name, String index) {
     Table table = catalog.table(name);
-    if (table != null && TableCopy.copy(table.spec()) != null) {
+    if (table != null && TableState.of(table).isMigrating()) {
       return refused(Result.Reason.BAD_REQUEST, CopyRules.isBeingCopied(name));
     }
     String global = GlobalIndex.tableName(name, index);
@@ -430,9 +430,9 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
   /// Returns whether a table is the target of a restore or a migration. A migration that release
   /// 0.4.0 started is exempt: nodes of that release apply the drop, and all catalogs must agree.
   private static boolean hasFixedIndexes(Catalog catalog, Table table) {
-    TableId original = TableCopy.original(table.spec());
+    TableId original = TableState.of(table).source();
     Table source = original == null ? null : catalog.table(original);
-    return TableRestore.isStaged(table.spec())
-        || (source != null && Cutover.of(source.spec()) != null);
+    return TableState.of(table).isStaged()
+        || (source != null && TableState.of(source).cutover() != null);
   }
 }

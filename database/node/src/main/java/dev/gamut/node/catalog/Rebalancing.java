@@ -6,10 +6,11 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,7 +65,7 @@ public final class Rebalancing {
   /// The liveness information that the plan depends on, in addition to the catalog.
   ///
   /// @param silent the nodes that receive no replicas, because they may not be running: a partition
-  ///     that relied on one would tolerate one failure fewer
+  ///   that relied on one would tolerate one failure fewer
   /// @param away the nodes whose incoming moves are canceled
   /// @param pinned the partitions that an operator is moving, which are not spread over the sites
   public record Silence(Set<NodeId> silent, Set<NodeId> away, Set<PartitionId> pinned) {
@@ -384,7 +385,7 @@ public final class Rebalancing {
   private static boolean mayTake(
       Table table, PartitionDescriptor partition, Member from, Member to) {
     return (table.spec().strategy() != StrategyKind.LOCAL
-            || (TableCopy.isReplaced(table.spec()) && !from.takesReplicas()))
+            || (TableState.of(table).isReplaced() && !from.takesReplicas()))
         && !partition.replicas().contains(to.id())
         && (!table.spec().strategy().isOfSites() || to.site().equals(from.site()));
   }
@@ -486,5 +487,36 @@ public final class Rebalancing {
 
   private boolean hasMoreLeaders(NodeId from, NodeId to) {
     return leaders.getOrDefault(from, 0) - leaders.getOrDefault(to, 0) >= 2;
+  }
+
+  /// A partition that would lose its majority with one site, although the cluster has the nodes to
+  /// avoid that. This affects tables from before release 0.6.0, or before the third site joined.
+  ///
+  /// @param replicas the replicas in that site
+  private record CrowdedPartition(
+      Table table, PartitionDescriptor partition, List<Member> replicas) {
+    /// Returns the crowded partitions that can be repaired now.
+    static List<CrowdedPartition> find(Catalog catalog, Silence silence) {
+      List<CrowdedPartition> found = new ArrayList<>();
+      for (Table table : catalog.tables().values()) {
+        int count = table.spec().replicaCount();
+        if (table.spec().strategy().isOfSites()
+            || !SiteTolerance.isAchievable(catalog, count)
+            || TableMigrations.beginsAnew(table)) {
+          continue;
+        }
+        for (PartitionDescriptor partition : table.partitions()) {
+          List<Member> crowded = SiteTolerance.crowded(catalog, partition.replicas());
+          if (!crowded.isEmpty()
+              && partition.replicas().size() == count
+              && partition.peers().rebuilding().isEmpty()
+              && !silence.pinned().contains(partition.id())
+              && partition.participants().stream().noneMatch(silence.silent()::contains)) {
+            found.add(new CrowdedPartition(table, partition, crowded));
+          }
+        }
+      }
+      return found;
+    }
   }
 }

@@ -11,8 +11,8 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -24,7 +24,7 @@ public final class ReplacedTables {
   /// Returns whether a table is replaced, and adapts to the remaining nodes. Release 0.5.0 drops it
   /// instead.
   static boolean isAdaptable(Catalog catalog, Table table) {
-    return TableCopy.isReplaced(table.spec())
+    return TableState.of(table).isReplaced()
         && catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
@@ -102,7 +102,7 @@ public final class ReplacedTables {
               || LossSafety.withoutMajority(catalog, table, node) == null)) {
         continue;
       }
-      if (!TableCopy.isReplaced(table.spec())) {
+      if (!TableState.of(table).isReplaced()) {
         return List.of();
       }
       for (Table old = table; old != null; old = catalog.replacedBy(old.id())) {

@@ -3,11 +3,11 @@ package dev.gamut.node.catalog;
 import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.FollowedTables;
-import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Member;
 import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.model.lock.LocksTable;
 import java.util.function.IntUnaryOperator;
 
@@ -21,11 +21,12 @@ final class SystemReplicas {
   /// Returns whether a table's replica count follows the size of the cluster.
   static boolean isAutomatic(Catalog catalog, Table table) {
     TableSpec spec = table.spec();
+    TableState state = TableState.of(spec);
     return catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
         && catalog.isInPlace(table)
-        && TableCopy.copy(spec) == null
+        && !state.isMigrating()
         && (table.name().equals(LocksTable.NAME)
-            || GlobalIndex.isTable(spec)
+            || state.isGlobalIndex()
             || FollowedTables.isOfConsumers(TableCopy.forNew(spec)));
   }
 

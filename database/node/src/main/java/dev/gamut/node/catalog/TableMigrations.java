@@ -13,9 +13,9 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
-import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.TransactionTables;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.CatalogChange;
 import java.util.List;
@@ -36,7 +36,7 @@ final class TableMigrations {
   static Catalog withoutCopy(Catalog catalog, long version, Table table) {
     Catalog left = catalog;
     for (Table each : catalog.tables().values()) {
-      if (table.id().equals(TableCopy.original(each.spec()))) {
+      if (table.id().equals(TableState.of(each).source())) {
         left = left.without(version, each.name());
       }
     }
@@ -57,7 +57,7 @@ final class TableMigrations {
   /// Starts a migration by creating the target table, with the indexes of the source.
   ///
   /// @param cutover the initial cutover state; null for an entry of release 0.4.0, whose target
-  ///     records no [TableIdentity] either
+  ///   records no [TableIdentity] either
   /// @throws IllegalArgumentException if the target table would be invalid
   static Catalog begin(
       Catalog catalog, long version, Table table, TableSpec wanted, @Nullable Cutover cutover) {
@@ -85,7 +85,7 @@ final class TableMigrations {
     }
     made = made.with(version, copy, made.counters());
     for (Table rows : catalog.indexTables(table)) {
-      GlobalIndex index = GlobalIndex.of(rows.spec());
+      GlobalIndex index = TableState.of(rows).globalIndex();
       if (index != null) {
         made = TableMaker.add(made, version, GlobalIndex.tableFor(copy, index.index(), nodes));
       }
@@ -120,12 +120,13 @@ final class TableMigrations {
       return catalog;
     }
     TableSpec spec = table.spec();
-    TableId copy = TableCopy.copy(spec);
+    TableState state = TableState.of(spec);
+    TableId copy = state.target();
     long attempt = change.attempt();
-    boolean isOfAttempt = attempt != 0 && TableCopy.switching(spec) == attempt;
+    boolean isOfAttempt = attempt != 0 && state.cutoverAttempt() == attempt;
     return switch (change.step()) {
       case SWITCH ->
-          copy != null && TableCopy.switching(spec) == 0 && TableCopy.unlocking(spec) == 0
+          copy != null && !state.isCuttingOver() && !state.isUnlocking()
               ? with(catalog, version, table, TableCopy.switching(spec, version))
               : catalog;
       case REPLACE, REPLACE_AND_KEEP ->
@@ -138,17 +139,18 @@ final class TableMigrations {
               : catalog;
       case LIMIT_BUDGET -> {
         boolean isRecorded = catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6);
-        yield change(catalog, version, table, state -> state.withLimit(attempt, isRecorded));
+        yield change(catalog, version, table, cutover -> cutover.withLimit(attempt, isRecorded));
       }
       case DEFAULT_LIMIT ->
-          change(catalog, version, table, state -> state.withDefaultLimit(attempt));
+          change(catalog, version, table, cutover -> cutover.withDefaultLimit(attempt));
       case EXTEND_BUDGET ->
-          change(catalog, version, table, state -> state.withBudgetAtLeast(attempt));
-      case REPORT_FAILURE -> change(catalog, version, table, state -> state.failedAt(attempt));
+          change(catalog, version, table, cutover -> cutover.withBudgetAtLeast(attempt));
+      case REPORT_FAILURE -> change(catalog, version, table, cutover -> cutover.failedAt(attempt));
       case ACCEPT_LOSS -> change(catalog, version, table, Cutover::acceptingLoss);
-      case KEEP_REPORTS -> change(catalog, version, table, state -> state.keepingReports(attempt));
+      case KEEP_REPORTS ->
+          change(catalog, version, table, cutover -> cutover.keepingReports(attempt));
       case UNLOCKED ->
-          attempt != 0 && TableCopy.unlocking(spec) == attempt
+          attempt != 0 && state.unlockingAttempt() == attempt
               ? with(catalog, version, table, TableCopy.unlocked(spec))
               : catalog;
       case UNLOCK_NAME -> TableHistories.unlock(catalog, version, table.id(), attempt);
@@ -158,9 +160,7 @@ final class TableMigrations {
       case RESTART ->
           copy != null && copy.value() == attempt ? restart(catalog, version, table) : catalog;
       case FORGET ->
-          TableCopy.isReplaced(spec)
-              ? ended(catalog.without(version, table.name()), table)
-              : catalog;
+          state.isReplaced() ? ended(catalog.without(version, table.name()), table) : catalog;
     };
   }
 
@@ -175,7 +175,7 @@ final class TableMigrations {
   }
 
   private static TableSpec changed(TableSpec table, UnaryOperator<Cutover> change) {
-    Cutover cutover = Cutover.of(table);
+    Cutover cutover = TableState.of(table).cutover();
     return cutover == null ? table : change.apply(cutover).recordIn(table);
   }
 
@@ -191,7 +191,7 @@ final class TableMigrations {
   /// rebuilt. The replicas of a leaderless target are filled individually, and do not replicate to
   /// each other.
   static boolean beginsAnew(Table table) {
-    return TableCopy.isCopy(table.spec()) && table.spec().strategy().hasQuorums();
+    return TableState.of(table).isTarget() && table.spec().strategy().hasQuorums();
   }
 
   /// Returns the catalog after such a target has lost a replica of a partition, or is about to.
@@ -199,11 +199,11 @@ final class TableMigrations {
   static @Nullable Catalog withoutReplica(Catalog catalog, long version, PartitionId id) {
     PartitionDescriptor partition = catalog.partitions().get(id);
     Table copy = partition == null ? null : catalog.table(partition.table());
-    if (copy != null && beginsAnew(copy) && TableRestore.isStaged(copy.spec())) {
+    if (copy != null && beginsAnew(copy) && TableState.of(copy).isStaged()) {
       // Only the restore can load it again.
       return catalog.without(version, copy.name());
     }
-    TableId original = copy != null && beginsAnew(copy) ? TableCopy.original(copy.spec()) : null;
+    TableId original = copy != null && beginsAnew(copy) ? TableState.of(copy).source() : null;
     Table table = original == null ? null : catalog.table(original);
     return table == null ? null : restart(catalog, version, table);
   }
@@ -221,14 +221,14 @@ final class TableMigrations {
         version,
         unlocked,
         copy.spec(),
-        Cutover.of(table.spec()));
+        TableState.of(table).cutover());
   }
 
-  /// Drops the table of the values that could not be converted, or makes it an ordinary table.
+  /// Drops the table of the values that the target cannot store, or makes it an ordinary table.
   private static Catalog settleLeftOver(
       Catalog catalog, long version, Table table, CatalogChange.MigrationStep step) {
     Table copy = catalog.copyOf(table);
-    TableId id = copy == null ? null : TableCopy.leftOverIn(copy.spec());
+    TableId id = copy == null ? null : TableState.of(copy).leftOverTable();
     Table leftOver = id == null ? null : catalog.table(id);
     if (copy == null || leftOver == null) {
       return catalog;
@@ -258,7 +258,7 @@ final class TableMigrations {
         TableCopy.inPlaceOf(table, copy.spec(), entry.time().millis(), catalog.counters().origin());
     Catalog next = left.with(version, copy.with(spec), left.counters());
     for (Table rows : indexes) {
-      GlobalIndex index = GlobalIndex.of(rows.spec());
+      GlobalIndex index = TableState.of(rows).globalIndex();
       if (index != null) {
         String name = GlobalIndex.tableName(table.name(), index.index().name());
         next = next.with(version, rows.with(rows.spec().named(name)), next.counters());
@@ -283,14 +283,14 @@ final class TableMigrations {
         Math.max(
             TableCopy.notCopied(table.spec()).changesMillis(),
             table.spec().strategy().ordersWrites() ? 0 : LOOKUP_MILLIS);
-    Cutover cutover = Cutover.of(table.spec());
+    Cutover cutover = TableState.of(table).cutover();
     if (cutover == null) {
       return keptMillis;
     }
     // The loss reports of earlier tables are found only through this one.
     Table earlier = catalog.replacedBy(table.id());
     if (earlier != null && !LossReports.ofNewestKind(catalog, earlier).isEmpty()) {
-      keptMillis = Math.max(keptMillis, TableCopy.until(earlier.spec()) - nowMillis);
+      keptMillis = Math.max(keptMillis, TableState.of(earlier).retainedUntilMillis() - nowMillis);
     }
     return Math.max(keptMillis, cutover.keepReportsMillis());
   }

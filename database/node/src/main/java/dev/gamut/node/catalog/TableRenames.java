@@ -8,9 +8,9 @@ import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Limits;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.Result.Reason;
 import org.jspecify.annotations.Nullable;
@@ -54,7 +54,7 @@ final class TableRenames {
 
   /// Returns why a table cannot be renamed yet, or null. A migration finds the table by its name.
   static @Nullable String conversionFault(Table table) {
-    return TableCopy.copy(table.spec()) == null ? null : CopyRules.isBeingCopied(table.name());
+    return TableState.of(table).isMigrating() ? CopyRules.isBeingCopied(table.name()) : null;
   }
 
   /// Returns the catalog in which a table has an unused name, and a new generation.
@@ -79,11 +79,11 @@ final class TableRenames {
     Catalog next = catalog.without(version, table.name());
     next = next.with(version, table.with(spec), next.counters());
     for (Table rows : catalog.indexTables(table)) {
-      GlobalIndex index = GlobalIndex.of(rows.spec());
+      GlobalIndex index = TableState.of(rows).globalIndex();
       if (index != null) {
         TableSpec named =
             rows.spec().named(GlobalIndex.tableName(spec.name(), index.index().name()));
-        Table moved = rows.with(NameGeneration.with(named, NameGeneration.of(spec)));
+        Table moved = rows.with(NameGeneration.with(named, TableState.of(spec).nameGeneration()));
         next = next.with(version, moved, next.counters());
       }
     }

@@ -22,20 +22,19 @@ import java.util.UUID;
 /// @param firstMembers the same nodes, at the addresses that they had when the cluster was created
 /// @param requestBudgetBytes the memory for requests in flight, beyond which new ones are rejected
 /// @param housekeepingNanos how often logs are compacted and leaders balanced; a shorter interval
-///     costs work, and a longer one retains more of the journal
+///   costs work, and a longer one retains more of the journal
 /// @param entriesKept how many flushed entries a log retains for briefly unreachable followers
 /// @param snapshotChunkBytes the message size for snapshots and for transfers of leaderless
-///     replicas
+///   replicas
 /// @param gatherBytes how many bytes of changes are buffered before they are written to the store
 /// @param recentBytes the size of each loop's cache of frequently read items; 0 disables it
 /// @param flushBytes how much is written to the journal before the store is flushed, so that
-///     segments can be recycled
+///   segments can be recycled
 /// @param dotLogBytes the memory in which all leaderless replicas together log the keys that their
-///     peers are missing; beyond it, a peer needs a full scan and handoff nodes accept no more
-///     writes
+///   peers are missing; beyond it, a peer needs a full scan and handoff nodes accept no more writes
 /// @param replicasMax the average number of replicas per node beyond which new tables are rejected
 /// @param limits the limits on what replicas retain; equal on all nodes, and the defaults in a
-///     server
+///   server
 /// @param comparing configures the consistency check of leaderless replicas
 /// @param collecting configures when leaderless replicas discard their Paxos state
 /// @param admission configures when an overloaded node rejects requests

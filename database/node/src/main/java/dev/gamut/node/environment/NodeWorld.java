@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param loops at least one; a replica stays on one loop for its lifetime
 /// @param dialer opens client connections to other nodes; used on the first loop, which also
-///     receives their events
+///   receives their events
 /// @param stores one for each loop; loops may share a store
 /// @param recovered the journal and its contents at startup
 /// @param events receives the log lines

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 /// A node's current state and its counters since the start, for the status and the metrics.
 ///
 /// @param clockAheadMillis how far the node's clock is ahead of the majority; negative if it is
-///     behind, and 0 within the tolerance
+///   behind, and 0 within the tolerance
 /// @param freeDiskBytes the free space on the data disk; negative if unknown
 /// @param breakers the circuit breaker for each other node
 /// @param hostFigures see [HostFigures]

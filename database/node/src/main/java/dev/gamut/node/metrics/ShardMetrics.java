@@ -22,7 +22,7 @@ import java.util.Map;
 /// @param sessions the number of client connections
 /// @param dataBytes the approximate size of the shard's store
 /// @param pressed the number of partitions that prevent a needed journal segment from being
-///     recycled
+///   recycled
 /// @param figures further metrics of the replicas, by name
 /// @param tableEvents the event counts of each table in the catalog, including its removed replicas
 public record ShardMetrics(

@@ -32,7 +32,7 @@ public final class PeerBreakers {
   /// A circuit breaker that has opened.
   ///
   /// @param untilNanos when trial requests will have tested the peer again. If there are none, the
-  ///     breaker is not reported as open after this time
+  ///   breaker is not reported as open after this time
   private record Open(String address, long untilNanos) {}
 
   public PeerBreakers(

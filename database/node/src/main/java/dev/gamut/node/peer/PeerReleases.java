@@ -4,6 +4,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RestoreStep;
@@ -56,9 +57,9 @@ public final class PeerReleases {
         yield names;
       }
       case CatalogChange.MigrateTable(var wanted) ->
-          TableCopy.forNew(wanted).settings().more().keySet();
+          TableState.of(wanted).declaredOptions().keySet();
       case CatalogChange.OfRestore(RestoreStep.Stage(var wanted, _, _)) ->
-          TableCopy.forNew(wanted).settings().more().keySet();
+          TableState.of(wanted).declaredOptions().keySet();
       default -> Set.of();
     };
   }

@@ -194,7 +194,7 @@ public final class RecoveredReplicas {
   /// Damaged replicas are omitted, because their epoch is unknown.
   ///
   /// @param ordered true for the Raft replicas that have not recorded their removal, false for all
-  ///     others
+  ///   others
   public List<PartitionId> left(Catalog catalog, Set<PartitionId> wanted, boolean ordered) {
     List<PartitionId> left = new ArrayList<>();
     groups.forEach(
