@@ -29,7 +29,7 @@ final class CatalogLatch {
   /// Calls `listener` when the latch opens. There is at most one listener.
   void await(Runnable listener) {
     if (confirmedVersion == UNCONFIRMED && proposals.hasLeader()) {
-      proposals.askVersion(
+      proposals.readVersion(
           version -> {
             confirmedVersion = version.orElse(UNCONFIRMED);
             openOrRetry(listener);

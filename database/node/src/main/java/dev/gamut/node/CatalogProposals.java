@@ -30,7 +30,7 @@ final class CatalogProposals {
   /// The reserved partition id under which proposals are sent to the leader.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE);
 
-  private static final long PATIENCE_NANOS = 1_000_000_000L;
+  private static final long TIMEOUT_NANOS = 1_000_000_000L;
   private static final long POLL_NANOS = 20_000_000L;
 
   private static final RarePath PROPOSAL_LOST = new RarePath("catalog.proposal-lost");
@@ -65,7 +65,7 @@ final class CatalogProposals {
     return replica != null && replica.status().leader() != null;
   }
 
-  void make(CatalogChange.OfNodes change) {
+  void submit(CatalogChange.OfNodes change) {
     Replica catalog = first.replicas().get(PartitionId.CATALOG);
     NodeId leader = catalog == null ? null : catalog.status().leader();
     if (catalog == null || leader == null || PROPOSAL_LOST.isTaken()) {
@@ -79,7 +79,7 @@ final class CatalogProposals {
       first.send(leader, CHANNEL, 0, change::write);
     }
     if (PROPOSAL_DUPLICATED.isTaken()) {
-      make(change);
+      submit(change);
     }
   }
 
@@ -90,10 +90,10 @@ final class CatalogProposals {
       Envelope envelope =
           Envelope.own(
               Priority.CONTROL,
-              first.time().withRoundTrips(PATIENCE_NANOS, 6),
+              first.time().withRoundTrips(TIMEOUT_NANOS, 6),
               PartitionId.CATALOG,
               0);
-      long deadline = first.monotonicNanos() + first.time().withRoundTrips(PATIENCE_NANOS, 6);
+      long deadline = first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6);
       // The result is ignored, because callers observe the catalog instead.
       replica.handle(new OwnCall(new Request(envelope, change), deadline, (_, _) -> {}));
     }
@@ -103,33 +103,34 @@ final class CatalogProposals {
   /// with the version at the time of the call would always fail while the catalog changes once per
   /// round trip.
   ///
-  /// @param answer receives whether the applied catalog was the newest at some time since this call
-  void checkNewest(Consumer<Boolean> answer) {
-    long deadlineNanos = first.monotonicNanos() + first.time().withRoundTrips(PATIENCE_NANOS, 6);
-    askVersion(
+  /// @param callback receives whether the applied catalog was the newest at some time since this
+  ///   call
+  void checkNewest(Consumer<Boolean> callback) {
+    long deadlineNanos = first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6);
+    readVersion(
         newest ->
             newest.ifPresentOrElse(
-                version -> awaitVersion(version, deadlineNanos, answer),
-                () -> answer.accept(false)));
+                version -> awaitVersion(version, deadlineNanos, callback),
+                () -> callback.accept(false)));
   }
 
-  private void awaitVersion(long version, long deadlineNanos, Consumer<Boolean> answer) {
+  private void awaitVersion(long version, long deadlineNanos, Consumer<Boolean> callback) {
     boolean isApplied = catalog.get().version() >= version;
     long now = first.monotonicNanos();
     if (isApplied || now >= deadlineNanos) {
-      answer.accept(isApplied);
+      callback.accept(isApplied);
     } else {
-      first.loop().schedule(now + POLL_NANOS, () -> awaitVersion(version, deadlineNanos, answer));
+      first.loop().schedule(now + POLL_NANOS, () -> awaitVersion(version, deadlineNanos, callback));
     }
   }
 
   /// Reads the version of the catalog linearizably; the answer is empty if the read fails.
-  void askVersion(Consumer<OptionalLong> answer) {
+  void readVersion(Consumer<OptionalLong> callback) {
     long known = catalog.get().version();
-    askLeader(
+    queryLeader(
         known,
         result ->
-            answer.accept(
+            callback.accept(
                 result instanceof Result.CatalogResult(Bytes newest)
                         && !VERSION_READ_FAILED.isTaken()
                     ? versionOf(newest, known)
@@ -137,27 +138,27 @@ final class CatalogProposals {
   }
 
   /// Finds out whether a linearizable read of the catalog succeeds from this node.
-  void checkQuorum(Consumer<Boolean> answer) {
-    askLeader(
-        catalog.get().version(), result -> answer.accept(result instanceof Result.CatalogResult));
+  void checkQuorum(Consumer<Boolean> callback) {
+    queryLeader(
+        catalog.get().version(), result -> callback.accept(result instanceof Result.CatalogResult));
   }
 
-  private void askLeader(long version, Consumer<Result> answer) {
+  private void queryLeader(long version, Consumer<Result> callback) {
     OperationId none = OperationId.NONE;
     Envelope envelope =
         Envelope.own(
             Priority.CONTROL,
-            first.time().withRoundTrips(PATIENCE_NANOS, 6),
+            first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             PartitionId.CATALOG,
             0,
             none,
             true);
-    Operation question = new Operation.NewestCatalog(version);
+    Operation read = new Operation.NewestCatalog(version);
     first.route(
         new OwnCall(
-            new Request(envelope, question),
-            first.monotonicNanos() + first.time().withRoundTrips(PATIENCE_NANOS, 6),
-            (result, _) -> first.run(() -> answer.accept(result))));
+            new Request(envelope, read),
+            first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6),
+            (result, _) -> first.run(() -> callback.accept(result))));
   }
 
   /// The leader omits a catalog of the known version, unless that is version 0.
@@ -178,7 +179,7 @@ final class CatalogProposals {
         throw new MalformedException("nodes suggest no such change");
       }
       if (isLeader()) {
-        make(suggested);
+        submit(suggested);
       }
     } catch (MalformedException e) {
       first.event(LogLine.of("suggestion-dropped", "from", from, "reason", e.getMessage()));

@@ -31,18 +31,18 @@ final class ClockMonitor {
   /// The reserved partition id under which clock requests and responses are sent.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 1);
 
-  private static final int ASK = 0;
-  private static final int SHOWN = 1;
+  private static final int REQUEST = 0;
+  private static final int RESPONSE = 1;
 
   private final NodeId self;
   private final Clock clock;
   private final Shards shards;
   private final Supplier<Catalog> catalog;
   private final Clocks clocks;
-  private final Set<NodeId> asked = new HashSet<>();
+  private final Set<NodeId> queried = new HashSet<>();
 
   /// The nodes whose clocks were wrong at the last comparison, with their offsets in milliseconds.
-  private Map<NodeId, Long> wrong = Map.of();
+  private Map<NodeId, Long> skewedClocks = Map.of();
 
   ClockMonitor(NodeId self, Clock clock, Shards shards, Supplier<Catalog> catalog) {
     this.self = self;
@@ -55,7 +55,7 @@ final class ClockMonitor {
   void runMaintenance() {
     for (NodeId member : members()) {
       if (!member.equals(self)) {
-        ask(member);
+        query(member);
       }
     }
     compare();
@@ -65,33 +65,35 @@ final class ClockMonitor {
     return catalog.get().members().stream().map(Member::id).toList();
   }
 
-  private void ask(NodeId to) {
+  private void query(NodeId to) {
     long now = clock.monotonicNanos();
-    shards.first().send(to, CHANNEL, 0, out -> out.u8(ASK).i64(now));
+    shards.first().send(to, CHANNEL, 0, out -> out.u8(REQUEST).i64(now));
   }
 
   /// Queries a member's clock when the first message of its current process arrives.
   void contacted(NodeId from) {
-    if (asked.add(from) && members().contains(from)) {
-      ask(from);
+    if (queried.add(from) && members().contains(from)) {
+      query(from);
     }
   }
 
   /// Records that a peer's process has exited. Its clock may be set before the next one starts.
-  void ended(NodeId peer) {
-    asked.remove(peer);
+  void peerExited(NodeId peer) {
+    queried.remove(peer);
   }
 
   void receive(NodeId from, Bytes body) {
     try {
       ByteReader in = new ByteReader(body);
       int kind = in.u8();
-      long askedNanos = in.i64();
-      if (kind == ASK) {
-        long shown = ClockReading.middle(clock.wall());
-        shards.first().send(from, CHANNEL, 0, out -> out.u8(SHOWN).i64(askedNanos).i64(shown));
+      long requestNanos = in.i64();
+      if (kind == REQUEST) {
+        long wallMillis = ClockReading.middle(clock.wall());
+        shards
+            .first()
+            .send(from, CHANNEL, 0, out -> out.u8(RESPONSE).i64(requestNanos).i64(wallMillis));
       } else {
-        clocks.readResponse(from, in.i64(), askedNanos, clock.monotonicNanos());
+        clocks.readResponse(from, in.i64(), requestNanos, clock.monotonicNanos());
         compare();
       }
     } catch (MalformedException e) {
@@ -113,32 +115,32 @@ final class ClockMonitor {
           shard.time().setRoundTrip(roundTripNanos);
         });
     if (agreed != null) {
-      say(clocks.wrong(agreed), isCertain);
+      logSkew(clocks.wrong(agreed), isCertain);
     }
   }
 
   /// Returns how far this node's clock is ahead of the majority, or 0 if it is within the
   /// tolerance.
   long aheadMillis() {
-    return wrong.getOrDefault(self, 0L);
+    return skewedClocks.getOrDefault(self, 0L);
   }
 
-  private void say(Map<NodeId, Long> now, boolean certain) {
-    now.forEach(
-        (who, ahead) -> {
-          Long before = wrong.get(who);
+  private void logSkew(Map<NodeId, Long> skewed, boolean certain) {
+    skewed.forEach(
+        (node, ahead) -> {
+          Long before = skewedClocks.get(node);
           if (before == null || Math.abs(before - ahead) > Math.abs(before) / 2) {
             shards
                 .first()
-                .event(LogLine.of("clock-wrong", "node", who, "reason", reason(ahead, certain)));
+                .event(LogLine.of("clock-wrong", "node", node, "reason", reason(ahead, certain)));
           }
         });
-    for (NodeId who : wrong.keySet()) {
-      if (!now.containsKey(who)) {
-        shards.first().event(LogLine.of("clock-right-again", "node", who));
+    for (NodeId node : skewedClocks.keySet()) {
+      if (!skewed.containsKey(node)) {
+        shards.first().event(LogLine.of("clock-right-again", "node", node));
       }
     }
-    wrong = new TreeMap<>(now);
+    skewedClocks = new TreeMap<>(skewed);
   }
 
   private static String reason(long aheadMillis, boolean certain) {

@@ -39,7 +39,7 @@ import java.util.function.Consumer;
 /// locked. An attempt that takes too long is first marked as failed in the catalog, and then its
 /// locks are released. Runs on the first loop.
 final class CutoverSupervisor {
-  private static final long ANSWER_NANOS = 1_000_000_000;
+  private static final long TIMEOUT_NANOS = 1_000_000_000;
   private static final long PAUSE_NANOS = 50_000_000;
 
   /// The budget of an attempt starts with its catalog entry, which the worker learns of and reads
@@ -59,10 +59,10 @@ final class CutoverSupervisor {
   private final CatalogProposals proposals;
 
   /// The attempts and name locks whose expiry this leader has scheduled.
-  private final Set<Long> seen = new HashSet<>();
+  private final Set<Long> expiring = new HashSet<>();
 
   /// For each failed attempt, the partitions that have yet to release its locks.
-  private final Map<Long, Set<PartitionId>> left = new HashMap<>();
+  private final Map<Long, Set<PartitionId>> lockedPartitions = new HashMap<>();
 
   /// The replaced tables whose items are being deleted or have been deleted.
   private final Set<TableId> emptied = new HashSet<>();
@@ -83,46 +83,47 @@ final class CutoverSupervisor {
 
   /// Takes the steps that are due. Called on the catalog leader after each change, and
   /// periodically.
-  void proceed(Catalog latest) {
+  void advance(Catalog latest) {
     logFailures(latest);
     catalog = latest;
     timeLocks(latest);
-    Set<Long> there = new HashSet<>();
+    Set<Long> active = new HashSet<>();
     for (Table table : latest.tables().values()) {
       TableState state = TableState.of(table);
-      long switching = state.cutoverAttempt();
-      long unlocking = state.unlockingAttempt();
-      there.add(switching);
-      there.add(unlocking);
-      if (switching != 0 && isInterrupted(table, switching)) {
-        giveUp(table, switching);
-      } else if (switching != 0 && seen.add(switching)) {
-        expireAttempt(table, switching);
+      long cutoverAttempt = state.cutoverAttempt();
+      long unlockingAttempt = state.unlockingAttempt();
+      active.add(cutoverAttempt);
+      active.add(unlockingAttempt);
+      if (cutoverAttempt != 0 && isInterrupted(table, cutoverAttempt)) {
+        abortAttempt(table, cutoverAttempt);
+      } else if (cutoverAttempt != 0 && expiring.add(cutoverAttempt)) {
+        expireAttempt(table, cutoverAttempt);
       }
-      if (unlocking != 0 && !left.containsKey(unlocking)) {
+      if (unlockingAttempt != 0 && !lockedPartitions.containsKey(unlockingAttempt)) {
         Set<PartitionId> partitions = new HashSet<>();
         table.partitions().forEach(partition -> partitions.add(partition.id()));
-        left.put(unlocking, partitions);
-        table.partitions().forEach(partition -> unlock(table, partition, unlocking));
-      } else if (unlocking != 0 && Set.of().equals(left.get(unlocking))) {
+        lockedPartitions.put(unlockingAttempt, partitions);
+        table.partitions().forEach(partition -> unlock(table, partition, unlockingAttempt));
+      } else if (unlockingAttempt != 0 && Set.of().equals(lockedPartitions.get(unlockingAttempt))) {
         // The proposal may have been lost.
-        proposals.make(
-            new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, unlocking));
+        proposals.submit(
+            new CatalogChange.AdvanceMigration(
+                table.id(), MigrationStep.UNLOCKED, unlockingAttempt));
       }
     }
     for (Table table : latest.tables().values()) {
       adjustLimit(table);
       if (TableState.of(table).isReplaced()) {
-        lookAfter(table);
+        reclaimSpace(table);
       }
     }
     for (TableHistory.Fence fence : latest.history().fences().values()) {
-      there.add(fence.lock());
+      active.add(fence.lock());
       expireLock(fence);
     }
     emptied.retainAll(latest.tables().values().stream().map(Table::id).toList());
-    seen.retainAll(there);
-    left.keySet().retainAll(there);
+    expiring.retainAll(active);
+    lockedPartitions.keySet().retainAll(active);
   }
 
   /// Aborts an attempt when its budget is used up.
@@ -130,9 +131,9 @@ final class CutoverSupervisor {
     Runnable expire =
         () -> {
           if (proposals.isLeader()) {
-            giveUp(table, attempt);
+            abortAttempt(table, attempt);
           } else {
-            seen.remove(attempt);
+            expiring.remove(attempt);
           }
         };
     long endNanos = startOf(attempt) + Cutover.budgetNanos(table.spec());
@@ -178,7 +179,7 @@ final class CutoverSupervisor {
     long slackMillis = millis - cutover.limitMillis();
     if ((slackMillis < 0 || slackMillis > LIMIT_SLACK_MILLIS)
         && !cutover.withDefaultLimit(millis).equals(cutover)) {
-      proposals.make(
+      proposals.submit(
           new CatalogChange.AdvanceMigration(
               table.id(), MigrationStep.DEFAULT_LIMIT, millis / 100 * 100));
     }
@@ -202,7 +203,7 @@ final class CutoverSupervisor {
 
   /// Schedules the release of a lock for a change of a table's name, whose client may have stopped.
   private void expireLock(TableHistory.Fence fence) {
-    if (fence.lock() != 0 && seen.add(fence.lock())) {
+    if (fence.lock() != 0 && expiring.add(fence.lock())) {
       long ageNanos = first.monotonicNanos() - startOf(fence.lock());
       releaseAfter(Math.max(0, fence.lockMillis() * 1_000_000 - ageNanos), fence.lock());
     }
@@ -213,17 +214,18 @@ final class CutoverSupervisor {
   }
 
   private void release(long lock) {
-    if (!proposals.isLeader() || !seen.contains(lock)) {
-      seen.remove(lock);
+    if (!proposals.isLeader() || !expiring.contains(lock)) {
+      expiring.remove(lock);
       return;
     }
     for (TableId table : catalog.history().fences().keySet()) {
       if (catalog.history().fence(table).lock() == lock) {
-        proposals.make(new CatalogChange.AdvanceMigration(table, MigrationStep.UNLOCK_NAME, lock));
+        proposals.submit(
+            new CatalogChange.AdvanceMigration(table, MigrationStep.UNLOCK_NAME, lock));
       }
     }
     // A proposal can be lost.
-    releaseAfter(ANSWER_NANOS, lock);
+    releaseAfter(TIMEOUT_NANOS, lock);
   }
 
   /// Logs an aborted attempt, and again when the node that ran it has reported its last step.
@@ -276,17 +278,17 @@ final class CutoverSupervisor {
 
   /// Reclaims the space of a replaced table. Its items are deleted immediately, unless its replicas
   /// need them to compare their contents. The table itself is dropped when its retention ends.
-  private void lookAfter(Table table) {
+  private void reclaimSpace(Table table) {
     if (table.spec().strategy().ordersWrites() && emptied.add(table.id())) {
-      table.partitions().forEach(partition -> empty(table.id(), partition));
+      table.partitions().forEach(partition -> dropItems(table.id(), partition));
     }
     if (first.time().wallMillis() >= TableState.of(table).retainedUntilMillis()) {
-      proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.FORGET, 0));
+      proposals.submit(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.FORGET, 0));
     }
   }
 
-  private void empty(TableId table, PartitionDescriptor partition) {
-    ask(
+  private void dropItems(TableId table, PartitionDescriptor partition) {
+    send(
         partition,
         new MigrationRequest.DropItems(),
         result -> {
@@ -296,33 +298,35 @@ final class CutoverSupervisor {
         });
   }
 
-  private void giveUp(Table table, long attempt) {
+  private void abortAttempt(Table table, long attempt) {
     Table now = catalog.table(table.id());
     if (now != null && TableState.of(now).cutoverAttempt() == attempt) {
       DefensiveBranch.ABANDONED_CUTOVER_ABORTED.taken();
-      proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCK, attempt));
+      proposals.submit(
+          new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCK, attempt));
       // The proposal may be lost, or the leader may have changed, so allow another expiry.
-      seen.remove(attempt);
+      expiring.remove(attempt);
     }
   }
 
   private void unlock(Table table, PartitionDescriptor partition, long attempt) {
-    Set<PartitionId> partitions = left.get(attempt);
+    Set<PartitionId> partitions = lockedPartitions.get(attempt);
     if (partitions == null || !partitions.contains(partition.id()) || !proposals.isLeader()) {
-      left.remove(attempt);
+      lockedPartitions.remove(attempt);
       return;
     }
-    ask(
+    send(
         partition,
         new MigrationRequest.UnlockAll(attempt),
-        result -> answered(table, partition, attempt, result));
+        result -> handleUnlockResponse(table, partition, attempt, result));
   }
 
-  private void ask(PartitionDescriptor partition, MigrationRequest request, Consumer<Result> done) {
+  private void send(
+      PartitionDescriptor partition, MigrationRequest request, Consumer<Result> done) {
     Envelope envelope =
         Envelope.own(
             Priority.CONTROL,
-            first.time().withRoundTrips(ANSWER_NANOS, 6),
+            first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             partition.id(),
             partition.epoch(),
             OperationId.NONE,
@@ -330,12 +334,13 @@ final class CutoverSupervisor {
     first.route(
         new OwnCall(
             new Request(envelope, new Operation.MigrationOperation(request)),
-            first.monotonicNanos() + first.time().withRoundTrips(ANSWER_NANOS, 6),
+            first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             (result, _) -> first.run(() -> done.accept(result))));
   }
 
-  private void answered(Table table, PartitionDescriptor partition, long attempt, Result result) {
-    Set<PartitionId> partitions = left.get(attempt);
+  private void handleUnlockResponse(
+      Table table, PartitionDescriptor partition, long attempt, Result result) {
+    Set<PartitionId> partitions = lockedPartitions.get(attempt);
     if (partitions == null) {
       return;
     }
@@ -349,7 +354,7 @@ final class CutoverSupervisor {
     }
     partitions.remove(partition.id());
     if (partitions.isEmpty()) {
-      proposals.make(
+      proposals.submit(
           new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, attempt));
     }
   }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /// therefore has each partition close its transactions, and removes the table from the catalog once
 /// all have done so. Runs on the first loop.
 final class DroppedTables {
-  private static final long ANSWER_NANOS = 1_000_000_000;
+  private static final long TIMEOUT_NANOS = 1_000_000_000;
 
   /// A group that has a running majority elects a leader well within this time.
   private static final long NO_LEADER_NANOS = 60_000_000_000L;
@@ -47,14 +47,14 @@ final class DroppedTables {
   private final MemberLiveness liveness;
 
   /// For each dropped table, the partitions that may still have open transactions.
-  private final Map<TableId, Set<PartitionId>> left = new HashMap<>();
+  private final Map<TableId, Set<PartitionId>> openPartitions = new HashMap<>();
 
-  private final Set<PartitionId> asked = new HashSet<>();
+  private final Set<PartitionId> closing = new HashSet<>();
 
   /// Since when a partition that may be lost has had all its remaining nodes, but no leader.
   private final Map<PartitionId, Long> noLeaderSince = new HashMap<>();
 
-  private long proceededNanos;
+  private long advancedNanos;
 
   DroppedTables(Shard first, CatalogProposals proposals, MemberLiveness liveness) {
     this.liveness = liveness;
@@ -64,34 +64,34 @@ final class DroppedTables {
 
   /// Takes the steps that are due. Called on the catalog leader after each change, and
   /// periodically.
-  void proceed(Catalog catalog) {
+  void advance(Catalog catalog) {
     if (!catalog.dropped().isEmpty() && Defect.NEVER_FORGET_DROPPED_TABLE.isPlanted()) {
       return;
     }
     long now = first.monotonicNanos();
-    if (catalog.dropped().isEmpty() || now - proceededNanos > INTERRUPTED_NANOS) {
+    if (catalog.dropped().isEmpty() || now - advancedNanos > INTERRUPTED_NANOS) {
       noLeaderSince.clear();
     }
-    proceededNanos = now;
+    advancedNanos = now;
     for (Table table : catalog.dropped()) {
-      Set<PartitionId> partitions = left.get(table.id());
+      Set<PartitionId> partitions = openPartitions.get(table.id());
       if (partitions == null) {
         partitions = new HashSet<>();
-        left.put(table.id(), partitions);
+        openPartitions.put(table.id(), partitions);
         table.partitions().stream().map(PartitionDescriptor::id).forEach(partitions::add);
       }
       for (PartitionDescriptor partition : table.partitions()) {
         if (isLost(catalog, partition)) {
           partitions.remove(partition.id());
-        } else if (partitions.contains(partition.id()) && asked.add(partition.id())) {
-          ask(table.id(), partition);
+        } else if (partitions.contains(partition.id()) && closing.add(partition.id())) {
+          closeTransactions(table.id(), partition);
         }
       }
       if (partitions.isEmpty()) {
-        proposals.make(new CatalogChange.ForgetTable(table.id()));
+        proposals.submit(new CatalogChange.ForgetTable(table.id()));
       }
     }
-    left.keySet().retainAll(catalog.dropped().stream().map(Table::id).toList());
+    openPartitions.keySet().retainAll(catalog.dropped().stream().map(Table::id).toList());
   }
 
   /// Returns whether a partition has permanently lost its majority.
@@ -136,11 +136,11 @@ final class DroppedTables {
         .map(Member::id);
   }
 
-  private void ask(TableId table, PartitionDescriptor partition) {
+  private void closeTransactions(TableId table, PartitionDescriptor partition) {
     Envelope envelope =
         Envelope.own(
             Priority.CONTROL,
-            first.time().withRoundTrips(ANSWER_NANOS, 6),
+            first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             partition.id(),
             partition.epoch(),
             OperationId.NONE,
@@ -148,21 +148,21 @@ final class DroppedTables {
     first.route(
         new OwnCall(
             new Request(envelope, new Operation.OfTransaction(new TransactionRequest.Close())),
-            first.monotonicNanos() + first.time().withRoundTrips(ANSWER_NANOS, 6),
-            (result, _) -> first.run(() -> answered(table, partition.id(), result))));
+            first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6),
+            (result, _) -> first.run(() -> handleResponse(table, partition.id(), result))));
   }
 
-  private void answered(TableId table, PartitionId partition, Result result) {
-    asked.remove(partition);
+  private void handleResponse(TableId table, PartitionId partition, Result result) {
+    closing.remove(partition);
     if (result instanceof Result.Refused refused && refused.reason() == Result.Reason.RECOVERING) {
       // Either a leader waits for the participants of a transaction, or a replica is starting.
       noLeaderSince.remove(partition);
     }
-    Set<PartitionId> partitions = left.get(table);
+    Set<PartitionId> partitions = openPartitions.get(table);
     if (partitions != null && result instanceof Result.Missing && !CLOSE_RETRIED.isTaken()) {
       partitions.remove(partition);
       if (partitions.isEmpty()) {
-        proposals.make(new CatalogChange.ForgetTable(table));
+        proposals.submit(new CatalogChange.ForgetTable(table));
       }
     }
   }

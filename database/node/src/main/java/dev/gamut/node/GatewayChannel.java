@@ -57,12 +57,12 @@ public final class GatewayChannel {
   }
 
   /// Reports what this node knows of the leader of a partition.
-  public void findLeader(PartitionId partition, Consumer<Leadership> answer) {
+  public void findLeader(PartitionId partition, Consumer<Leadership> callback) {
     Shard shard = shards.of(partition);
     shard.run(
         () -> {
           Replica replica = shard.replicas().get(partition);
-          answer.accept(
+          callback.accept(
               replica == null
                   ? new Leadership(null, false)
                   : new Leadership(replica.status().leader(), replica.needsFullDisk()));
@@ -103,7 +103,7 @@ public final class GatewayChannel {
   }
 
   /// Reports the node's mode.
-  public void mode(Consumer<Mode> answer) {
-    shards.first().run(() -> answer.accept(mode.current()));
+  public void mode(Consumer<Mode> callback) {
+    shards.first().run(() -> callback.accept(mode.current()));
   }
 }

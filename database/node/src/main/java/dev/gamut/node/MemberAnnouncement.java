@@ -26,8 +26,8 @@ final class MemberAnnouncement {
   private Loop.Timer timer = () -> {};
   private boolean isWaiting;
   private boolean isClosed;
-  private boolean isThere = true;
-  private String keptSite;
+  private boolean isAnnounced = true;
+  private String catalogSite;
   private long sinceNanos;
 
   MemberAnnouncement(
@@ -43,36 +43,36 @@ final class MemberAnnouncement {
     this.clock = clock;
     this.proposals = proposals;
     this.events = events;
-    this.keptSite = self.site();
+    this.catalogSite = self.site();
   }
 
   /// Announces this node if a newly applied catalog differs from its configuration.
   void follow(Catalog catalog) {
-    boolean wasThere = isThere;
+    boolean wasAnnounced = isAnnounced;
     Member admitted = catalog.admitted(self);
-    isThere = catalog.members().contains(admitted);
-    if (!admitted.site().equals(keptSite)) {
-      keptSite = admitted.site();
-      if (!keptSite.equals(self.site())) {
+    isAnnounced = catalog.members().contains(admitted);
+    if (!admitted.site().equals(catalogSite)) {
+      catalogSite = admitted.site();
+      if (!catalogSite.equals(self.site())) {
         events.accept(
             LogLine.of(
                 "site-kept",
                 "site",
-                keptSite,
+                catalogSite,
                 "configured",
                 self.site(),
                 "reason",
                 "multi-leader tables place their replicas by site"));
       }
     }
-    if (wasThere && !isThere) {
+    if (wasAnnounced && !isAnnounced) {
       sinceNanos = clock.monotonicNanos();
     }
     propose();
   }
 
   private void propose() {
-    if (isThere || isWaiting || isClosed) {
+    if (isAnnounced || isWaiting || isClosed) {
       return;
     }
     proposals.accept(new CatalogChange.AnnounceMember(self));

@@ -25,9 +25,9 @@ final class MemberCheck {
   /// The reserved partition id under which membership queries and responses are sent.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 4);
 
-  private static final int ASK = 1;
-  private static final int NO_MEMBER = 2;
-  private static final int GIVEN_UP = 3;
+  private static final int QUERY = 1;
+  private static final int NOT_A_MEMBER = 2;
+  private static final int DECLARED_LOST = 3;
 
   private final NodeId self;
   private final Supplier<Catalog> catalog;
@@ -54,7 +54,7 @@ final class MemberCheck {
   }
 
   /// @param listener receives whether this node was declared lost, whenever that changes
-  void tellLost(Consumer<Boolean> listener) {
+  void addLostListener(Consumer<Boolean> listener) {
     listeners.add(listener);
     if (isLost) {
       listener.accept(true);
@@ -64,21 +64,21 @@ final class MemberCheck {
   /// Queries the other members if no leader is known. The leader also notifies lost nodes that are
   /// running, because a learner that was paused still assumes that it has a leader.
   void runMaintenance() {
-    if (standing(self) == GIVEN_UP) {
+    if (membershipStatus(self) == DECLARED_LOST) {
       declaredLost();
     } else if (isLost && proposals.hasLeader()) {
-      proposals.askVersion(this::resumeIfCanceled);
+      proposals.readVersion(this::resumeIfCanceled);
     }
     if (!proposals.hasLeader()) {
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
-          first.send(member.id(), CHANNEL, 0, out -> out.u8(ASK));
+          first.send(member.id(), CHANNEL, 0, out -> out.u8(QUERY));
         }
       }
     } else if (proposals.isLeader()) {
       for (Member member : catalog.get().members()) {
         if (member.state() == Member.State.LOST && liveness.isAlive(member.id())) {
-          answer(member.id());
+          notifyIfExcluded(member.id());
         }
       }
     }
@@ -89,9 +89,9 @@ final class MemberCheck {
       ByteReader in = new ByteReader(body);
       int kind = in.u8();
       switch (kind) {
-        case ASK -> answer(from);
-        case NO_MEMBER -> end();
-        case GIVEN_UP -> declaredLost();
+        case QUERY -> notifyIfExcluded(from);
+        case NOT_A_MEMBER -> stopIfRemoved();
+        case DECLARED_LOST -> declaredLost();
         default -> throw new MalformedException("kind " + kind + " is not known here");
       }
     } catch (MalformedException e) {
@@ -101,30 +101,30 @@ final class MemberCheck {
 
   /// Notifies a node that it is lost or not a member, but only if this node's catalog is the
   /// newest.
-  private void answer(NodeId from) {
-    if (standing(from) != 0) {
+  private void notifyIfExcluded(NodeId from) {
+    if (membershipStatus(from) != 0) {
       proposals.checkNewest(
           isNewest -> {
-            int standing = standing(from);
-            if (isNewest && standing != 0) {
-              first.send(from, CHANNEL, 0, out -> out.u8(standing));
+            int status = membershipStatus(from);
+            if (isNewest && status != 0) {
+              first.send(from, CHANNEL, 0, out -> out.u8(status));
             }
           });
     }
   }
 
   /// Returns the message to send to a node, or 0 if it is a member that is not lost.
-  private int standing(NodeId node) {
+  private int membershipStatus(NodeId node) {
     Member member = catalog.get().member(node);
     if (member == null) {
-      return NO_MEMBER;
+      return NOT_A_MEMBER;
     }
-    return member.state() == Member.State.LOST ? GIVEN_UP : 0;
+    return member.state() == Member.State.LOST ? DECLARED_LOST : 0;
   }
 
   /// Stops this node, unless it may be about to join: catalog version 0 only reflects its
   /// configuration.
-  private void end() {
+  private void stopIfRemoved() {
     Catalog known = catalog.get();
     if (known.version() > 0 && known.member(self) != null && !proposals.hasLeader()) {
       fatal.accept(
@@ -141,7 +141,7 @@ final class MemberCheck {
     if (isLost
         && newest.isPresent()
         && catalog.get().version() >= newest.getAsLong()
-        && standing(self) == 0) {
+        && membershipStatus(self) == 0) {
       setLost(false);
     }
   }

@@ -27,10 +27,10 @@ final class MemberLiveness {
   private static final long SECOND = 1_000_000_000L;
 
   /// A node that is unresponsive for this long receives no new replicas.
-  private static final long SILENT_NANOS = 10 * SECOND;
+  private static final long DOWN_NANOS = 10 * SECOND;
 
   /// A move is canceled when its destination has been unresponsive for this long.
-  private static final Limit AWAY_NANOS =
+  private static final Limit MOVE_ABORT_NANOS =
       new Limit(
           "catalog.move-abort-delay",
           Duration.ofSeconds(60),
@@ -71,26 +71,26 @@ final class MemberLiveness {
   }
 
   boolean isDown(NodeId node) {
-    return detector.hasEnded(node) || isSilentFor(node, SILENT_NANOS);
+    return detector.hasEnded(node) || isSilentFor(node, DOWN_NANOS);
   }
 
   Rebalancing.Silence silence(Catalog catalog) {
-    Set<NodeId> silent = new TreeSet<>();
-    Set<NodeId> gone = new TreeSet<>();
+    Set<NodeId> down = new TreeSet<>();
+    Set<NodeId> unreachable = new TreeSet<>();
     for (Member member : catalog.members()) {
       NodeId node = member.id();
       boolean isKnown = node.equals(self) || admission.supports(node, catalog.clusterVersion());
       if (!isKnown || isDown(node)) {
-        silent.add(node);
+        down.add(node);
       }
-      if (isDown(node) && isSilentFor(node, AWAY_NANOS.get())) {
-        gone.add(node);
+      if (isDown(node) && isSilentFor(node, MOVE_ABORT_NANOS.get())) {
+        unreachable.add(node);
       }
     }
     long now = shards.first().monotonicNanos();
     movedAtNanos.replaceAll((id, at) -> isMoving(catalog.partitions().get(id)) ? now : at);
     movedAtNanos.values().removeIf(at -> PINNED_NANOS.isExceededBy(now - at));
-    return new Rebalancing.Silence(silent, gone, new TreeSet<>(movedAtNanos.keySet()));
+    return new Rebalancing.Silence(down, unreachable, new TreeSet<>(movedAtNanos.keySet()));
   }
 
   private static boolean isMoving(@Nullable PartitionDescriptor partition) {
@@ -111,7 +111,7 @@ final class MemberLiveness {
     if (member == null || member.state() == Member.State.LOST) {
       return null;
     }
-    String wrong =
+    String error =
         node.equals(self) || detector.isAlive(node)
             ? node
                 + " is running and reachable, and declaring it lost would discard data"
@@ -119,6 +119,6 @@ final class MemberLiveness {
                 + node
                 + ". To declare it lost anyway, stop its process first"
             : LossSafety.problem(catalog, node);
-    return wrong == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, wrong);
+    return error == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, error);
   }
 }

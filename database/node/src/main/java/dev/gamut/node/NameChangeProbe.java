@@ -46,7 +46,7 @@ record NameChangeProbe(
 
   private void poll(NodeCall call, CatalogChange change, long sinceNanos) {
     long now = first.monotonicNanos();
-    List<NodeId> silent =
+    List<NodeId> unresponsive =
         catalog.get().members().stream()
             .filter(member -> member.state() != Member.State.LOST)
             .map(Member::id)
@@ -54,7 +54,7 @@ record NameChangeProbe(
             .toList();
     Optional<Table> exposed =
         NameChanges.losingNames(change, catalog.get()).stream()
-            .filter(table -> NameSafety.canFormQuorum(table, silent))
+            .filter(table -> NameSafety.canFormQuorum(table, unresponsive))
             .findFirst();
     if (exposed.isEmpty()) {
       proceed.accept(call);
@@ -69,7 +69,7 @@ record NameChangeProbe(
               "the unreachable nodes %s could continue to serve table %s under that name;"
                   + " retry when they are reachable, or run the current `gamut` command with"
                   + " --force",
-              silent, exposed.get().name()));
+              unresponsive, exposed.get().name()));
     }
   }
 }

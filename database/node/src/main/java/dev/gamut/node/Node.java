@@ -95,12 +95,13 @@ public final class Node {
     this.journal = world.recovered().journal();
     this.startedNanos = world.clock().monotonicNanos();
     this.mode = new NodeMode(world.events(), this::modeChanged, this::isCatalogQuarantined);
-    this.shards = new Shards(settings, world, new Owner());
+    this.shards = new Shards(settings, world, new ShardCallbacks());
     this.proposals = new CatalogProposals(self, catalog, shards.first());
     this.catalogLatch = new CatalogLatch(catalog, proposals, shards.first());
     NodeContext context = new NodeContext(settings, world, shards, catalog);
     this.detector =
-        new FailureDetector(settings.raft(), shards.first().loop(), world.clock(), new Others());
+        new FailureDetector(
+            settings.raft(), shards.first().loop(), world.clock(), new LivenessListener());
     this.liveness = new MemberLiveness(self, detector, shards, new PeerAdmission(context));
     this.registry =
         new ReplicaRegistry(context, proposals, liveness, () -> mode.enter(Mode.NORMAL));
@@ -122,13 +123,13 @@ public final class Node {
     this.clocks = new ClockMonitor(self, world.clock(), shards, catalog);
     this.housekeeping = new Housekeeping(settings, journal, shards, this::runMaintenance);
     this.gateways = new GatewayChannel(world.network(), shards, mode);
-    registry.memberCheck().tellLost(mode::lostChanged);
-    registry.copies().reportDoubtTo(mode::diskDoubtChanged);
-    registry.copies().reportStartsTo(forwarder::closeIdle);
+    registry.memberCheck().addLostListener(mode::lostChanged);
+    registry.olderCopyMonitor().reportDoubtTo(mode::diskDoubtChanged);
+    registry.olderCopyMonitor().reportStartsTo(forwarder::closeIdle);
   }
 
   /// Handles the callbacks of the shards.
-  private final class Owner implements ShardOwner {
+  private final class ShardCallbacks implements ShardOwner {
     @Override
     public void route(NodeCall call, Shard from) {
       boolean mayGrant =
@@ -194,7 +195,7 @@ public final class Node {
   }
 
   /// Sends this node's heartbeats, and passes the failure detector's verdicts to the shards.
-  private final class Others implements FailureDetector.Others {
+  private final class LivenessListener implements FailureDetector.Others {
     private int reportedPressure;
 
     @Override
@@ -216,7 +217,7 @@ public final class Node {
         }
       }
       reportedPressure = pressure;
-      registry.copies().askPeers();
+      registry.olderCopyMonitor().queryPeers();
       registry.upgrade().raiseIfSupported();
     }
 
@@ -237,7 +238,7 @@ public final class Node {
   }
 
   private void runMaintenance() {
-    mode.enterWhatIsDue();
+    mode.update();
     clocks.runMaintenance();
     causal.runMaintenance();
     registry.runMaintenance(mode.current() == Mode.NORMAL);
@@ -260,8 +261,8 @@ public final class Node {
   }
 
   /// Finds out whether this node can reach a catalog leader that has a quorum; on the first loop.
-  public void checkQuorum(Consumer<Boolean> answer) {
-    proposals.checkQuorum(answer);
+  public void checkQuorum(Consumer<Boolean> callback) {
+    proposals.checkQuorum(callback);
   }
 
   /// Calls `listener` once this node has applied every change of the catalog that was committed
@@ -273,7 +274,7 @@ public final class Node {
   /// Notifies `listener` whether the cluster has declared this node lost, whenever that changes.
   /// The mode does not show it during recovery and shutdown. On the first loop.
   public void tellLost(Consumer<Boolean> listener) {
-    registry.memberCheck().tellLost(listener);
+    registry.memberCheck().addLostListener(listener);
   }
 
   /// Asks the other nodes to give this one no leadership; on the first loop.
@@ -384,10 +385,10 @@ public final class Node {
     shards.first().run(() -> hostFigures = figures);
   }
 
-  /// Collects the metrics of all loops. Can be called on any loop; `answer` runs on the first.
-  public void metrics(Consumer<NodeMetrics> answer) {
+  /// Collects the metrics of all loops. Can be called on any loop; `callback` runs on the first.
+  public void metrics(Consumer<NodeMetrics> callback) {
     MetricsCollector collector =
-        new MetricsCollector(shards, figures -> answer.accept(metricsOf(figures)));
+        new MetricsCollector(shards, figures -> callback.accept(metricsOf(figures)));
     shards.first().run(collector::start);
   }
 

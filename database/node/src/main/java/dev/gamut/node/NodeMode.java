@@ -25,7 +25,7 @@ final class NodeMode {
   private Mode mode = Mode.RECOVERING;
 
   /// The mode that the life cycle requests. Other conditions override it only if it is normal.
-  private Mode intended = Mode.RECOVERING;
+  private Mode requested = Mode.RECOVERING;
 
   /// @param changed receives each new mode
   NodeMode(Consumer<String> events, Consumer<Mode> changed, BooleanSupplier isCatalogQuarantined) {
@@ -40,22 +40,22 @@ final class NodeMode {
 
   /// Requests a mode. A draining node keeps draining, even if its recovery completes.
   void enter(Mode next) {
-    if (intended != Mode.DRAINING) {
-      intended = next;
+    if (requested != Mode.DRAINING) {
+      requested = next;
     }
-    enterWhatIsDue();
+    update();
   }
 
-  /// @param why describes the file that the shard cannot write; empty if it can write again
+  /// @param reason describes the file that the shard cannot write; empty if it can write again
   /// @param isFault whether the cause is an I/O error other than a full disk
-  void diskSpaceChanged(Shard shard, String why, boolean isFault) {
+  void diskSpaceChanged(Shard shard, String reason, boolean isFault) {
     Mode cause = isFault ? Mode.UNWRITABLE : Mode.FULL;
-    if (why.isEmpty()) {
+    if (reason.isEmpty()) {
       full.remove(shard);
     } else if (full.put(shard, cause) != cause) {
-      events.accept(LogLine.of("no-room", "reason", why));
+      events.accept(LogLine.of("no-room", "reason", reason));
     }
-    enterWhatIsDue();
+    update();
   }
 
   void recoveringChanged(Shard shard, boolean isRecovering) {
@@ -64,22 +64,22 @@ final class NodeMode {
     } else {
       recovering.remove(shard);
     }
-    enterWhatIsDue();
+    update();
   }
 
   void lostChanged(boolean isLost) {
     this.isLost = isLost;
-    enterWhatIsDue();
+    update();
   }
 
   void diskDoubtChanged(boolean isInDoubt) {
     isDiskInDoubt = isInDoubt;
-    enterWhatIsDue();
+    update();
   }
 
-  private Mode due() {
-    if (intended != Mode.NORMAL) {
-      return intended;
+  private Mode effectiveMode() {
+    if (requested != Mode.NORMAL) {
+      return requested;
     }
     if (isLost) {
       return Mode.LOST;
@@ -99,12 +99,12 @@ final class NodeMode {
     return recovering.isEmpty() ? Mode.NORMAL : Mode.CATCHING_UP;
   }
 
-  void enterWhatIsDue() {
-    Mode due = due();
-    if (due != mode) {
-      mode = due;
-      events.accept(LogLine.of("mode-changed", "mode", due.label()));
-      changed.accept(due);
+  void update() {
+    Mode effective = effectiveMode();
+    if (effective != mode) {
+      mode = effective;
+      events.accept(LogLine.of("mode-changed", "mode", effective.label()));
+      changed.accept(effective);
     }
   }
 }

@@ -26,9 +26,9 @@ final class PeerMessageDispatcher implements Network.Receiver {
   private final ClockMonitor clocks;
   private final FailureDetector detector;
   private final CatalogProposals proposals;
-  private final OlderCopyMonitor copies;
+  private final OlderCopyMonitor olderCopyMonitor;
   private final PeerAdmission admission;
-  private final CatalogRecovery memory;
+  private final CatalogRecovery catalogRecovery;
   private final MemberCheck members;
   private final GatewayChannel gateways;
   private final CausalRequests causal;
@@ -47,9 +47,9 @@ final class PeerMessageDispatcher implements Network.Receiver {
     this.detector = detector;
     this.clocks = clocks;
     this.proposals = proposals;
-    this.copies = registry.copies();
+    this.olderCopyMonitor = registry.olderCopyMonitor();
     this.admission = registry.liveness().admission();
-    this.memory = registry.memory();
+    this.catalogRecovery = registry.catalogRecovery();
     this.members = registry.memberCheck();
   }
 
@@ -57,8 +57,8 @@ final class PeerMessageDispatcher implements Network.Receiver {
   public void receive(NodeId from, Bytes frame) {
     detector.contacted(from);
     clocks.contacted(from);
-    memory.contacted(from);
-    copies.contacted(from);
+    catalogRecovery.contacted(from);
+    olderCopyMonitor.contacted(from);
     try {
       ByteReader in = new ByteReader(frame);
       while (in.remaining() > 0) {
@@ -90,7 +90,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
           continue;
         }
         if (partition.equals(OlderCopyMonitor.CHANNEL)) {
-          shards.first().run(() -> copies.receive(from, body));
+          shards.first().run(() -> olderCopyMonitor.receive(from, body));
           continue;
         }
         if (partition.equals(MemberCheck.CHANNEL)) {
@@ -131,7 +131,7 @@ final class PeerMessageDispatcher implements Network.Receiver {
   @Override
   public void ended(NodeId peer) {
     detector.ended(peer);
-    clocks.ended(peer);
+    clocks.peerExited(peer);
     admission.ended(peer);
     gateways.receiver().ended(peer);
     shards.forEach(

@@ -23,7 +23,7 @@ final class RegisteredReplica {
   PartitionDescriptor descriptor;
 
   /// The catalog version at which the replica was started.
-  long begunUnder;
+  long startCatalogVersion;
 
   /// The index definitions that were last passed to the replica, or null if none were.
   @Nullable List<IndexSpec> indexes;
@@ -37,7 +37,7 @@ final class RegisteredReplica {
   boolean started;
 
   /// Whether the replica could not be started. A later catalog may allow it to start.
-  boolean absent;
+  boolean startFailed;
 
   RegisteredReplica(
       PartitionDescriptor descriptor,
@@ -52,15 +52,15 @@ final class RegisteredReplica {
 
   /// Returns whether a descriptor refers to this replica, and not to a successor on the same node.
   /// A Raft replica that left its group and rejoined retains its term and vote, so it is the same.
-  boolean is(PartitionDescriptor next, NodeId self) {
+  boolean isSameReplica(PartitionDescriptor next, NodeId self) {
     if (kind.ordersWrites()) {
       return true;
     }
-    boolean again =
+    boolean reusesOrigin =
         next.isRebuilding(self)
             && !descriptor.isRebuilding(self)
             && Defect.REBUILD_WITH_OLD_ORIGIN.isPlanted();
-    return (descriptor.originOf(self) == next.originOf(self) && !again)
+    return (descriptor.originOf(self) == next.originOf(self) && !reusesOrigin)
         || Defect.REJOIN_WITH_OLD_STATE.isPlanted();
   }
 }

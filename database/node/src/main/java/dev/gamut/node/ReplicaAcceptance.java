@@ -44,7 +44,7 @@ final class ReplicaAcceptance {
   private void propose() {
     if (fromOrigin != Long.MAX_VALUE && !isClosed) {
       retry = first.loop().schedule(first.monotonicNanos() + RETRY_NANOS, this::propose);
-      proposals.make(new CatalogChange.AcceptReplicas(self, catalog.get().counters().origin()));
+      proposals.submit(new CatalogChange.AcceptReplicas(self, catalog.get().counters().origin()));
     }
   }
 

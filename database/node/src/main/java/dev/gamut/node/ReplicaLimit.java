@@ -57,7 +57,7 @@ final class ReplicaLimit {
           check(GlobalIndex.tableName(name, index.name()), replicas(catalog.table(name)), true);
       case CatalogChange.AlterTable(String name, TableAlteration altered)
           when altered.options().containsKey("replicas") ->
-          check(name, more(catalog.table(name), altered), false);
+          check(name, addedReplicas(catalog.table(name), altered), false);
       default -> null;
     };
   }
@@ -68,7 +68,7 @@ final class ReplicaLimit {
   }
 
   /// Returns how many replicas an alteration adds, or 0 if it is invalid.
-  private long more(@Nullable Table table, TableAlteration altered) {
+  private long addedReplicas(@Nullable Table table, TableAlteration altered) {
     if (table == null) {
       return 0;
     }
@@ -84,12 +84,12 @@ final class ReplicaLimit {
   private Result.@Nullable Refused check(String table, long wanted, boolean isNew) {
     Catalog catalog = this.catalog.get();
     int nodes = catalog.replicaNodes().size();
-    long most = (long) replicasMax * nodes;
-    long there = underWay;
+    long capacity = (long) replicasMax * nodes;
+    long existing = underWay;
     for (Table each : catalog.tables().values()) {
-      there += PlacementRules.replicas(catalog, each.spec());
+      existing += PlacementRules.replicas(catalog, each.spec());
     }
-    return wanted <= 0 || there + wanted <= most
+    return wanted <= 0 || existing + wanted <= capacity
         ? null
         : Result.Refused.of(
             Result.Reason.BAD_REQUEST,
@@ -100,9 +100,9 @@ final class ReplicaLimit {
                 table,
                 wanted,
                 isNew ? "" : " more",
-                Math.max(0, most - there),
+                Math.max(0, capacity - existing),
                 nodes,
-                there,
+                existing,
                 replicasMax,
                 isNew ? "create it with fewer partitions" : "add nodes"));
   }

@@ -51,15 +51,15 @@ import org.jspecify.annotations.Nullable;
 /// catalog assigns to it. Starts the catalog's own replica first, and then follows every catalog
 /// that the node applies.
 final class ReplicaRegistry {
-  private static final String LEFT =
+  private static final String REMOVED_MESSAGE =
       " was removed from the cluster: stop its service, and delete its data directory";
 
   /// A confirmation that arrives within this time is still valid: no Raft group can add a replica
   /// back and make it a voter so quickly.
-  private static final long ANSWER_NANOS = 100_000_000L;
+  private static final long CONFIRMATION_NANOS = 100_000_000L;
 
   /// This many consecutive slow confirmations count as a fast one, as needed between distant sites.
-  private static final int SLOW_ANSWERS_MAX = 5;
+  private static final int SLOW_CONFIRMATIONS_MAX = 5;
 
   /// The delay before checking again whether this node has the newest catalog.
   private static final long PAUSE_NANOS = 200_000_000L;
@@ -69,16 +69,16 @@ final class ReplicaRegistry {
   private final NodeId self;
 
   /// The replicas that are starting or running, by partition. Confined to the first loop.
-  private final SortedMap<PartitionId, RegisteredReplica> tenants = new TreeMap<>();
+  private final SortedMap<PartitionId, RegisteredReplica> registered = new TreeMap<>();
 
   /// The replicas that are assigned to this node and start once it has accepted them.
   private final Set<PartitionId> pending = new HashSet<>();
 
-  private final RecoveredReplicas found;
-  private final ReplicaRemoval departures;
-  private final CatalogRecovery memory;
+  private final RecoveredReplicas recoveredReplicas;
+  private final ReplicaRemoval removal;
+  private final CatalogRecovery catalogRecovery;
   private final PartitionHost.Surroundings surroundings;
-  private final OlderCopyMonitor copies;
+  private final OlderCopyMonitor olderCopyMonitor;
   private final MemberAnnouncement announcement;
   private final ReplicaAcceptance acceptance;
   private final MemberCheck memberCheck;
@@ -87,10 +87,10 @@ final class ReplicaRegistry {
   private final MemberLiveness liveness;
   private final RecentDecisions decisions = new RecentDecisions();
   private final DroppedTables dropped;
-  private final CutoverSupervisor switches;
+  private final CutoverSupervisor cutovers;
   final SequenceReports sequences;
   private final Runnable whenServing;
-  private Loop.@Nullable Timer following;
+  private Loop.@Nullable Timer retryTimer;
 
   /// The latest catalog version that was confirmed to be the newest.
   private long newestVersion = -1;
@@ -98,7 +98,7 @@ final class ReplicaRegistry {
   private boolean isAsking;
 
   /// The number of consecutive confirmations that were slow enough to be outdated.
-  private int slowAnswers;
+  private int slowConfirmations;
 
   private int starting;
   private boolean serving;
@@ -112,16 +112,18 @@ final class ReplicaRegistry {
     this.shards = node.shards();
     this.self = settings.self();
     this.whenServing = whenServing;
-    this.found = new RecoveredReplicas(recovered.groups(), recovered.report().unexplained());
-    this.departures = new ReplicaRemoval(self, shards, found, node.world().probe());
-    this.memory = new CatalogRecovery(settings, node.catalog(), shards.first(), found);
-    this.copies = new OlderCopyMonitor(node, found, liveness.admission());
+    this.recoveredReplicas =
+        new RecoveredReplicas(recovered.groups(), recovered.report().unexplained());
+    this.removal = new ReplicaRemoval(self, shards, recoveredReplicas, node.world().probe());
+    this.catalogRecovery =
+        new CatalogRecovery(settings, node.catalog(), shards.first(), recoveredReplicas);
+    this.olderCopyMonitor = new OlderCopyMonitor(node, recoveredReplicas, liveness.admission());
     this.proposals = proposals;
     this.liveness = liveness;
     this.upgrade = new ClusterUpgrade(node, proposals, liveness);
     this.dropped = new DroppedTables(shards.first(), proposals, liveness);
-    this.switches = new CutoverSupervisor(shards.first(), proposals, node.catalog().get());
-    this.sequences = new SequenceReports(node, proposals, liveness, tenants.values());
+    this.cutovers = new CutoverSupervisor(shards.first(), proposals, node.catalog().get());
+    this.sequences = new SequenceReports(node, proposals, liveness, registered.values());
     this.acceptance = new ReplicaAcceptance(self, node.catalog(), proposals, shards.first());
     this.memberCheck =
         new MemberCheck(
@@ -131,15 +133,15 @@ final class ReplicaRegistry {
             settings,
             shards.first().loop(),
             node.world().clock(),
-            proposals::make,
+            proposals::submit,
             shards.first()::event);
     this.surroundings =
         new PartitionHost.Surroundings(
-            node, proposals::make, memory::clusterIsNew, proposals::checkNewest);
+            node, proposals::submit, catalogRecovery::markClusterNew, proposals::checkNewest);
   }
 
   void start() {
-    copies.check(() -> memory.load(this::startCatalog));
+    olderCopyMonitor.check(() -> catalogRecovery.load(this::startCatalog));
   }
 
   private void startCatalog() {
@@ -149,10 +151,10 @@ final class ReplicaRegistry {
         new CatalogStateMachine(
             shards.first().store(), descriptor, node.settings().firstCatalog(), this::follow);
     sequences.start(machine.formerWrites());
-    begin(new RegisteredReplica(descriptor, machine, StrategyKind.CONSENSUS, entropy()));
-    memory.await(
+    registerAndStart(new RegisteredReplica(descriptor, machine, StrategyKind.CONSENSUS, entropy()));
+    catalogRecovery.await(
         () -> {
-          boolean isRecovering = !memory.isCurrent();
+          boolean isRecovering = !catalogRecovery.isCurrent();
           follow(node.catalog().get());
           shards.forEach(shard -> shard.chain().setCatalogRecovering(isRecovering));
           serveOnceStarted();
@@ -169,12 +171,12 @@ final class ReplicaRegistry {
     sequences.follow();
     announcement.follow(catalog);
     decisions.follow(catalog, shards.first().monotonicNanos());
-    if (!memory.isThere()) {
+    if (!catalogRecovery.areReplicasKnown()) {
       return;
     }
-    if (hasLeft(catalog)) {
+    if (wasRemoved(catalog)) {
       // Posted, because the caller may still be applying this catalog.
-      NodeRemovedException removed = new NodeRemovedException(self + LEFT);
+      NodeRemovedException removed = new NodeRemovedException(self + REMOVED_MESSAGE);
       shards.first().loop().post(() -> node.world().fatal().accept(removed));
       return;
     }
@@ -189,37 +191,37 @@ final class ReplicaRegistry {
         }
       }
     }
-    for (RegisteredReplica tenant : new ArrayList<>(tenants.values())) {
-      PartitionId id = tenant.descriptor.id();
-      if (tenant.started && id.equals(PartitionId.CATALOG)) {
+    for (RegisteredReplica entry : new ArrayList<>(registered.values())) {
+      PartitionId id = entry.descriptor.id();
+      if (entry.started && id.equals(PartitionId.CATALOG)) {
         PartitionDescriptor next = CatalogStateMachine.descriptor(catalog.members());
         // A running node that was declared lost keeps its descriptor, and receives no more
         // catalogs.
-        change(tenant, next.replicas().contains(self) ? next : tenant.descriptor);
-      } else if (tenant.started) {
-        change(tenant, partitions.get(id));
-        define(tenant, tables.get(tenant.descriptor.table()));
+        reconfigureOrRemove(entry, next.replicas().contains(self) ? next : entry.descriptor);
+      } else if (entry.started) {
+        reconfigureOrRemove(entry, partitions.get(id));
+        updateDefinition(entry, tables.get(entry.descriptor.table()));
       }
     }
     pending.clear();
     wanted.forEach(
         (id, table) -> {
           PartitionDescriptor partition = partitions.get(id);
-          if (partition != null && !tenants.containsKey(id)) {
-            beginIfAccepted(catalog, table, partition);
+          if (partition != null && !registered.containsKey(id)) {
+            startIfAccepted(catalog, table, partition);
           }
         });
     acceptance.follow();
-    Set<PartitionId> staying = new HashSet<>(tenants.keySet());
+    Set<PartitionId> staying = new HashSet<>(registered.keySet());
     staying.addAll(wanted.keySet());
-    departures.sweep(catalog, staying, catalog.version() == newestVersion);
-    if (!departures.isSwept() && memory.isCurrent()) {
-      askForNewest(catalog.version());
+    removal.sweep(catalog, staying, catalog.version() == newestVersion);
+    if (!removal.isSwept() && catalogRecovery.isCurrent()) {
+      confirmNewest(catalog.version());
     }
     rebalance();
   }
 
-  private void beginIfAccepted(Catalog catalog, Table table, PartitionDescriptor partition) {
+  private void startIfAccepted(Catalog catalog, Table table, PartitionDescriptor partition) {
     StrategyKind kind = table.spec().strategy();
     if (RecoveredReplicas.originOf(partition, kind, self) >= catalog.pending().fromOrigin(self)) {
       pending.add(partition.id());
@@ -228,50 +230,50 @@ final class ReplicaRegistry {
     StateMachineHost host =
         PartitionHost.ofStateMachine(node.settings(), catalog.version(), shards.of(partition.id()));
     StateMachine machine = StrategyRegistry.of(kind).newStateMachine(table, partition, host);
-    RegisteredReplica tenant = new RegisteredReplica(partition, machine, kind, entropy());
-    tenant.spec = table.spec();
-    begin(tenant);
+    RegisteredReplica entry = new RegisteredReplica(partition, machine, kind, entropy());
+    entry.spec = table.spec();
+    registerAndStart(entry);
   }
 
   /// Returns whether this node was removed. A catalog from before it joined does not list it
   /// either.
-  private boolean hasLeft(Catalog catalog) {
+  private boolean wasRemoved(Catalog catalog) {
     return catalog.member(self) == null && self.compareTo(catalog.nextNode()) < 0;
   }
 
   void runMaintenance(boolean isCaughtUp) {
-    copies.runMaintenance(isCaughtUp);
-    found.forcedRebuilds(node.catalog().get(), self).forEach(proposals::make);
+    olderCopyMonitor.runMaintenance(isCaughtUp);
+    recoveredReplicas.forcedRebuilds(node.catalog().get(), self).forEach(proposals::submit);
     memberCheck.runMaintenance();
   }
 
   /// On the catalog leader, proposes the replica moves that are due, and advances cutovers and the
   /// removal of dropped tables.
   void rebalance() {
-    switches.timeLocks(node.catalog().get());
-    if (memory.isThere() && proposals.isLeader()) {
+    cutovers.timeLocks(node.catalog().get());
+    if (catalogRecovery.areReplicasKnown() && proposals.isLeader()) {
       Catalog catalog = node.catalog().get();
-      shards.first().run(() -> dropped.proceed(catalog));
-      shards.first().run(() -> switches.proceed(catalog));
+      shards.first().run(() -> dropped.advance(catalog));
+      shards.first().run(() -> cutovers.advance(catalog));
       List<CatalogChange.OfNodes> changes = Rebalancing.next(catalog, liveness.silence(catalog));
-      shards.first().run(() -> changes.forEach(proposals::make));
+      shards.first().run(() -> changes.forEach(proposals::submit));
     }
   }
 
   /// Passes changed indexes and settings to a replica. `table` is null if it no longer exists.
-  private void define(RegisteredReplica tenant, @Nullable Table table) {
-    LocalIndexes indexes = tenant.machine.indexes();
+  private void updateDefinition(RegisteredReplica entry, @Nullable Table table) {
+    LocalIndexes indexes = entry.machine.indexes();
     List<IndexSpec> specs = table == null ? List.of() : table.indexes();
-    Shard shard = shards.of(tenant.descriptor.id());
-    if (indexes != null && !specs.equals(tenant.indexes)) {
-      tenant.indexes = specs;
+    Shard shard = shards.of(entry.descriptor.id());
+    if (indexes != null && !specs.equals(entry.indexes)) {
+      entry.indexes = specs;
       shard.run(() -> indexes.define(specs));
     }
-    if (table != null && !table.spec().equals(tenant.spec)) {
-      tenant.spec = table.spec();
+    if (table != null && !table.spec().equals(entry.spec)) {
+      entry.spec = table.spec();
       shard.run(
           () -> {
-            Replica replica = shard.replicas().get(tenant.descriptor.id());
+            Replica replica = shard.replicas().get(entry.descriptor.id());
             if (replica != null) {
               replica.alter(table.spec());
             }
@@ -284,20 +286,22 @@ final class ReplicaRegistry {
   /// have assigned the replica to this node again.
   ///
   /// @param next the partition's current descriptor, or null if the partition no longer exists
-  private void change(RegisteredReplica tenant, @Nullable PartitionDescriptor next) {
-    PartitionId id = tenant.descriptor.id();
-    if (tenant.descriptor.equals(next)) {
+  private void reconfigureOrRemove(RegisteredReplica entry, @Nullable PartitionDescriptor next) {
+    PartitionId id = entry.descriptor.id();
+    if (entry.descriptor.equals(next)) {
       return;
     }
-    if (tenant.absent) {
-      tenants.remove(id);
-    } else if (next == null || !next.participants().contains(self) || !tenant.is(next, self)) {
-      if (memory.isCurrent() && (next == null || isGone(tenant))) {
-        tenants.remove(id);
-        departures.end(tenant.descriptor, next);
+    if (entry.startFailed) {
+      registered.remove(id);
+    } else if (next == null
+        || !next.participants().contains(self)
+        || !entry.isSameReplica(next, self)) {
+      if (catalogRecovery.isCurrent() && (next == null || mayRemove(entry))) {
+        registered.remove(id);
+        removal.remove(entry.descriptor, next);
       }
     } else {
-      tenant.descriptor = next;
+      entry.descriptor = next;
       Shard shard = shards.of(id);
       shard.run(
           () -> {
@@ -312,41 +316,41 @@ final class ReplicaRegistry {
   /// Returns whether a replica that the catalog no longer assigns to this node may be removed. This
   /// node may lag behind a version that added a Raft replica back, and the group then relies on it.
   /// So a Raft replica is removed only under a catalog that is confirmed to be the newest.
-  private boolean isGone(RegisteredReplica tenant) {
+  private boolean mayRemove(RegisteredReplica entry) {
     long version = node.catalog().get().version();
-    if (!tenant.kind.ordersWrites() || version == newestVersion) {
+    if (!entry.kind.ordersWrites() || version == newestVersion) {
       return true;
     }
     DefensiveBranch.REPLICA_DROP_AWAITS_CATALOG.taken();
-    askForNewest(version);
+    confirmNewest(version);
     return false;
   }
 
   /// Checks whether the catalog is the newest, and then follows it again.
-  private void askForNewest(long version) {
+  private void confirmNewest(long version) {
     if (isAsking || version == newestVersion) {
       return;
     }
     isAsking = true;
-    long askedNanos = shards.first().monotonicNanos();
+    long requestNanos = shards.first().monotonicNanos();
     proposals.checkNewest(
         isNewest -> {
           isAsking = false;
-          boolean isSlow = shards.first().monotonicNanos() - askedNanos > ANSWER_NANOS;
-          slowAnswers = isNewest && isSlow ? slowAnswers + 1 : 0;
-          if (isNewest && (!isSlow || slowAnswers == SLOW_ANSWERS_MAX)) {
-            slowAnswers = 0;
+          boolean isSlow = shards.first().monotonicNanos() - requestNanos > CONFIRMATION_NANOS;
+          slowConfirmations = isNewest && isSlow ? slowConfirmations + 1 : 0;
+          if (isNewest && (!isSlow || slowConfirmations == SLOW_CONFIRMATIONS_MAX)) {
+            slowConfirmations = 0;
             newestVersion = node.catalog().get().version();
             follow(node.catalog().get());
-          } else if (following == null) {
+          } else if (retryTimer == null) {
             long due = shards.first().monotonicNanos() + PAUSE_NANOS;
-            following = shards.first().loop().schedule(due, this::followAgain);
+            retryTimer = shards.first().loop().schedule(due, this::followAgain);
           }
         });
   }
 
   private void followAgain() {
-    following = null;
+    retryTimer = null;
     follow(node.catalog().get());
   }
 
@@ -356,29 +360,29 @@ final class ReplicaRegistry {
 
   /// Registers and starts a replica. On the first shard, with a synchronous store, the replica has
   /// started when this returns.
-  private void begin(RegisteredReplica tenant) {
-    PartitionDescriptor descriptor = tenant.descriptor;
-    tenants.put(descriptor.id(), tenant);
-    start(shards.of(descriptor.id()), tenant, found.of(descriptor, tenant.kind, self));
+  private void registerAndStart(RegisteredReplica entry) {
+    PartitionDescriptor descriptor = entry.descriptor;
+    registered.put(descriptor.id(), entry);
+    start(shards.of(descriptor.id()), entry, recoveredReplicas.of(descriptor, entry.kind, self));
   }
 
-  private void start(Shard shard, RegisteredReplica tenant, @Nullable RecoveredGroup group) {
-    PartitionDescriptor descriptor = tenant.descriptor;
-    tenant.begunUnder = node.catalog().get().version();
-    tenant.started = false;
+  private void start(Shard shard, RegisteredReplica entry, @Nullable RecoveredGroup group) {
+    PartitionDescriptor descriptor = entry.descriptor;
+    entry.startCatalogVersion = node.catalog().get().version();
+    entry.started = false;
     starting++;
-    shard.run(() -> startOn(shard, tenant, descriptor, group));
+    shard.run(() -> startOn(shard, entry, descriptor, group));
   }
 
   private void startOn(
       Shard shard,
-      RegisteredReplica tenant,
+      RegisteredReplica entry,
       PartitionDescriptor descriptor,
       @Nullable RecoveredGroup group) {
     Bytes state = group == null ? Bytes.EMPTY : group.state();
     PartitionHost host =
         new PartitionHost(
-            surroundings, shard, descriptor, tenant.machine.indexes(), tenant.entropy, state);
+            surroundings, shard, descriptor, entry.machine.indexes(), entry.entropy, state);
     RaftConfig raft = node.settings().raft();
     boolean isCatalog = descriptor.id().equals(PartitionId.CATALOG);
     StrategySettings tuning =
@@ -389,15 +393,15 @@ final class ReplicaRegistry {
             node.settings().snapshotChunkBytes(),
             node.settings().comparing(),
             node.settings().collecting());
-    new ReplicaStarter(host, descriptor, tenant.machine, group, tuning)
+    new ReplicaStarter(host, descriptor, entry.machine, group, tuning)
         .start(
-            tenant.kind,
+            entry.kind,
             replica -> {
               if (replica != null) {
                 shard.add(replica, host);
-                tenant.recoveredIndex = group == null ? 0 : replica.status().last();
+                entry.recoveredIndex = group == null ? 0 : replica.status().last();
               }
-              shards.first().run(() -> started(tenant, replica == null));
+              shards.first().run(() -> started(entry, replica == null));
             });
   }
 
@@ -417,52 +421,52 @@ final class ReplicaRegistry {
 
   /// @param state the term and vote, which the replica must retain although it loses its log
   private void restart(Shard shard, PartitionId partition, Bytes state) {
-    RegisteredReplica tenant = tenants.get(partition);
-    if (tenant == null || !tenant.started) {
+    RegisteredReplica entry = registered.get(partition);
+    if (entry == null || !entry.started) {
       return;
     }
     RecoveredGroup damaged = RecoveredGroup.damaged(partition, state);
-    if (!tenant.kind.ordersWrites()) {
+    if (!entry.kind.ordersWrites()) {
       // The catalog may have changed the replica since it started, so register it again.
-      found.damaged(damaged);
-      tenants.remove(partition);
+      recoveredReplicas.markDamaged(damaged);
+      registered.remove(partition);
       follow(node.catalog().get());
     } else {
-      tenant.spec = null;
-      start(shard, tenant, damaged);
+      entry.spec = null;
+      start(shard, entry, damaged);
     }
   }
 
-  private void started(RegisteredReplica tenant, boolean absent) {
+  private void started(RegisteredReplica entry, boolean failed) {
     starting--;
-    tenant.started = true;
-    tenant.absent = absent;
-    if (tenant.spec == null || tenant.begunUnder != node.catalog().get().version()) {
+    entry.started = true;
+    entry.startFailed = failed;
+    if (entry.spec == null || entry.startCatalogVersion != node.catalog().get().version()) {
       follow(node.catalog().get());
     }
     serveOnceStarted();
   }
 
   private void serveOnceStarted() {
-    if (starting == 0 && memory.isThere() && !serving) {
+    if (starting == 0 && catalogRecovery.areReplicasKnown() && !serving) {
       serving = true;
       sequences.serve();
-      copies.replicasBegan();
-      shards.first().event(LogLine.of("serving", "replicas", tenants.size()));
+      olderCopyMonitor.replicasStarted();
+      shards.first().event(LogLine.of("serving", "replicas", registered.size()));
       whenServing.run();
     }
   }
 
-  CatalogRecovery memory() {
-    return memory;
+  CatalogRecovery catalogRecovery() {
+    return catalogRecovery;
   }
 
   RecentDecisions decisions() {
     return decisions;
   }
 
-  CutoverSupervisor switches() {
-    return switches;
+  CutoverSupervisor cutovers() {
+    return cutovers;
   }
 
   MemberLiveness liveness() {
@@ -477,22 +481,24 @@ final class ReplicaRegistry {
     return memberCheck;
   }
 
-  OlderCopyMonitor copies() {
-    return copies;
+  OlderCopyMonitor olderCopyMonitor() {
+    return olderCopyMonitor;
   }
 
   void close() {
-    if (following != null) {
-      following.cancel();
+    if (retryTimer != null) {
+      retryTimer.cancel();
     }
     announcement.close();
     acceptance.close();
     sequences.close();
-    copies.close();
-    memory.close();
+    olderCopyMonitor.close();
+    catalogRecovery.close();
   }
 
-  boolean isTenant(PartitionId partition) {
-    return tenants.containsKey(partition) || pending.contains(partition) || !memory.isThere();
+  boolean mayHost(PartitionId partition) {
+    return registered.containsKey(partition)
+        || pending.contains(partition)
+        || !catalogRecovery.areReplicasKnown();
   }
 }

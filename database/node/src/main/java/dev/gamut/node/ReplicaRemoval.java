@@ -46,13 +46,13 @@ final class ReplicaRemoval {
   void sweep(Catalog catalog, Set<PartitionId> wanted, boolean isNewest) {
     if (!swept) {
       swept = true;
-      recovered.left(catalog, wanted, false).forEach(id -> forget(id, catalog));
+      recovered.departed(catalog, wanted, false).forEach(id -> deleteRemains(id, catalog));
     }
     if (isNewest && !sweptOrdered) {
       sweptOrdered = true;
-      for (PartitionId id : recovered.left(catalog, wanted, true)) {
+      for (PartitionId id : recovered.departed(catalog, wanted, true)) {
         PartitionDescriptor partition = requireNonNull(catalog.partitionsWithReplicas().get(id));
-        end(partition, partition);
+        remove(partition, partition);
       }
     }
     if (sweptOrdered && !sweptForeign && describesAll(catalog, wanted)) {
@@ -73,10 +73,10 @@ final class ReplicaRemoval {
 
   /// The journal retains a replica's marker while its partition exists. A crash can lose the
   /// deletion from the store, and only the marker makes the next start repeat it.
-  private void forget(PartitionId id, Catalog catalog) {
+  private void deleteRemains(PartitionId id, Catalog catalog) {
     PartitionDescriptor partition = catalog.partitionsWithReplicas().get(id);
     if (partition != null) {
-      end(partition, recovered.stateOf(id), null);
+      remove(partition, recovered.stateOf(id), null);
       return;
     }
     Shard shard = shards.of(id);
@@ -92,15 +92,16 @@ final class ReplicaRemoval {
   /// and accept writes for a table that was dropped or replaced.
   ///
   /// @param next the partition's descriptor without this replica, or null if its table was dropped
-  void end(PartitionDescriptor descriptor, @Nullable PartitionDescriptor next) {
+  void remove(PartitionDescriptor descriptor, @Nullable PartitionDescriptor next) {
     long epoch = next == null ? descriptor.epoch() + 1 : next.epoch();
-    end(descriptor, mark(descriptor, epoch), next);
+    remove(descriptor, mark(descriptor, epoch), next);
   }
 
-  private void end(PartitionDescriptor descriptor, Bytes mark, @Nullable PartitionDescriptor next) {
+  private void remove(
+      PartitionDescriptor descriptor, Bytes mark, @Nullable PartitionDescriptor next) {
     recovered.ended(descriptor.id());
     Shard shard = shards.of(descriptor.id());
-    shard.run(() -> endOn(shard, descriptor, mark, next));
+    shard.run(() -> removeOn(shard, descriptor, mark, next));
   }
 
   private Bytes mark(PartitionDescriptor descriptor, long epoch) {
@@ -114,7 +115,7 @@ final class ReplicaRemoval {
         || (before.peers().fallbacks().contains(self) && next.peers().fallbacks().contains(self));
   }
 
-  private void endOn(
+  private void removeOn(
       Shard shard, PartitionDescriptor descriptor, Bytes mark, @Nullable PartitionDescriptor next) {
     Replica replica = shard.replicas().remove(descriptor.id());
     shard.hosts().remove(descriptor.id());

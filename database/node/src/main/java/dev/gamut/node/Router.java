@@ -83,29 +83,29 @@ final class Router {
     this.forwarder = forwarder;
     forwarder.authorizeWith(catalog::permits);
     this.metrics = metrics;
-    this.catalogReads = new CatalogResponder(node, registry.memory());
+    this.catalogReads = new CatalogResponder(node, registry.catalogRecovery());
     this.probe =
         new NameChangeProbe(
-            shards.first(), catalog, registry.liveness(), call -> hand(call, shards.first()));
+            shards.first(), catalog, registry.liveness(), call -> dispatch(call, shards.first()));
     this.rebuilds = new RebuildGate(node, registry.liveness());
     this.replicaLimit = new ReplicaLimit(node.settings().replicasMax(), catalog);
   }
 
-  void route(NodeCall asked, Shard from) {
+  void route(NodeCall original, Shard from) {
     NodeCall call =
-        asked.request().envelope().passOn() ? new ForwardedCall(asked, forwarder) : asked;
+        original.request().envelope().passOn() ? new ForwardedCall(original, forwarder) : original;
     if (call.request().operation() instanceof Operation.NodeRead read) {
       Shard shard =
           switch (read) {
-            case Operation.GetConflicts of -> shards.of(of.partition());
-            case FindLatestWrite of -> shards.of(of.partition());
-            case Operation.ChooseLeader of -> shards.of(of.partition());
-            case Operation.ReadView of -> shards.of(of.partition());
-            case ReadViewChanges of -> shards.of(of.partition());
-            case Operation.CloseView of -> shards.of(of.partition());
+            case Operation.GetConflicts query -> shards.of(query.partition());
+            case FindLatestWrite query -> shards.of(query.partition());
+            case Operation.ChooseLeader query -> shards.of(query.partition());
+            case Operation.ReadView query -> shards.of(query.partition());
+            case ReadViewChanges query -> shards.of(query.partition());
+            case Operation.CloseView query -> shards.of(query.partition());
             case Operation.GetCatalog _, Operation.GetStatus _, FindFormerWrite _ -> shards.first();
           };
-      shard.run(() -> answerHere(call, read));
+      shard.run(() -> serveLocally(call, read));
       return;
     }
     PartitionId partition = call.request().envelope().partition();
@@ -118,7 +118,7 @@ final class Router {
   }
 
   /// Applies backpressure at the replica that executes a write, not at one that redirects it. The
-  /// checks of [#hand] come later, because the catalog can change while the write waits.
+  /// checks of [#dispatch] come later, because the catalog can change while the write waits.
   private void pace(NodeCall call, Shard shard) {
     Request request = call.request();
     Backpressure backpressure = shard.load().backpressure();
@@ -132,7 +132,7 @@ final class Router {
             : null;
     TableSpec table = replica == null ? null : shard.specOf(replica.descriptor().table());
     if (replica == null || table == null || !replica.coordinatesWrites()) {
-      hand(call, shard);
+      dispatch(call, shard);
       return;
     }
     backpressure.pace(
@@ -142,7 +142,7 @@ final class Router {
         table,
         refused -> {
           if (refused == null) {
-            hand(call, shard);
+            dispatch(call, shard);
             return;
           }
           RefusalCounters counters = shard.load().admission().refused();
@@ -151,7 +151,7 @@ final class Router {
         });
   }
 
-  private void answerHere(NodeCall call, Operation.NodeRead read) {
+  private void serveLocally(NodeCall call, Operation.NodeRead read) {
     switch (read) {
       case Operation.GetCatalog(long knownVersion) -> catalogReads.answer(call, knownVersion);
       case Operation.GetStatus() ->
@@ -160,21 +160,21 @@ final class Router {
                   call.answer(
                       new Result.StatusResult(StatusBuilder.of(now, replicaLimit.replicasMax())),
                       null));
-      case Operation.GetConflicts conflicts -> conflicts(call, conflicts.partition());
-      case FindLatestWrite of -> conflicts(call, of.partition());
+      case Operation.GetConflicts conflicts -> readLostWrites(call, conflicts.partition());
+      case FindLatestWrite query -> readLostWrites(call, query.partition());
       case Operation.ChooseLeader(var partition, var leader) ->
           chooseLeader(call, partition, leader);
-      case Operation.ReadView of -> view(call, of.partition());
+      case Operation.ReadView query -> view(call, query.partition());
       case FindFormerWrite question -> registry.sequences.answer(call, question);
-      case ReadViewChanges of -> view(call, of.partition());
-      case Operation.CloseView of -> view(call, of.partition());
+      case ReadViewChanges query -> view(call, query.partition());
+      case Operation.CloseView query -> view(call, query.partition());
     }
   }
 
   private void chooseLeader(NodeCall call, PartitionId partition, NodeId leader) {
     Replica replica = shards.of(partition).replicas().get(partition);
     if (replica == null) {
-      shards.first().run(() -> call.answer(absent(partition), null));
+      shards.first().run(() -> call.answer(noReplica(partition), null));
     } else if (replica.chooseLeader(leader)) {
       call.answer(new Result.Missing(), null);
     } else {
@@ -186,39 +186,40 @@ final class Router {
     shards.of(partition).views().handle(call, partition);
   }
 
-  private void conflicts(NodeCall call, PartitionId partition) {
+  private void readLostWrites(NodeCall call, PartitionId partition) {
     Replica replica = shards.of(partition).replicas().get(partition);
     if (replica == null) {
-      shards.first().run(() -> call.answer(absent(partition), null));
+      shards.first().run(() -> call.answer(noReplica(partition), null));
     } else {
       replica.readLostWrites(call, shards.of(partition).store());
     }
   }
 
-  private void hand(NodeCall call, Shard shard) {
+  private void dispatch(NodeCall call, Shard shard) {
     Envelope envelope = call.request().envelope();
     Replica replica = shard.replicas().get(envelope.partition());
     if (replica == null) {
-      shards.first().run(() -> passOn(call));
+      shards.first().run(() -> forwardOrReject(call));
       return;
     }
-    if (call instanceof ForwardedCall passed
+    if (call instanceof ForwardedCall forwarded
         && (mayHaveLeftGroup(replica, shard) || isIncomplete(replica))) {
-      forwarder.pass(passed, null);
+      forwarder.pass(forwarded, null);
       return;
     }
     Result.Refused refused = check(call, replica, shard);
-    Degradation given = shard.load().degradations().of(replica.descriptor().table());
+    Degradation degradation = shard.load().degradations().of(replica.descriptor().table());
     if (refused == null) {
-      refused = DegradedCall.refusal(call, given);
+      refused = DegradedCall.refusal(call, degradation);
     }
     if (refused != null) {
       call.answer(refused, null);
     } else {
       NodeCall counted =
-          DegradedCall.of(replicaLimit.counted(within(call, replica, shard)), given, replica);
+          DegradedCall.of(
+              replicaLimit.counted(withSizeLimits(call, replica, shard)), degradation, replica);
       NodeCall routed =
-          isForFollowers(counted, replica) ? ofFollower(counted, replica, shard) : counted;
+          isForFollowers(counted, replica) ? followerRead(counted, replica, shard) : counted;
       replica.handle(registry.sequences.record(routed, replica, shard));
     }
   }
@@ -243,14 +244,14 @@ final class Router {
   }
 
   /// Applies the tables' current document size limits to the updates in a request.
-  private static NodeCall within(NodeCall call, Replica replica, Shard shard) {
-    Operation asked = call.request().operation();
+  private static NodeCall withSizeLimits(NodeCall call, Replica replica, Shard shard) {
+    Operation original = call.request().operation();
     TableId table = replica.descriptor().table();
-    Operation within =
+    Operation limited =
         replica.descriptor().isLeaderless()
-            ? asked
-            : WriteCheck.within(asked, shard::specOf, table);
-    return within.equals(asked) ? call : OwnCall.instead(call, within, call::answer);
+            ? original
+            : WriteCheck.within(original, shard::specOf, table);
+    return limited.equals(original) ? call : OwnCall.instead(call, limited, call::answer);
   }
 
   private static boolean isForFollowers(NodeCall call, Replica replica) {
@@ -259,32 +260,32 @@ final class Router {
         && !replica.descriptor().isLeaderless();
   }
 
-  private NodeCall ofFollower(NodeCall call, Replica replica, Shard shard) {
+  private NodeCall followerRead(NodeCall call, Replica replica, Shard shard) {
     return new FollowerRead(
         call,
         forwarder,
         shard.monotonicNanos(),
-        (position, askedNanos) -> shard.run(() -> replica.confirmed(position, askedNanos)));
+        (position, requestNanos) -> shard.run(() -> replica.confirmed(position, requestNanos)));
   }
 
   /// Forwards or rejects a request for a partition that has no running replica on this node. Runs
   /// on the first loop, which alone knows whether one is starting.
-  private void passOn(NodeCall call) {
+  private void forwardOrReject(NodeCall call) {
     PartitionId partition = call.request().envelope().partition();
-    if (call instanceof ForwardedCall passed && !registry.isTenant(partition)) {
+    if (call instanceof ForwardedCall forwarded && !registry.mayHost(partition)) {
       PartitionDescriptor known = catalog.partition(partition);
       if (known != null && known.participants().stream().allMatch(registry.liveness()::isDown)) {
         call.answer(RequestForwarder.NOBODY_REACHED, null);
       } else {
-        forwarder.pass(passed, null);
+        forwarder.pass(forwarded, null);
       }
     } else {
-      call.answer(absent(partition), null);
+      call.answer(noReplica(partition), null);
     }
   }
 
-  private Result absent(PartitionId partition) {
-    return registry.isTenant(partition)
+  private Result noReplica(PartitionId partition) {
+    return registry.mayHost(partition)
         ? Result.Refused.forNow(Result.Reason.RECOVERING, partition + " is recovering on this node")
         : Result.Refused.forNow(
             Result.Reason.STALE_EPOCH, partition + " has no replica on this node");
@@ -296,7 +297,8 @@ final class Router {
     // A caller that may not read a range table does not know its epochs, and a snapshot has no
     // keys.
     boolean needsEpoch =
-        !(call.request().operation() instanceof Operation.SnapshotOperation of && of.isScoped());
+        !(call.request().operation() instanceof Operation.SnapshotOperation query
+            && query.isScoped());
     if (needsEpoch
         && NameGeneration.partitionEpoch(envelope.epoch()) != descriptor.epoch()
         && !LaterEpochs.admits(call.request(), descriptor, shard)) {
@@ -352,26 +354,29 @@ final class Router {
       return rejection.response();
     }
     return switch (call.request().operation()) {
-      case CatalogChange change -> forCatalog ? checkChange(change, call, replica) : notHere();
-      case Operation.NewestCatalog _ -> forCatalog || descriptor.isLeaderless() ? null : notHere();
+      case CatalogChange change ->
+          forCatalog ? checkChange(change, call, replica) : wrongPartition();
+      case Operation.NewestCatalog _ ->
+          forCatalog || descriptor.isLeaderless() ? null : wrongPartition();
       case Operation.ScanReplica _, ReadChangedKeys _ ->
-          descriptor.isLeaderless() ? null : notHere();
-      case Operation.PagedRead _ -> forCatalog ? notHere() : null;
+          descriptor.isLeaderless() ? null : wrongPartition();
+      case Operation.PagedRead _ -> forCatalog ? wrongPartition() : null;
       case Operation.SnapshotOperation _ ->
-          forCatalog || replica.holdsLocks() || descriptor.isLeaderless() ? notHere() : null;
-      case Operation.ReadChanges _ -> table == null ? notHere() : null;
+          forCatalog || replica.holdsLocks() || descriptor.isLeaderless() ? wrongPartition() : null;
+      case Operation.ReadChanges _ -> table == null ? wrongPartition() : null;
       case Operation.MigrationOperation(var step) ->
           forCatalog || replica.holdsLocks()
-              ? notHere()
+              ? wrongPartition()
               : RestoreCheck.checkVersion(step, shard.clusterVersion());
       // Only a partition's leader issues this operation, to itself.
-      case Operation.KeepChanges _ -> notHere();
+      case Operation.KeepChanges _ -> wrongPartition();
       case Operation.Get(Bytes encodedKey) ->
-          forCatalog ? notHere() : checkKey(encodedKey, descriptor, shard);
-      case Operation.Write write -> forCatalog ? notHere() : checkWrite(write, descriptor, shard);
-      case Operation.OfLocks _ -> replica.holdsLocks() ? null : notHere();
+          forCatalog ? wrongPartition() : checkKey(encodedKey, descriptor, shard);
+      case Operation.Write write ->
+          forCatalog ? wrongPartition() : checkWrite(write, descriptor, shard);
+      case Operation.OfLocks _ -> replica.holdsLocks() ? null : wrongPartition();
       case Operation.OfTransaction(TransactionRequest request) ->
-          forCatalog ? notHere() : checkTransaction(request, replica, shard);
+          forCatalog ? wrongPartition() : checkTransaction(request, replica, shard);
       case Operation.NodeRead _ -> null;
     };
   }
@@ -409,7 +414,7 @@ final class Router {
       refused = checkLeaving(leaving, catalog);
     }
     if (refused == null) {
-      registry.switches().prepareFor(change, this.catalog.get());
+      registry.cutovers().prepareFor(change, this.catalog.get());
     }
     return refused == null ? replicaLimit.check(change) : refused;
   }
@@ -417,11 +422,11 @@ final class Router {
   /// Delays a removal until the catalog's voters can do without the node. A node exits when it
   /// learns of its removal. If it were one of two voters, the other could not remove it from the
   /// group.
-  private Result.@Nullable Refused checkLeaving(NodeId leaving, Replica votes) {
+  private Result.@Nullable Refused checkLeaving(NodeId leaving, Replica catalogReplica) {
     boolean isInUse =
         catalog.get().partitionsWithReplicas().values().stream()
             .anyMatch(partition -> partition.participants().contains(leaving));
-    return isInUse || votes.release(leaving)
+    return isInUse || catalogReplica.release(leaving)
         ? null
         : Result.Refused.forNow(
             Result.Reason.RECOVERING,
@@ -447,12 +452,12 @@ final class Router {
     Operation operation = new Operation.OfTransaction(request);
     // A transaction that holds locks must be finished, even if the table has changed.
     if (operation.kind() == OperationKind.END_TRANSACTION) {
-      return replica.holdsLocks() ? notHere() : null;
+      return replica.holdsLocks() ? wrongPartition() : null;
     }
     TableId id = replica.descriptor().table();
     TableSpec table = shard.specOf(id);
     if (table == null || replica.holdsLocks()) {
-      return notHere();
+      return wrongPartition();
     }
     if (request instanceof TransactionRequest.Commit(List<TransactionRequest.Step> steps)) {
       for (TransactionRequest.Step step : steps) {
@@ -468,7 +473,7 @@ final class Router {
         : null;
   }
 
-  private static Result.Refused notHere() {
+  private static Result.Refused wrongPartition() {
     return Result.Refused.of(
         Result.Reason.BAD_REQUEST,
         "the request was sent to the wrong partition: item operations go to a table,"

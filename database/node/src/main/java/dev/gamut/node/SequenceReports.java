@@ -252,7 +252,7 @@ final class SequenceReports {
     ReportSequences.Page last =
         report.isComplete ? ReportSequences.Page.LAST : ReportSequences.Page.LOST;
     boolean hasMore = !page.equals(report.clients) || needsRepeat(departure, report);
-    proposals.make(
+    proposals.submit(
         new ReportSequences(
             departure.number(),
             node.settings().self(),

@@ -32,11 +32,11 @@ public final class Admission {
   private static final double NANOS = 1e9;
 
   /// A request with less time remaining is queued only as part of a burst.
-  private static final long PATIENT_NANOS = 4_000_000_000L;
+  private static final long QUEUE_REMAINING_NANOS = 4_000_000_000L;
 
   /// A request is queued only if its remaining time is at least this multiple of the estimated
   /// wait.
-  private static final int PARTS_WAITED = 4;
+  private static final int WAIT_FACTOR = 4;
 
   /// The size of a burst that is queued regardless of the estimated wait. A loop that has been idle
   /// or has just started overestimates the cost of a request many times. This covers the largest
@@ -51,11 +51,11 @@ public final class Admission {
 
   /// Caps the work admitted between two samples at this multiple of the maximum queueing delay,
   /// because the load may have multiplied since the last sample.
-  private static final int DELAYS_AT_ONCE = 5;
+  private static final int SAMPLE_CAP_DELAYS = 5;
 
   /// A table that has used less than this fraction (1/n) of the cap is exempt: it did not cause the
   /// spike.
-  private static final int MODEST_PART = 8;
+  private static final int EXEMPT_DIVISOR = 8;
 
   private static final RarePath SHARE_EXCEEDED = new RarePath("admission.share-exceeded");
   private static final RarePath BURST_EXCEEDED = new RarePath("admission.burst-exceeded");
@@ -76,13 +76,13 @@ public final class Admission {
   private long passed;
 
   private long served;
-  private double most;
+  private double sampleCap;
 
   /// The number of queued requests.
   private int held;
 
   /// The number of admitted requests that have no response yet.
-  private int underWay;
+  private int inFlight;
 
   private boolean isReleasing;
 
@@ -91,16 +91,16 @@ public final class Admission {
 
   public Admission(AdmissionConfig config) {
     this.config = config;
-    most = mostAtOnce();
+    sampleCap = computeSampleCap();
   }
 
-  private double mostAtOnce() {
-    return throughput.requestsIn(DELAYS_AT_ONCE * config.delayNanosMax() / NANOS);
+  private double computeSampleCap() {
+    return throughput.requestsIn(SAMPLE_CAP_DELAYS * config.delayNanosMax() / NANOS);
   }
 
-  /// @param ofPartitions the table of each partition, indexed by partition id
-  public void apply(List<@Nullable TableId> ofPartitions) {
-    tables.apply(ofPartitions);
+  /// @param tablesByPartition the table of each partition, indexed by partition id
+  public void apply(List<@Nullable TableId> tablesByPartition) {
+    tables.apply(tablesByPartition);
   }
 
   /// Returns the rejection of a request, or null if it is admitted.
@@ -110,16 +110,18 @@ public final class Admission {
     if (table == null || priority == Priority.CONTROL || isReleasing || !config.isOn()) {
       return null;
     }
-    TableRequests of = tables.of(table, priority);
+    TableRequests tableRequests = tables.of(table, priority);
     FairShares shares = shares(priority);
-    boolean isFair = shares.pass(of) && (passed < most || of.passed < most / MODEST_PART);
-    boolean isExempt = underWay < config.underWayMin() && priority == Priority.INTERACTIVE;
+    boolean isFair =
+        shares.tryAdmit(tableRequests)
+            && (passed < sampleCap || tableRequests.admitted < sampleCap / EXEMPT_DIVISOR);
+    boolean isExempt = inFlight < config.underWayMin() && priority == Priority.INTERACTIVE;
     if ((isFair || isExempt) && !SHARE_EXCEEDED.isTaken()) {
       passed++;
       return null;
     }
     refused.add(priority, shares.cause(), 1);
-    return of.refusal();
+    return tableRequests.refusal();
   }
 
   /// Queues a rejected request if its deadline allows, and returns whether it did.
@@ -131,28 +133,28 @@ public final class Admission {
     if (table == null || request.remainingNanos() <= BURST_REMAINING_NANOS) {
       return false;
     }
-    TableRequests of = tables.of(table, request.priority());
-    if (!refusal.equals(of.refusal())) {
+    TableRequests tableRequests = tables.of(table, request.priority());
+    if (!refusal.equals(tableRequests.refusal())) {
       return false;
     }
     boolean isInteractive = request.priority() == Priority.INTERACTIVE;
     boolean isBurst =
         isInteractive && held < BURST_MAX && recoverySeconds == 0 && !BURST_EXCEEDED.isTaken();
-    if (!isBurst && !canWait(request, of)) {
+    if (!isBurst && !canWait(request, tableRequests)) {
       if (isInteractive) {
         recoverySeconds = BURST_RECOVERY_SECONDS;
       }
       return false;
     }
     refused.add(request.priority(), shares(request.priority()).cause(), -1);
-    of.hold(proceed);
+    tableRequests.hold(proceed);
     held++;
     return true;
   }
 
-  private boolean canWait(Envelope request, TableRequests of) {
-    double waitNanos = of.waitSeconds(throughput.requestsIn(1)) * NANOS;
-    return request.remainingNanos() >= Math.max(PATIENT_NANOS, waitNanos * PARTS_WAITED);
+  private boolean canWait(Envelope request, TableRequests tableRequests) {
+    double waitNanos = tableRequests.waitSeconds(throughput.requestsIn(1)) * NANOS;
+    return request.remainingNanos() >= Math.max(QUEUE_REMAINING_NANOS, waitNanos * WAIT_FACTOR);
   }
 
   /// Returns the number of queued requests. While there are any, [#release] must be called every
@@ -163,31 +165,31 @@ public final class Admission {
 
   void release(double seconds) {
     isReleasing = true;
-    double most = throughput.requestsIn(1);
+    double capacity = throughput.requestsIn(1);
     int released =
-        interactive.release(seconds, most)
-            + batch.release(seconds, most)
-            + background.release(seconds, most);
+        interactive.release(seconds, capacity)
+            + batch.release(seconds, capacity)
+            + background.release(seconds, capacity);
     // As in check(): however low the rate is, requests do not wait for a loop that has few.
-    released += interactive.releaseNow(config.underWayMin() - underWay);
+    released += interactive.releaseNow(config.underWayMin() - inFlight);
     isReleasing = false;
     held -= released;
     passed += released;
   }
 
   /// Returns whether enough requests are in flight to be the cause of a delay.
-  boolean hasMany() {
-    return underWay >= config.underWayMin();
+  boolean hasManyInFlight() {
+    return inFlight >= config.underWayMin();
   }
 
   /// Counts a request that has passed all admission stages.
   public void admitted() {
-    underWay++;
+    inFlight++;
   }
 
   /// Counts an admitted request that has completed.
   public void served() {
-    underWay--;
+    inFlight--;
     served++;
   }
 
@@ -212,31 +214,35 @@ public final class Admission {
     interactive.measure(seconds);
     batch.measure(seconds);
     background.measure(seconds);
-    double asked = interactive.asked() + batch.asked() + background.asked();
+    double arrivalRate = interactive.arrivalRate() + batch.arrivalRate() + background.arrivalRate();
     throughput.add(seconds, served, load.working());
-    if ((passed >= most || held > 0) && load.queue() < 0.5) {
+    if ((passed >= sampleCap || held > 0) && load.queue() < 0.5) {
       throughput.overestimated();
     }
-    double wanted = held > 0 ? RateLimit.NONE : asked;
+    double demand = held > 0 ? RateLimit.NONE : arrivalRate;
     // Before a limit exists, throughput may reflect the demand and not the capacity.
     boolean isFirst = allLimit.perSecond() == RateLimit.NONE;
     double possible = isFirst ? throughput.requestsIn(1) : 0;
-    allLimit.adjust(load.queue(), seconds, wanted, Math.max(possible, throughput.perSecond()));
-    batchLimit.adjust(load.busy() / config.batchBusyMax(), seconds, batch.asked(), batch.passed());
+    allLimit.adjust(load.queue(), seconds, demand, Math.max(possible, throughput.perSecond()));
+    batchLimit.adjust(
+        load.busy() / config.batchBusyMax(), seconds, batch.arrivalRate(), batch.admittedRate());
     backgroundLimit.adjust(
-        load.busy() / config.backgroundBusyMax(), seconds, background.asked(), background.passed());
+        load.busy() / config.backgroundBusyMax(),
+        seconds,
+        background.arrivalRate(),
+        background.admittedRate());
     served = 0;
     passed = 0;
-    most = mostAtOnce();
+    sampleCap = computeSampleCap();
     share(config.sampleNanos() / NANOS);
   }
 
   private void share(double sampleSeconds) {
     double left = allLimit.perSecond();
     interactive.limit(left, sampleSeconds);
-    left = Math.max(0, left - interactive.passed());
+    left = Math.max(0, left - interactive.admittedRate());
     batch.limit(Math.min(left, batchLimit.perSecond()), sampleSeconds);
-    left = Math.max(0, left - batch.passed());
+    left = Math.max(0, left - batch.admittedRate());
     background.limit(Math.min(left, backgroundLimit.perSecond()), sampleSeconds);
   }
 
@@ -259,8 +265,8 @@ public final class Admission {
     /// Indexed by table id and then by priority.
     private final List<TableRequests @Nullable []> requests = new ArrayList<>();
 
-    void apply(List<@Nullable TableId> ofPartitions) {
-      tables = ofPartitions;
+    void apply(List<@Nullable TableId> tablesByPartition) {
+      tables = tablesByPartition;
     }
 
     @Nullable TableId tableOf(PartitionId partition) {
@@ -288,7 +294,7 @@ public final class Admission {
   private static final class Throughput {
     /// The smoothing period. Loop iterations vary, and a long one completes no request until it
     /// ends.
-    private static final double MEMORY_SECONDS = 0.1;
+    private static final double SMOOTHING_SECONDS = 0.1;
 
     /// The decay period of the peak rate. A recent peak estimates the capacity better than the
     /// current rate, which may be low because few requests were admitted.
@@ -307,7 +313,7 @@ public final class Admission {
     /// @param working the loop's utilization, from 0 to 1
     void add(double seconds, long served, double working) {
       double now = served / seconds;
-      smoothed += seconds / (seconds + MEMORY_SECONDS) * (now - smoothed);
+      smoothed += seconds / (seconds + SMOOTHING_SECONDS) * (now - smoothed);
       double fall = Math.min(1, seconds / PEAK_SECONDS) * (perSecond - smoothed);
       perSecond = Math.max(smoothed, perSecond - fall);
       if (served > 0 && working > WORKING_MIN) {

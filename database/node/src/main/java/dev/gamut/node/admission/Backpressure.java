@@ -165,7 +165,7 @@ public final class Backpressure {
   }
 
   private void logPacing(long nowNanos) {
-    switch (pacing.look(nowNanos, pacer.delayedWrites())) {
+    switch (pacing.update(nowNanos, pacer.delayedWrites())) {
       case NONE -> {}
       case BEGINS ->
           events.accept(LogLine.of("write-pacing-begins", "pressure", pressure.describe()));

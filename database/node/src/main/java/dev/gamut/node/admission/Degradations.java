@@ -17,11 +17,11 @@ import java.util.Set;
 /// An overload starts only after it has persisted, and ends only after a much longer quiet period.
 /// Otherwise, the degradation would end the overload, and the state would oscillate.
 public final class Degradations {
-  private static final long BEGIN_NANOS = 1_000_000_000;
-  private static final long END_NANOS = 10 * BEGIN_NANOS;
+  private static final long ONSET_NANOS = 1_000_000_000;
+  private static final long END_NANOS = 10 * ONSET_NANOS;
 
   /// Signs of overload that are further apart than this belong to different episodes.
-  private static final long GAP_NANOS = BEGIN_NANOS / 2;
+  private static final long GAP_NANOS = ONSET_NANOS / 2;
 
   private static final Degradation SCANS_OFF = Degradation.NONE.withoutScans();
 
@@ -39,10 +39,10 @@ public final class Degradations {
     Map<TableId, Degradation> changed = new HashMap<>();
     Set<TableId> flagged = new HashSet<>();
     for (Table table : catalog.tables().values()) {
-      Degradation given = table.whenOverloaded();
-      if (!given.equals(Degradation.NONE)) {
-        changed.put(table.id(), given);
-        Flag flag = catalog.flags().get(given.flag());
+      Degradation degradation = table.whenOverloaded();
+      if (!degradation.equals(Degradation.NONE)) {
+        changed.put(table.id(), degradation);
+        Flag flag = catalog.flags().get(degradation.flag());
         if (flag != null && flag.isOn()) {
           flagged.add(table.id());
         }
@@ -70,7 +70,7 @@ public final class Degradations {
     if (isSign) {
       firstNanos = nowNanos - lastNanos > GAP_NANOS ? nowNanos : firstNanos;
       lastNanos = nowNanos;
-      isOverloaded |= nowNanos - firstNanos >= BEGIN_NANOS;
+      isOverloaded |= nowNanos - firstNanos >= ONSET_NANOS;
     } else if (nowNanos - lastNanos >= END_NANOS) {
       isOverloaded = false;
     }

@@ -29,10 +29,10 @@ public final class DiskDelay {
   private boolean isReadNew;
   private long readSinceNanos;
 
-  private long begunNanos;
+  private long startNanos;
   private boolean isWaiting;
   private boolean isMeasured;
-  private long tookNanos;
+  private long latencyNanos;
   private double usualNanos;
 
   /// Returns whether the next batch should be timed.
@@ -42,13 +42,13 @@ public final class DiskDelay {
 
   public void begin(long nowNanos) {
     isWaiting = true;
-    begunNanos = nowNanos;
+    startNanos = nowNanos;
   }
 
   public void end(long nowNanos) {
     isWaiting = false;
     isMeasured = true;
-    tookNanos = nowNanos - begunNanos;
+    latencyNanos = nowNanos - startNanos;
   }
 
   /// Counts a batch that was handed to the journal, whether or not it is measured.
@@ -103,17 +103,17 @@ public final class DiskDelay {
   ///
   /// @param turnNanos how long the disk's completion may have waited for the loop
   double sample(long nowNanos, long turnNanos, long delayNanosMax) {
-    long waited = isWaiting ? nowNanos - begunNanos : isMeasured ? tookNanos : 0;
+    long waited = isWaiting ? nowNanos - startNanos : isMeasured ? latencyNanos : 0;
     double nanos = Math.max(0, waited - turnNanos);
     if (isMeasured) {
-      learn(nanos);
+      updateBaseline(nanos);
     }
     isMeasured = false;
-    double most = Math.min(TIMES_USUAL * usualNanos, TIMES_MAX * delayNanosMax);
-    return nanos / Math.max((double) delayNanosMax, most);
+    double toleratedNanos = Math.min(TIMES_USUAL * usualNanos, TIMES_MAX * delayNanosMax);
+    return nanos / Math.max((double) delayNanosMax, toleratedNanos);
   }
 
-  private void learn(double nanos) {
+  private void updateBaseline(double nanos) {
     if (usualNanos == 0) {
       usualNanos = nanos;
     } else if (nanos < usualNanos) {

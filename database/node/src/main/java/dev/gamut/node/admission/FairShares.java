@@ -19,25 +19,25 @@ final class FairShares {
   private boolean limited;
 
   /// Whether some table requests less than its share.
-  private boolean hasModest;
+  private boolean hasTableBelowShare;
 
-  private double asked;
-  private double passed;
+  private double arrivalRate;
+  private double admittedRate;
 
   /// The maximum number of requests of one table that are admitted until the next sample.
-  private double most = RateLimit.NONE;
+  private double sampleCap = RateLimit.NONE;
 
-  boolean pass(TableRequests of) {
-    if (of.asked == 0 && of.rate == 0) {
-      active.add(of);
-      of.limit(RateLimit.NONE, most);
+  boolean tryAdmit(TableRequests table) {
+    if (table.arrived == 0 && table.rate == 0) {
+      active.add(table);
+      table.limit(RateLimit.NONE, sampleCap);
     }
-    return of.pass();
+    return table.tryAdmit();
   }
 
   /// Returns the cause under which rejections are counted.
   RefusalCounters.Cause cause() {
-    return hasModest ? RefusalCounters.Cause.TABLE_SHARE : RefusalCounters.Cause.BUSY;
+    return hasTableBelowShare ? RefusalCounters.Cause.TABLE_SHARE : RefusalCounters.Cause.BUSY;
   }
 
   boolean isQuiet() {
@@ -46,33 +46,33 @@ final class FairShares {
 
   /// Computes the rates since the last sample, and resets the counts.
   void measure(double seconds) {
-    double allAsked = 0;
-    double allPassed = 0;
-    for (TableRequests of : active) {
-      allPassed += of.passed;
-      of.measure(seconds);
-      allAsked += of.rate;
+    double totalRate = 0;
+    double totalAdmitted = 0;
+    for (TableRequests table : active) {
+      totalAdmitted += table.admitted;
+      table.measure(seconds);
+      totalRate += table.rate;
     }
-    asked = allAsked;
-    passed = allPassed / seconds;
-    active.removeIf(FairShares::isGone);
+    arrivalRate = totalRate;
+    admittedRate = totalAdmitted / seconds;
+    active.removeIf(FairShares::expireIfIdle);
   }
 
   /// Returns the smoothed number of arriving requests per second.
-  double asked() {
-    return asked;
+  double arrivalRate() {
+    return arrivalRate;
   }
 
   /// Returns the admitted requests per second between the last two samples.
-  double passed() {
-    return passed;
+  double admittedRate() {
+    return admittedRate;
   }
 
-  private static boolean isGone(TableRequests of) {
-    if (of.rate >= RATE_MIN || of.isHolding()) {
+  private static boolean expireIfIdle(TableRequests table) {
+    if (table.rate >= RATE_MIN || table.isHolding()) {
       return false;
     }
-    of.rate = 0;
+    table.rate = 0;
     return true;
   }
 
@@ -109,9 +109,9 @@ final class FairShares {
     }
     limited = perSecond != RateLimit.NONE;
     double each = limited ? fairRate(perSecond) : RateLimit.NONE;
-    most = limited ? 1 + BURST * each * sampleSeconds : RateLimit.NONE;
-    for (TableRequests of : active) {
-      of.limit(each, most);
+    sampleCap = limited ? 1 + BURST * each * sampleSeconds : RateLimit.NONE;
+    for (TableRequests table : active) {
+      table.limit(each, sampleCap);
     }
   }
 
@@ -120,19 +120,19 @@ final class FairShares {
     double each = perSecond / Math.max(1, active.size());
     for (int round = 0; round < ROUNDS_MAX; round++) {
       double left = perSecond;
-      int greedy = 0;
-      for (TableRequests of : active) {
-        if (of.rate > each) {
-          greedy++;
+      int throttled = 0;
+      for (TableRequests table : active) {
+        if (table.rate > each) {
+          throttled++;
         } else {
-          left -= of.rate;
+          left -= table.rate;
         }
       }
-      hasModest = greedy < active.size();
-      if (greedy == 0) {
+      hasTableBelowShare = throttled < active.size();
+      if (throttled == 0) {
         return Math.max(each, left);
       }
-      double next = left / greedy;
+      double next = left / throttled;
       if (next <= each * 1.001) {
         return next;
       }

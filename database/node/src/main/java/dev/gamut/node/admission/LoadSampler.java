@@ -40,11 +40,11 @@ public final class LoadSampler {
   private Loop.@Nullable Timer next;
   private boolean isIdle;
   private boolean isClosed;
-  private boolean wasTold;
+  private boolean wasBusy;
 
   /// The load of the node's other loops, by index. A request also costs work on its partition's
   /// loop.
-  private final Map<Integer, LoopLoad> elsewhere = new TreeMap<>();
+  private final Map<Integer, LoopLoad> otherLoads = new TreeMap<>();
 
   /// The load of a shard's loop and disk, and its rejected requests.
   ///
@@ -106,7 +106,7 @@ public final class LoadSampler {
 
   public void start() {
     if (config.isOn()) {
-      waitFor(config.sampleNanos());
+      scheduleSample(config.sampleNanos());
     }
   }
 
@@ -122,12 +122,12 @@ public final class LoadSampler {
   public void wake() {
     if (isIdle && next != null) {
       next.cancel();
-      waitFor(config.sampleNanos());
+      scheduleSample(config.sampleNanos());
     }
   }
 
   public void hear(int other, LoopLoad load) {
-    elsewhere.put(other, load);
+    otherLoads.put(other, load);
   }
 
   /// Queues a rejected request if possible; see [Admission#hold].
@@ -154,20 +154,20 @@ public final class LoadSampler {
     }
   }
 
-  private void waitFor(long nanos) {
+  private void scheduleSample(long nanos) {
     isIdle = nanos > config.sampleNanos();
     long due = clock.monotonicNanos() + nanos;
-    next = loop.schedule(due, () -> begin(due));
+    next = loop.schedule(due, () -> startSample(due));
   }
 
-  private void begin(long due) {
+  private void startSample(long due) {
     next = null;
     long now = clock.monotonicNanos();
     long worked = loop.workedNanos();
-    loop.post(() -> take(now - due, now, worked));
+    loop.post(() -> finishSample(now - due, now, worked));
   }
 
-  private void take(long lateNanos, long postedNanos, long postedWorkedNanos) {
+  private void finishSample(long lateNanos, long postedNanos, long postedWorkedNanos) {
     if (isClosed) {
       return;
     }
@@ -178,26 +178,26 @@ public final class LoadSampler {
             now, worked, lateNanos, now - postedNanos, worked - postedWorkedNanos),
         monitor.disk().checkHanging(now) ? StorePressure.STALLED : backpressure.measure());
     LoopLoad load = monitor.load();
-    tell(now, load);
+    logOverload(now, load);
     boolean isQuiet = admission.isQuiet() && load.busy() < IDLE && load.store() == 0;
-    LoopLoad ofNode = elsewhere.values().stream().reduce(load, LoopLoad::max);
+    LoopLoad ofNode = otherLoads.values().stream().reduce(load, LoopLoad::max);
     backpressure.update(load.store(), ofNode.store());
     // With few requests in flight, a delay has another cause, such as a recent start.
-    LoopLoad ofRequests = admission.hasMany() ? ofNode : LoopLoad.NONE;
+    LoopLoad ofRequests = admission.hasManyInFlight() ? ofNode : LoopLoad.NONE;
     if (degradations.sample(now, ofRequests, admission.refused().all())) {
       events.accept(
           LogLine.of(degradations.isOverloaded() ? "degradation-begins" : "degradation-ended"));
     }
     admission.adjust(now, ofNode);
-    if (!isQuiet || wasTold) {
+    if (!isQuiet || wasBusy) {
       others.accept(load);
-      wasTold = !isQuiet;
+      wasBusy = !isQuiet;
     }
-    waitFor(isQuiet ? IDLE_NANOS : config.sampleNanos());
+    scheduleSample(isQuiet ? IDLE_NANOS : config.sampleNanos());
   }
 
-  private void tell(long nowNanos, LoopLoad load) {
-    switch (episode.look(nowNanos, admission.refused().all())) {
+  private void logOverload(long nowNanos, LoopLoad load) {
+    switch (episode.update(nowNanos, admission.refused().all())) {
       case NONE -> {}
       case BEGINS ->
           events.accept(
@@ -227,7 +227,7 @@ public final class LoadSampler {
 
     private long refused;
     private long refusedBefore;
-    private long begunNanos;
+    private long startNanos;
     private long lastNanos;
     private boolean isOn;
 
@@ -239,14 +239,14 @@ public final class LoadSampler {
     }
 
     /// @param allRefused the number of rejections since the node started
-    Change look(long nowNanos, long allRefused) {
+    Change update(long nowNanos, long allRefused) {
       boolean more = allRefused > refused;
       if (more) {
         lastNanos = nowNanos;
       }
       if (more && !isOn) {
         isOn = true;
-        begunNanos = nowNanos;
+        startNanos = nowNanos;
         refusedBefore = refused;
         refused = allRefused;
         return Change.BEGINS;
@@ -269,7 +269,7 @@ public final class LoadSampler {
     }
 
     long millis() {
-      return (lastNanos - begunNanos) / 1_000_000;
+      return (lastNanos - startNanos) / 1_000_000;
     }
   }
 }

@@ -8,15 +8,15 @@ package dev.gamut.node.admission;
 final class RateLimit {
   static final double NONE = Double.POSITIVE_INFINITY;
 
-  private static final double CUT = 0.05;
-  private static final double CUT_MAX = 0.3;
+  private static final double DECREASE = 0.05;
+  private static final double DECREASE_MAX = 0.3;
   private static final double GROWTH = 0.005;
   private static final double GROWTH_MAX = 0.05;
   private static final double GROWTH_OF_GROWTH = 1.05;
 
   /// The lowest limit. Some requests always pass, so that their latency shows when the overload
   /// ends.
-  private static final double LEAST = 40;
+  private static final double PER_SECOND_MIN = 40;
 
   private static final double UNUSED_SECONDS_MAX = 5;
 
@@ -25,28 +25,31 @@ final class RateLimit {
   private double unusedSeconds;
 
   /// Whether the last sample had excessive pressure. A single one may be caused by a past pause.
-  private boolean wasPressed;
+  private boolean wasOverloaded;
 
   double perSecond() {
     return perSecond;
   }
 
   /// @param pressure above 1 if too many requests are admitted
-  /// @param asked the arriving requests per second
+  /// @param demand the arriving requests per second
   /// @param served the served requests per second
-  void adjust(double pressure, double seconds, double asked, double served) {
-    boolean lasts = wasPressed;
-    wasPressed = pressure > 1;
-    if (perSecond == NONE && !lasts) {
+  void adjust(double pressure, double seconds, double demand, double served) {
+    boolean persists = wasOverloaded;
+    wasOverloaded = pressure > 1;
+    if (perSecond == NONE && !persists) {
       return;
     }
     if (pressure > 1) {
-      double cut = Math.min(CUT_MAX, CUT * pressure);
-      double least = perSecond == NONE ? LEAST : Math.max(LEAST, perSecond * (1 - CUT_MAX));
-      perSecond = Math.max(least, Math.min(perSecond, served * (1 - cut)));
+      double decrease = Math.min(DECREASE_MAX, DECREASE * pressure);
+      double floor =
+          perSecond == NONE
+              ? PER_SECOND_MIN
+              : Math.max(PER_SECOND_MIN, perSecond * (1 - DECREASE_MAX));
+      perSecond = Math.max(floor, Math.min(perSecond, served * (1 - decrease)));
       growth = GROWTH;
       unusedSeconds = 0;
-    } else if (asked >= perSecond) {
+    } else if (demand >= perSecond) {
       unusedSeconds = 0;
       perSecond *= 1 + growth;
       growth = Math.min(GROWTH_MAX, growth * GROWTH_OF_GROWTH);

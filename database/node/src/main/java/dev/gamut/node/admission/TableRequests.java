@@ -6,25 +6,25 @@ import org.jspecify.annotations.Nullable;
 
 /// Measures and limits the requests for one table in one priority class on one loop.
 final class TableRequests {
-  private static final double MEMORY_SECONDS = 0.1;
+  private static final double SMOOTHING_SECONDS = 0.1;
   private static final double RETRY_MILLIS = 25;
   private static final long RETRY_MILLIS_MAX = 1_000;
 
   /// The requests that have arrived and were admitted since the last sample.
-  int asked;
+  int arrived;
 
-  int passed;
+  int admitted;
 
   /// The smoothed number of arriving requests per second.
   double rate;
 
   /// The fraction of requests that is admitted, spread evenly over them.
-  private double part = 1;
+  private double admittedFraction = 1;
 
   private double credit;
 
   /// The maximum number of requests admitted until the next sample, in case the rate rises.
-  private double most = Double.POSITIVE_INFINITY;
+  private double sampleCap = Double.POSITIVE_INFINITY;
 
   private double perSecond = Double.POSITIVE_INFINITY;
 
@@ -35,38 +35,38 @@ final class TableRequests {
 
   private double releases;
 
-  boolean pass() {
-    asked++;
+  boolean tryAdmit() {
+    arrived++;
     if (!held.isEmpty()) {
       return false;
     }
-    if (part < 1) {
-      credit += part;
+    if (admittedFraction < 1) {
+      credit += admittedFraction;
       if (credit < 1) {
         return false;
       }
       credit -= 1;
     }
-    if (passed >= most) {
+    if (admitted >= sampleCap) {
       return false;
     }
-    passed++;
+    admitted++;
     return true;
   }
 
   /// Updates the rate, and resets the counts.
   void measure(double seconds) {
-    rate += seconds / (seconds + MEMORY_SECONDS) * (asked / seconds - rate);
-    asked = 0;
-    passed = 0;
+    rate += seconds / (seconds + SMOOTHING_SECONDS) * (arrived / seconds - rate);
+    arrived = 0;
+    admitted = 0;
   }
 
   /// @param perSecond the table's rate limit
-  /// @param most the maximum number of requests admitted until the next sample
-  void limit(double perSecond, double most) {
-    part = rate <= perSecond ? 1 : perSecond / rate;
+  /// @param sampleCap the maximum number of requests admitted until the next sample
+  void limit(double perSecond, double sampleCap) {
+    admittedFraction = rate <= perSecond ? 1 : perSecond / rate;
     this.perSecond = perSecond;
-    this.most = most;
+    this.sampleCap = sampleCap;
     refusal = null;
   }
 
@@ -98,30 +98,30 @@ final class TableRequests {
   }
 
   void releaseFirst() {
-    passed++;
+    admitted++;
     held.remove().run();
   }
 
   /// Returns the rejection, which is cached until the next sample because rejecting must be cheap.
   Result.Refused refusal() {
-    Result.Refused same = refusal;
-    if (same == null) {
-      same = busy(part);
-      refusal = same;
+    Result.Refused cached = refusal;
+    if (cached == null) {
+      cached = busy(admittedFraction);
+      refusal = cached;
     }
-    return same;
+    return cached;
   }
 
   /// Returns the rejection for an overloaded node. The retry delay grows with the fraction of
   /// requests that is rejected, so that retries do not add to the load.
   ///
-  /// @param part the fraction of such requests that is admitted
-  static Result.Refused busy(double part) {
-    long millis = (long) Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS / Math.max(0.001, part));
+  /// @param fraction the fraction of such requests that is admitted
+  static Result.Refused busy(double fraction) {
+    long millis = (long) Math.min(RETRY_MILLIS_MAX, RETRY_MILLIS / Math.max(0.001, fraction));
     return new Result.Refused(
         Result.Reason.OVERLOADED,
         "the node is overloaded: it admits "
-            + Math.round(100 * part)
+            + Math.round(100 * fraction)
             + " % of requests of this kind",
         millis,
         null);

@@ -28,17 +28,18 @@ public record JudgedStep(
   public static final long ENDLESS = Long.MAX_VALUE;
 
   private static final int WRITTEN = 1;
-  private static final int HOLDS = 2;
-  private static final int ENDS = 4;
+  private static final int HAS_VALUE = 2;
+  private static final int EXPIRES = 4;
 
-  /// @param held the key's item at the time of the log entry, or null
+  /// @param current the key's item at the time of the log entry, or null
   /// @param next the key's new item, or null
-  static JudgedStep of(Step step, @Nullable Item held, @Nullable Item next) {
+  static JudgedStep of(Step step, @Nullable Item current, @Nullable Item next) {
     Operation.Write write = step.write();
     long endMillis =
         switch (write) {
-          case null -> endOf(held);
-          case Operation.Update update -> update.change().ttlMillis() == 0 ? endOf(held) : ENDLESS;
+          case null -> endOf(current);
+          case Operation.Update update ->
+              update.change().ttlMillis() == 0 ? endOf(current) : ENDLESS;
           case Operation.Put put -> put.expiresAtMillis() > 0 ? endOf(next) : ENDLESS;
           case Operation.Delete _ -> ENDLESS;
         };
@@ -62,7 +63,9 @@ public record JudgedStep(
   public void writeTo(ByteWriter out) {
     out.bytes(encodedKey);
     out.u8(
-        (isWritten ? WRITTEN : 0) | (next == null ? 0 : HOLDS) | (endMillis == ENDLESS ? 0 : ENDS));
+        (isWritten ? WRITTEN : 0)
+            | (next == null ? 0 : HAS_VALUE)
+            | (endMillis == ENDLESS ? 0 : EXPIRES));
     if (endMillis != ENDLESS) {
       out.i64(endMillis);
     }
@@ -74,11 +77,11 @@ public record JudgedStep(
   public static JudgedStep read(ByteReader in) throws MalformedException {
     Bytes encodedKey = in.bytes();
     int flags = in.u8();
-    long endMillis = (flags & ENDS) == 0 ? ENDLESS : in.i64();
+    long endMillis = (flags & EXPIRES) == 0 ? ENDLESS : in.i64();
     return new JudgedStep(
         encodedKey,
         (flags & WRITTEN) != 0,
-        (flags & HOLDS) == 0 ? null : Value.read(in),
+        (flags & HAS_VALUE) == 0 ? null : Value.read(in),
         endMillis);
   }
 }

@@ -29,19 +29,19 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
 
   /// Evaluates a write.
   ///
-  /// @param held the key's stored item, or null
+  /// @param stored the key's stored item, or null
   /// @param readMillis an item that has expired by this time counts as absent
   /// @param version the version of the write
   /// @param comparesJson whether an expected document is compared as JSON, and not by its bytes
   public static JudgedWrite of(
       Operation.Write write,
-      @Nullable Item held,
+      @Nullable Item stored,
       long readMillis,
       Version version,
       boolean comparesJson) {
-    Item current = held == null || held.deadlineMillis() <= readMillis ? null : held;
-    boolean isExpired = held != null && current == null;
-    if (!holds(write.condition().ofItem(), current, comparesJson)) {
+    Item current = stored == null || stored.deadlineMillis() <= readMillis ? null : stored;
+    boolean isExpired = stored != null && current == null;
+    if (!isSatisfied(write.condition().ofItem(), current, comparesJson)) {
       return new JudgedWrite(new Outcome.Rejected(versionOf(current)), isExpired, null);
     }
     return switch (write) {
@@ -54,8 +54,8 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
           case DocumentChange.Changed(Value document, List<String> numbers) ->
               new JudgedWrite(
                   new Outcome.Changed(version, numbers), true, Item.of(version, document));
-          case DocumentChange.Impossible(String why) ->
-              new JudgedWrite(new Outcome.Impossible(versionOf(current), why), isExpired, null);
+          case DocumentChange.Impossible(String reason) ->
+              new JudgedWrite(new Outcome.Impossible(versionOf(current), reason), isExpired, null);
         };
       }
     };
@@ -70,7 +70,7 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
   }
 
   /// Returns whether an item, which is null if absent, satisfies a condition.
-  static boolean holds(Condition condition, @Nullable Item current, boolean comparesJson) {
+  static boolean isSatisfied(Condition condition, @Nullable Item current, boolean comparesJson) {
     return switch (condition) {
       case Condition.Always() -> true;
       case Condition.Seen(var context) ->

@@ -21,8 +21,8 @@ public final class TransactionJudgement {
   private final long readMillis;
   private final Version version;
   private final Bounds bounds;
-  private final List<JudgedStep> judged = new ArrayList<>();
-  private Outcome.@Nullable Aborted collision;
+  private final List<JudgedStep> evaluated = new ArrayList<>();
+  private Outcome.@Nullable Aborted conflict;
   private Outcome.@Nullable Aborted refusal;
   private long writtenBytes;
   private long replacedBytes;
@@ -66,27 +66,27 @@ public final class TransactionJudgement {
   ///
   /// @param item the stored item of its key, or null
   public void judge(@Nullable Item item) {
-    Step step = steps.get(judged.size());
+    Step step = steps.get(evaluated.size());
     Item current = item == null || item.deadlineMillis() <= readMillis ? null : item;
-    if (!JudgedWrite.holds(step.read(), current, true)
+    if (!JudgedWrite.isSatisfied(step.read(), current, true)
         && !(current != null && RedisItems.matchesStream(step, current.single()))
-        && collision == null
+        && conflict == null
         && !Defect.TRUST_WHAT_WAS_READ.isPlanted()) {
-      collision = new Outcome.Aborted(step.number(), "");
+      conflict = new Outcome.Aborted(step.number(), "");
     }
     Operation.Write write = step.write();
     Item next = null;
     if (write != null && fault() == null) {
-      JudgedWrite of = JudgedWrite.of(write, item, readMillis, version, true);
-      next = of.next();
-      refusal = refusal(step, of, item);
+      JudgedWrite result = JudgedWrite.of(write, item, readMillis, version, true);
+      next = result.next();
+      refusal = refusal(step, result, item);
     }
-    judged.add(JudgedStep.of(step, current, next));
+    evaluated.add(JudgedStep.of(step, current, next));
   }
 
-  private Outcome.@Nullable Aborted refusal(Step step, JudgedWrite of, @Nullable Item item) {
-    Outcome.Aborted fault = fault(step, of);
-    writtenBytes += sizeBytes(of.next());
+  private Outcome.@Nullable Aborted refusal(Step step, JudgedWrite result, @Nullable Item item) {
+    Outcome.Aborted fault = fault(step, result);
+    writtenBytes += sizeBytes(result.next());
     replacedBytes += sizeBytes(item);
     if (fault == null && writtenBytes > bounds.writtenBytes()) {
       return new Outcome.Aborted(step.number(), Bounds.tooMuchWritten(bounds.writtenBytes()));
@@ -100,13 +100,13 @@ public final class TransactionJudgement {
     return item == null ? 0 : item.single().value().bytes().length();
   }
 
-  private static Outcome.@Nullable Aborted fault(Step step, JudgedWrite judged) {
-    return switch (judged.outcome()) {
+  private static Outcome.@Nullable Aborted fault(Step step, JudgedWrite result) {
+    return switch (result.outcome()) {
       case Outcome.Applied _, Outcome.Changed _ -> null;
       case Outcome.Rejected _ -> new Outcome.Aborted(step.number(), unmet(step));
-      case Outcome.Impossible(_, String why) -> new Outcome.Aborted(step.number(), why);
+      case Outcome.Impossible(_, String reason) -> new Outcome.Aborted(step.number(), reason);
       case Outcome.Aborted _, Outcome.Unknown _ ->
-          throw Invariant.unreachable("the outcome of one write: " + judged.outcome());
+          throw Invariant.unreachable("the outcome of one write: " + result.outcome());
     };
   }
 
@@ -124,12 +124,12 @@ public final class TransactionJudgement {
   /// Returns why the transaction aborts, or null if it can commit. A conflict with another write
   /// takes precedence, because the caller may then retry with different steps.
   public Outcome.@Nullable Aborted fault() {
-    return collision == null ? refusal : collision;
+    return conflict == null ? refusal : conflict;
   }
 
   /// Returns the effects on the keys, in the order of the steps.
   public List<JudgedStep> steps() {
-    return List.copyOf(judged);
+    return List.copyOf(evaluated);
   }
 
   /// Returns the total size of the overwritten values.

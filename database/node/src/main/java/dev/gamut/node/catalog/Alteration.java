@@ -45,7 +45,7 @@ import org.jspecify.annotations.Nullable;
 ///   exists, or if the object to remove does not
 /// @param refused the rejection, or null
 record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
-  private static final Alteration NOTHING = new Alteration(null, null);
+  private static final Alteration UNCHANGED = new Alteration(null, null);
 
   /// @param entry the log entry that contains the change
   static Alteration of(Catalog catalog, LogEntry entry, CatalogChange change) {
@@ -54,27 +54,29 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       case CatalogChange.CreateTable(TableSpec spec) ->
           create(catalog, version, TableCopy.forNew(spec));
       case CatalogChange.DropTable(String name) -> drop(catalog, version, name);
-      case CatalogChange.ForgetTable(TableId table) -> made(catalog.without(version, table));
+      case CatalogChange.ForgetTable(TableId table) -> applied(catalog.without(version, table));
       case CatalogChange.PreSplitTable(TableId id, List<Bytes> splitAt) ->
           preSplit(catalog, entry, id, splitAt);
       case CatalogChange.SetFlag(Flag flag) ->
           set(catalog, version, flag.changedAt(entry.time().millis()));
-      case CatalogChange.RemoveFlag(String flag) -> made(catalog.withoutFlag(version, flag));
+      case CatalogChange.RemoveFlag(String flag) -> applied(catalog.withoutFlag(version, flag));
       case SetUser(User user, SetUser.Part part) ->
           set(catalog, version, user.changedAt(entry.time().millis()), part);
       case CatalogChange.ChangeRights rights ->
           change(catalog, version, rights, entry.time().millis());
       case CatalogChange.RemoveUser(String user) ->
-          catalog.users().containsKey(user) ? made(catalog.withoutUser(version, user)) : NOTHING;
+          catalog.users().containsKey(user)
+              ? applied(catalog.withoutUser(version, user))
+              : UNCHANGED;
       case CatalogChange.AlterTable(String table, TableAlteration altered) ->
           alter(
               catalog,
               version,
               table,
               found -> QuorumChanges.alter(catalog, version, found, altered));
-      case CatalogChange.MigrateTable(TableSpec wanted) -> copy(catalog, entry, wanted);
+      case CatalogChange.MigrateTable(TableSpec wanted) -> migrate(catalog, entry, wanted);
       case CatalogChange.AdvanceMigration step ->
-          made(TableMigrations.proceed(catalog, entry, step));
+          applied(TableMigrations.advance(catalog, entry, step));
       case CatalogChange.RenameTable(String from, String to) ->
           TableRenames.rename(catalog, entry, from, to);
       case CatalogChange.PrepareNameChange step -> TableHistories.prepare(catalog, entry, step);
@@ -85,21 +87,24 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
           drop(catalog, version, table, index);
       case CatalogChange.MoveReplica move -> move(catalog, version, move);
       case CatalogChange.RebuildReplica lost -> rebuild(catalog, version, lost);
-      case CatalogChange.ResizePartition of -> made(ReplicaMoves.resize(catalog, version, of));
-      case CatalogChange.AdvanceMove move -> made(ReplicaMoves.advance(catalog, version, move));
-      case CatalogChange.Rebuilt rebuilt -> made(ReplicaMoves.rebuilt(catalog, version, rebuilt));
-      case CatalogChange.QuorumStep step -> made(QuorumChanges.apply(catalog, version, step));
+      case CatalogChange.ResizePartition step ->
+          applied(ReplicaMoves.resize(catalog, version, step));
+      case CatalogChange.AdvanceMove move -> applied(ReplicaMoves.advance(catalog, version, move));
+      case CatalogChange.Rebuilt rebuilt ->
+          applied(ReplicaMoves.rebuilt(catalog, version, rebuilt));
+      case CatalogChange.QuorumStep step -> applied(QuorumChanges.apply(catalog, version, step));
       case CatalogChange.AnnounceMember(Member member) -> announce(catalog, version, member);
-      case CatalogChange.ReportSequences _ -> made(catalog);
-      case CatalogChange.AcceptReplicas accept -> made(ReplicaAssignments.accept(catalog, accept));
-      case CatalogChange.RaiseClusterVersion raise -> made(raise(catalog, version, raise));
-      case CatalogChange.MemberChange members -> ofMembers(catalog, version, members);
-      case CatalogChange.CountFrom from -> made(countFrom(catalog, from));
-      case BackupChange of ->
-          made(catalog.with(of.applyTo(catalog.backups(), entry.time().millis())));
+      case CatalogChange.ReportSequences _ -> applied(catalog);
+      case CatalogChange.AcceptReplicas accept ->
+          applied(ReplicaAssignments.accept(catalog, accept));
+      case CatalogChange.RaiseClusterVersion raise -> applied(raise(catalog, version, raise));
+      case CatalogChange.MemberChange members -> changeMembers(catalog, version, members);
+      case CatalogChange.CountFrom from -> applied(countFrom(catalog, from));
+      case BackupChange step ->
+          applied(catalog.with(step.applyTo(catalog.backups(), entry.time().millis())));
       case CatalogChange.GrantClient _ -> {
         Catalog.Counters last = catalog.counters();
-        yield made(catalog.withCounters(last.withClient(last.client() + 1)));
+        yield applied(catalog.withCounters(last.withClient(last.client() + 1)));
       }
     };
   }
@@ -125,60 +130,60 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
   private static Alteration move(Catalog catalog, long version, CatalogChange.MoveReplica move) {
     Catalog reassigned = UnstartedReplicas.reassign(catalog, version, move);
     if (reassigned != null) {
-      return made(reassigned);
+      return applied(reassigned);
     }
-    Catalog anew = TableMigrations.withoutReplica(catalog, version, move.partition());
-    return anew != null
-        ? made(anew)
+    Catalog restarted = TableMigrations.withoutReplica(catalog, version, move.partition());
+    return restarted != null
+        ? applied(restarted)
         : unless(
-            ReplicaMoves.refusal(catalog, move), () -> ReplicaMoves.begin(catalog, version, move));
+            ReplicaMoves.validate(catalog, move), () -> ReplicaMoves.start(catalog, version, move));
   }
 
   private static Alteration rebuild(
       Catalog catalog, long version, CatalogChange.RebuildReplica lost) {
-    Catalog anew = TableMigrations.withoutReplica(catalog, version, lost.partition());
-    return anew != null
-        ? made(anew)
+    Catalog restarted = TableMigrations.withoutReplica(catalog, version, lost.partition());
+    return restarted != null
+        ? applied(restarted)
         : unless(
-            ReplicaMoves.refusal(catalog, lost), () -> ReplicaMoves.begin(catalog, version, lost));
+            ReplicaMoves.validate(catalog, lost), () -> ReplicaMoves.start(catalog, version, lost));
   }
 
-  private static Alteration ofMembers(
+  private static Alteration changeMembers(
       Catalog catalog, long version, CatalogChange.MemberChange change) {
     return switch (change) {
       case CatalogChange.AddMember add ->
           unless(
-              ClusterMembers.refusal(catalog, add),
+              ClusterMembers.validate(catalog, add),
               () -> ClusterMembers.add(catalog, version, add));
       case CatalogChange.SetMemberState(NodeId node, Member.State state) ->
           unless(
-              ClusterMembers.refusal(catalog, node, state),
+              ClusterMembers.validate(catalog, node, state),
               () -> ClusterMembers.set(catalog, version, node, state));
       case CatalogChange.MemberJoined(NodeId node) -> {
         Member joining = catalog.member(node);
         yield joining != null && joining.state() == Member.State.JOINING
-            ? made(
+            ? applied(
                 SystemReplicas.raise(
                     ClusterMembers.set(catalog, version, node, Member.State.ACTIVE), version))
-            : made(catalog);
+            : applied(catalog);
       }
       case CatalogChange.RemoveMember(NodeId node) ->
           unless(
-              ClusterMembers.refusalToRemove(catalog, node),
+              ClusterMembers.validateRemoval(catalog, node),
               () -> ClusterMembers.remove(catalog, version, node));
     };
   }
 
-  private static Alteration unless(Result.@Nullable Refused refused, Supplier<Catalog> made) {
-    return refused == null ? made(made.get()) : new Alteration(null, refused);
+  private static Alteration unless(Result.@Nullable Refused refused, Supplier<Catalog> next) {
+    return refused == null ? applied(next.get()) : new Alteration(null, refused);
   }
 
-  static Alteration made(Catalog catalog) {
+  static Alteration applied(Catalog catalog) {
     return new Alteration(catalog, null);
   }
 
-  static Alteration refused(Result.Reason reason, String why) {
-    return new Alteration(null, Result.Refused.of(reason, why));
+  static Alteration refused(Result.Reason reason, String message) {
+    return new Alteration(null, Result.Refused.of(reason, message));
   }
 
   /// Rejects a change of a table that is part of a migration or a restore.
@@ -192,21 +197,21 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
   }
 
   /// Updates a member's addresses and site. An announcement never adds a member.
-  private static Alteration announce(Catalog catalog, long version, Member said) {
-    Member member = catalog.admitted(said);
+  private static Alteration announce(Catalog catalog, long version, Member announced) {
+    Member member = catalog.admitted(announced);
     List<Member> members = new ArrayList<>(catalog.members());
     if (members.contains(member)) {
-      return made(catalog);
+      return applied(catalog);
     }
     members.replaceAll(known -> known.id().equals(member.id()) ? member : known);
     return members.contains(member)
-        ? made(catalog.withMembers(version, members))
+        ? applied(catalog.withMembers(version, members))
         : refused(Result.Reason.NOT_FOUND, member.id() + " is not a member of this cluster");
   }
 
   private static Alteration create(Catalog catalog, long version, TableSpec spec) {
     if (catalog.table(spec.name()) != null) {
-      return NOTHING;
+      return UNCHANGED;
     }
     if (spec.name().contains(".") && !spec.name().equals(LocksTable.NAME)) {
       return refused(
@@ -218,11 +223,11 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
             ? TableRestore.isBeingRestored(spec.name())
             : PlacementRules.fault(catalog, spec);
     return fault == null
-        ? made(TableMaker.add(catalog, version, spec))
+        ? applied(TableMaker.add(catalog, version, spec))
         : refused(Result.Reason.BAD_REQUEST, fault);
   }
 
-  private static Alteration copy(Catalog catalog, LogEntry entry, TableSpec wanted) {
+  private static Alteration migrate(Catalog catalog, LogEntry entry, TableSpec wanted) {
     Table table = catalog.table(wanted.name());
     if (table == null) {
       return refused(Result.Reason.NOT_FOUND, "table '" + wanted.name() + "' does not exist");
@@ -236,7 +241,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     }
     try {
       Cutover cutover = Command.recordsIdentity(entry) ? Cutover.INITIAL : null;
-      return made(TableMigrations.begin(catalog, entry.index(), table, wanted, cutover));
+      return applied(TableMigrations.start(catalog, entry.index(), table, wanted, cutover));
     } catch (IllegalArgumentException e) {
       return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }
@@ -245,7 +250,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
   private static Alteration drop(Catalog catalog, long version, String name) {
     Table table = catalog.table(name);
     if (table == null) {
-      return NOTHING;
+      return UNCHANGED;
     }
     if (TableState.of(table).isTarget()) {
       return busy(catalog, table);
@@ -259,7 +264,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         ? refused(
             Result.Reason.FORBIDDEN,
             "the lock table cannot be dropped, because fencing tokens must keep increasing")
-        : made(TableMigrations.withoutRelated(catalog, version, table).without(version, name));
+        : applied(TableMigrations.withoutRelated(catalog, version, table).without(version, name));
   }
 
   /// Splits a table that has no partitions yet. The first split wins, so a retry is harmless.
@@ -272,15 +277,15 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     if (splitAt != null
         && !splitAt.isEmpty()
         && splitAt.size() < TableState.of(table).plannedPartitions()) {
-      return copy(catalog, entry, table.spec().cutAt(splitAt));
+      return migrate(catalog, entry, table.spec().cutAt(splitAt));
     }
     if (table.isCut()) {
       return refused(
           Result.Reason.ALREADY_EXISTS, "table '" + table.name() + "' is already partitioned");
     }
     return splitAt == null
-        ? made(catalog)
-        : made(TableMaker.place(catalog, entry.index(), id, table.spec().cutAt(splitAt), table));
+        ? applied(catalog)
+        : applied(TableMaker.place(catalog, entry.index(), id, table.spec().cutAt(splitAt), table));
   }
 
   private static Alteration set(Catalog catalog, long version, Flag flag) {
@@ -291,14 +296,14 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
             Text.format(
                 "the limit of %d flags has been reached: remove a flag first",
                 Limits.FLAG_COUNT_MAX))
-        : made(catalog.with(version, InstanceFlag.aligned(catalog, flag)));
+        : applied(catalog.with(version, InstanceFlag.aligned(catalog, flag)));
   }
 
   private static Alteration set(Catalog catalog, long version, User user, SetUser.Part part) {
     boolean isNew = part == SetUser.Part.NEW;
     User known = catalog.users().get(user.name());
     if (isNew && known != null) {
-      return NOTHING;
+      return UNCHANGED;
     }
     if (known == null && (!isNew || user.digest().isEmpty())) {
       return refused(Result.Reason.NOT_FOUND, "user '" + user.name() + "' does not exist");
@@ -310,7 +315,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
               "the limit of %d users has been reached: delete a user first",
               Limits.USER_COUNT_MAX));
     }
-    return made(catalog.with(version, known == null ? user : changed(known, user, part)));
+    return applied(catalog.with(version, known == null ? user : changed(known, user, part)));
   }
 
   private static Alteration change(
@@ -322,7 +327,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     try {
       User changed =
           change.isGrant() ? known.granted(change.rights()) : known.revoked(change.rights());
-      return made(catalog.with(version, changed.changedAt(millis)));
+      return applied(catalog.with(version, changed.changedAt(millis)));
     } catch (IllegalArgumentException e) {
       return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }
@@ -348,7 +353,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       return busy(catalog, table);
     }
     try {
-      return made(catalog.with(version, change.apply(table), catalog.counters()));
+      return applied(catalog.with(version, change.apply(table), catalog.counters()));
     } catch (IllegalArgumentException e) {
       return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }
@@ -358,7 +363,7 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
     Table table = catalog.table(name);
     Table known = table == null ? null : catalog.withGlobalIndexes(table);
     if (known != null && known.index(index.name()) != null) {
-      return NOTHING;
+      return UNCHANGED;
     }
     if (known != null
         && index.scope() == IndexSpec.Scope.GLOBAL
@@ -388,11 +393,11 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
       return refused(Result.Reason.BAD_REQUEST, tooManyIndexes(table.name()));
     }
     if (catalog.table(GlobalIndex.tableName(table.name(), index.name())) != null) {
-      return NOTHING;
+      return UNCHANGED;
     }
     try {
       int nodes = catalog.replicaNodes().size();
-      return made(TableMaker.add(catalog, version, GlobalIndex.tableFor(table, index, nodes)));
+      return applied(TableMaker.add(catalog, version, GlobalIndex.tableFor(table, index, nodes)));
     } catch (IllegalArgumentException e) {
       return refused(Result.Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
     }
@@ -414,10 +419,10 @@ record Alteration(@Nullable Catalog catalog, Result.@Nullable Refused refused) {
         && catalog.indexTables(table).stream().anyMatch(each -> each.name().equals(global))) {
       return hasFixedIndexes(catalog, table)
           ? busy(catalog, table)
-          : made(catalog.without(version, global));
+          : applied(catalog.without(version, global));
     }
     return table != null && table.index(index) == null
-        ? NOTHING
+        ? UNCHANGED
         : alter(
             catalog,
             version,

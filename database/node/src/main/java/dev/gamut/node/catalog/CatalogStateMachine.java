@@ -104,18 +104,18 @@ public final class CatalogStateMachine implements StateMachine {
       throw Invariant.unreachable("not a change of the catalog: " + command);
     }
     Outcome known = outcomes.find(command.id(), entry.time());
-    done.result(known == null ? make(change, command, entry) : answer(change, known));
+    done.result(known == null ? applyChange(change, command, entry) : resultOf(change, known));
   }
 
   /// Applies a change and records its outcome, unless the change is harmless to repeat.
-  private Result make(CatalogChange change, Command command, LogEntry entry) {
-    Alteration made = Alteration.of(catalog, entry, change);
-    if (made.refused() != null) {
-      return made.refused();
+  private Result applyChange(CatalogChange change, Command command, LogEntry entry) {
+    Alteration alteration = Alteration.of(catalog, entry, change);
+    if (alteration.refused() != null) {
+      return alteration.refused();
     }
     Catalog before = catalog;
     Table dropped = dropped(change, command);
-    Catalog next = made.catalog();
+    Catalog next = alteration.catalog();
     next = next == null || dropped == null ? next : next.keeping(dropped);
     next = next == null ? null : ReplicaAssignments.track(before, next, command.tracksPending());
     next = next == null ? null : TableHistories.track(before, next, change, entry.time().millis());
@@ -142,7 +142,7 @@ public final class CatalogStateMachine implements StateMachine {
             : new Outcome.Applied(
                 new Version(entry.time(), new Dot(descriptor.origin(), entry.index())));
     outcomes.remember(command.id(), outcome);
-    return answer(change, outcome);
+    return resultOf(change, outcome);
   }
 
   /// Returns the table that a change drops if it may have decided transactions that other tables
@@ -157,7 +157,7 @@ public final class CatalogStateMachine implements StateMachine {
         : null;
   }
 
-  private static Result answer(CatalogChange change, Outcome outcome) {
+  private static Result resultOf(CatalogChange change, Outcome outcome) {
     return switch (outcome) {
       case Outcome.Applied(Version version) -> new Result.Changed(version.dot().sequence());
       case Outcome.Unknown unknown -> new Result.Written(unknown);

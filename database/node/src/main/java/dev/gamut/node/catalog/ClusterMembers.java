@@ -21,8 +21,8 @@ final class ClusterMembers {
   private ClusterMembers() {}
 
   /// Returns why a node cannot join, or null if it can or already has.
-  static Result.@Nullable Refused refusal(Catalog catalog, CatalogChange.AddMember of) {
-    Member known = of.isMadeIn(catalog) ? catalog.member(of.node()) : null;
+  static Result.@Nullable Refused validate(Catalog catalog, CatalogChange.AddMember change) {
+    Member known = change.isMadeIn(catalog) ? catalog.member(change.node()) : null;
     if (known != null) {
       return known.state() == Member.State.LOST
           ? Result.Refused.of(
@@ -40,31 +40,33 @@ final class ClusterMembers {
               "the cluster has reached the limit of %d nodes: remove a node first",
               Limits.NODE_COUNT_MAX));
     }
-    return of.node().equals(catalog.nextNode())
+    return change.node().equals(catalog.nextNode())
         ? null
         : Result.Refused.of(
             Result.Reason.ALREADY_EXISTS,
             Text.format(
                 "another node joined concurrently, so the next id is %s, not %s: add this"
                     + " node again",
-                catalog.nextNode(), of.node()));
+                catalog.nextNode(), change.node()));
   }
 
   /// Returns the catalog with a new member, or the same catalog if the node has already joined.
-  static Catalog add(Catalog catalog, long version, CatalogChange.AddMember of) {
-    if (of.isMadeIn(catalog)) {
+  static Catalog add(Catalog catalog, long version, CatalogChange.AddMember change) {
+    if (change.isMadeIn(catalog)) {
       return catalog;
     }
-    NodeId id = of.node();
+    NodeId id = change.node();
     List<Member> members = new ArrayList<>(catalog.members());
-    members.add(new Member(id, of.address(), of.httpAddress(), of.site(), Member.State.JOINING));
+    members.add(
+        new Member(
+            id, change.address(), change.httpAddress(), change.site(), Member.State.JOINING));
     return catalog
         .withCounters(catalog.counters().withNode(id.value() + 1))
         .withMembers(version, members);
   }
 
   /// Returns why a node cannot enter a state, or null if it can.
-  static Result.@Nullable Refused refusal(Catalog catalog, NodeId node, Member.State state) {
+  static Result.@Nullable Refused validate(Catalog catalog, NodeId node, Member.State state) {
     Member member = catalog.member(node);
     if (member == null) {
       return unknown(catalog, node);
@@ -73,9 +75,9 @@ final class ClusterMembers {
       return null;
     }
     for (Table table : catalog.tables().values()) {
-      String wrong = wrong(catalog, table, member.with(state));
-      if (wrong != null) {
-        return Result.Refused.of(Result.Reason.BAD_REQUEST, wrong);
+      String error = dependencyError(catalog, table, member.with(state));
+      if (error != null) {
+        return Result.Refused.of(Result.Reason.BAD_REQUEST, error);
       }
     }
     return null;
@@ -83,13 +85,13 @@ final class ClusterMembers {
 
   /// Returns why a table cannot do without a node, or null if it can. Even a node that has no
   /// replica of the table may be the last one that could receive replicas from others.
-  static @Nullable String wrong(Catalog catalog, Table table, Member member) {
-    boolean isThere =
+  static @Nullable String dependencyError(Catalog catalog, Table table, Member member) {
+    boolean hasReplica =
         table.partitions().stream()
             .anyMatch(partition -> partition.replicas().contains(member.id()));
     boolean isAdaptable = ReplacedTables.isAdaptable(catalog, table);
     if (table.spec().strategy() == StrategyKind.LOCAL && !isAdaptable) {
-      return isThere
+      return hasReplica
           ? Text.format(
               "table '%s' uses the local strategy, and %s has the only replica of one of"
                   + " its partitions: change its strategy with `gamut table alter`, or drop the"
@@ -172,7 +174,7 @@ final class ClusterMembers {
   }
 
   /// Returns why a node cannot be removed, or null if it can or already has been.
-  static Result.@Nullable Refused refusalToRemove(Catalog catalog, NodeId node) {
+  static Result.@Nullable Refused validateRemoval(Catalog catalog, NodeId node) {
     if (catalog.member(node) == null) {
       return node.value() < catalog.nextNode().value() && catalog.hasOtherMembers()
           ? null

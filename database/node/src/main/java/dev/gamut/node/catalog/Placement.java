@@ -100,14 +100,14 @@ final class Placement {
   private List<NodeId> spread(PartitionId partition, int replicaCount) {
     int bound = bound(nodes, replicaCount);
     List<List<NodeId>> bySite = new ArrayList<>(sites.values());
-    bySite.sort(Comparator.comparingDouble(this::replicasOfNode));
+    bySite.sort(Comparator.comparingDouble(this::replicasPerNode));
     List<NodeId> order = new ArrayList<>();
     bySite.forEach(site -> order.addAll(ordered(partition, site)));
     List<NodeId> chosen = new ArrayList<>();
     Map<String, Integer> counts = new TreeMap<>();
     Comparator<NodeId> first =
         Comparator.comparing((NodeId node) -> counts.getOrDefault(siteOf(node), 0) >= perSiteMax)
-            .thenComparingInt(node -> Math.max(bound - 1, held(node)))
+            .thenComparingInt(node -> Math.max(bound - 1, replicaCountOf(node)))
             .thenComparingInt(node -> counts.getOrDefault(siteOf(node), 0));
     while (chosen.size() < replicaCount) {
       NodeId next = Collections.min(order, first);
@@ -115,27 +115,28 @@ final class Placement {
       chosen.add(next);
       counts.merge(siteOf(next), 1, Integer::sum);
     }
-    Integer most = Collections.max(counts.values());
+    Integer highestCount = Collections.max(counts.values());
     return leaderFirst(
-        chosen, chosen.stream().filter(node -> most.equals(counts.get(siteOf(node)))).toList());
+        chosen,
+        chosen.stream().filter(node -> highestCount.equals(counts.get(siteOf(node)))).toList());
   }
 
   private String siteOf(NodeId node) {
     return siteOf.getOrDefault(node, "");
   }
 
-  private double replicasOfNode(List<NodeId> site) {
-    return site.stream().mapToInt(this::held).average().orElse(0);
+  private double replicasPerNode(List<NodeId> site) {
+    return site.stream().mapToInt(this::replicaCountOf).average().orElse(0);
   }
 
-  private int held(NodeId node) {
+  private int replicaCountOf(NodeId node) {
     return replicas.getOrDefault(node, 0);
   }
 
   /// Returns how many replicas each of these nodes may have after one more partition is placed on
   /// them.
   private int bound(List<NodeId> among, int replicaCount) {
-    int total = among.stream().mapToInt(this::held).sum();
+    int total = among.stream().mapToInt(this::replicaCountOf).sum();
     double share = (double) (total + replicaCount) / among.size();
     return (int) Math.ceil(share * LOAD_MAX);
   }
@@ -152,7 +153,7 @@ final class Placement {
     List<NodeId> order = ordered(partition, among);
     List<NodeId> chosen = new ArrayList<>();
     for (NodeId node : order) {
-      if (chosen.size() < replicaCount && held(node) < bound) {
+      if (chosen.size() < replicaCount && replicaCountOf(node) < bound) {
         chosen.add(node);
       }
     }
@@ -182,10 +183,10 @@ final class Placement {
 
   /// Returns a partition's handoff nodes: the first other nodes in its hash order, up to as many as
   /// it has replicas.
-  List<NodeId> fallbacks(PartitionId partition, List<NodeId> homes) {
+  List<NodeId> fallbacks(PartitionId partition, List<NodeId> replicaNodes) {
     return ordered(partition, nodes).stream()
-        .filter(node -> !homes.contains(node))
-        .limit(homes.size())
+        .filter(node -> !replicaNodes.contains(node))
+        .limit(replicaNodes.size())
         .toList();
   }
 

@@ -48,7 +48,7 @@ public final class Rebalancing {
   /// The number of replicas on each node once all moves have completed, in total and by table.
   private final Map<NodeId, Integer> replicas = new TreeMap<>();
 
-  private final Map<TableId, Map<NodeId, Integer>> ofTables = new HashMap<>();
+  private final Map<TableId, Map<NodeId, Integer>> replicasByTable = new HashMap<>();
   private final Map<NodeId, Integer> leaders = new TreeMap<>();
 
   /// The nodes that cannot receive another replica of a kind at present.
@@ -58,7 +58,7 @@ public final class Rebalancing {
 
   /// A destination node and a kind of replica. The move of a leaderless replica waits for its
   /// source, which may be down, and must not block the moves of other replicas.
-  private record Receiver(NodeId node, boolean ofLeaderless) {}
+  private record Receiver(NodeId node, boolean isLeaderless) {}
 
   private final Silence silence;
 
@@ -94,14 +94,14 @@ public final class Rebalancing {
   public static List<CatalogChange.OfNodes> next(Catalog catalog, Silence silence) {
     boolean isSettled =
         catalog.members().stream().allMatch(member -> member.state() == Member.State.ACTIVE)
-            && catalog.tables().values().stream().allMatch(Rebalancing::hasItsSize)
+            && catalog.tables().values().stream().allMatch(Rebalancing::hasTargetReplicaCount)
             && silence.silent().isEmpty()
             && silence.away().isEmpty()
             && CrowdedPartition.find(catalog, silence).isEmpty();
     return isSettled ? List.of() : new Rebalancing(catalog, silence).find();
   }
 
-  private static boolean hasItsSize(Table table) {
+  private static boolean hasTargetReplicaCount(Table table) {
     return table.spec().strategy().isOfSites()
         || table.partitions().stream()
             .allMatch(partition -> missing(table, partition) == 0 && !isAdding(partition));
@@ -121,10 +121,10 @@ public final class Rebalancing {
     for (Table table : catalog.tables().values()) {
       table.partitions().forEach(partition -> count(table, partition));
     }
-    catalog.partitions().values().forEach(this::giveUpIfAway);
+    catalog.partitions().values().forEach(this::cancelIfUnreachable);
     for (Table table : catalog.tables().values()) {
       table.partitions().forEach(partition -> reconsiderRemoval(table, partition));
-      if (!hasItsSize(table)) {
+      if (!hasTargetReplicaCount(table)) {
         table.partitions().forEach(partition -> resize(table, partition));
       }
     }
@@ -163,7 +163,9 @@ public final class Rebalancing {
 
   private void add(Table table, NodeId node, int count) {
     replicas.merge(node, count, Integer::sum);
-    ofTables.computeIfAbsent(table.id(), _ -> new TreeMap<>()).merge(node, count, Integer::sum);
+    replicasByTable
+        .computeIfAbsent(table.id(), _ -> new TreeMap<>())
+        .merge(node, count, Integer::sum);
   }
 
   private int replicas(NodeId node) {
@@ -171,31 +173,31 @@ public final class Rebalancing {
   }
 
   private int replicas(Table table, NodeId node) {
-    return ofTables.getOrDefault(table.id(), Map.of()).getOrDefault(node, 0);
+    return replicasByTable.getOrDefault(table.id(), Map.of()).getOrDefault(node, 0);
   }
 
   // Tables whose replica count has changed.
 
   private void resize(Table table, PartitionDescriptor partition) {
-    int more = missing(table, partition);
-    Move under = partition.peers().move();
-    if (under != null) {
+    int shortfall = missing(table, partition);
+    Move current = partition.peers().move();
+    if (current != null) {
       // The table was altered again, so the resize in progress goes in the wrong direction.
-      if (under.resizes() && under.isArriving() == more <= 0) {
-        giveUp(partition);
+      if (current.resizes() && current.isArriving() == shortfall <= 0) {
+        cancelMove(partition);
       }
       return;
     }
-    if (more == 0) {
+    if (shortfall == 0) {
       return;
     }
-    NodeId node = more > 0 ? newcomer(partition) : leaver(table, partition);
+    NodeId node = shortfall > 0 ? chooseNodeToAdd(partition) : chooseNodeToRemove(table, partition);
     if (node == null) {
       return;
     }
     moving.add(partition.id());
-    add(table, node, Integer.signum(more));
-    if (more > 0) {
+    add(table, node, Integer.signum(shortfall));
+    if (shortfall > 0) {
       receiving.add(new Receiver(node, partition.isLeaderless()));
     }
     changes.add(new CatalogChange.ResizePartition(partition.id(), node));
@@ -203,7 +205,7 @@ public final class Rebalancing {
 
   /// Chooses the node for an additional replica. Returns null while the best candidates are busy,
   /// or while a replica is on a leaving node, because that one moves first.
-  private @Nullable NodeId newcomer(PartitionDescriptor partition) {
+  private @Nullable NodeId chooseNodeToAdd(PartitionDescriptor partition) {
     if (partition.replicas().stream().anyMatch(this::isLeaving)) {
       return null;
     }
@@ -216,7 +218,7 @@ public final class Rebalancing {
   /// Cancels a move whose destination is down, so that another node can be chosen. A move is not
   /// canceled while a handoff node may have the only copy of a write; it resumes when the node
   /// returns.
-  private void giveUpIfAway(PartitionDescriptor partition) {
+  private void cancelIfUnreachable(PartitionDescriptor partition) {
     Move move = partition.peers().move();
     if (move != null
         && silence.away().contains(move.to())
@@ -224,7 +226,7 @@ public final class Rebalancing {
           case JOINING, ADDING -> true;
           case RETIRING, WITHDRAWING, LEAVING, REMOVING -> false;
         }) {
-      giveUp(partition);
+      cancelMove(partition);
     }
   }
 
@@ -239,7 +241,7 @@ public final class Rebalancing {
         && !silence.silent().contains(move.guest())
         && partition.replicas().stream().noneMatch(node -> isLost(catalog.member(node)))
         && partition.replicas().stream().anyMatch(node -> isDispensable(table, partition, node))) {
-      giveUp(partition);
+      cancelMove(partition);
     }
   }
 
@@ -256,13 +258,13 @@ public final class Rebalancing {
         && (!table.spec().acknowledgement().canLose() || 2 * down >= remaining);
   }
 
-  private void giveUp(PartitionDescriptor partition) {
+  private void cancelMove(PartitionDescriptor partition) {
     changes.add(new CatalogChange.AdvanceMove(partition.id(), partition.stage(), true));
   }
 
   /// Chooses the replica to remove: one on a node that is lost, down or being drained, or else one
   /// in a site that has many, and of those not the preferred leader.
-  private @Nullable NodeId leaver(Table table, PartitionDescriptor partition) {
+  private @Nullable NodeId chooseNodeToRemove(Table table, PartitionDescriptor partition) {
     NodeId first = partition.replicas().getFirst();
     return partition.replicas().stream()
         .min(
@@ -288,13 +290,13 @@ public final class Rebalancing {
       for (PartitionDescriptor partition : table.partitions()) {
         Move move = partition.peers().move();
         if (move != null && isLost(member)) {
-          endWaiting(partition, move, member.id());
+          unblockMove(partition, move, member.id());
         }
         if (moving.contains(partition.id())) {
           continue;
         }
         if (partition.replicas().contains(member.id())) {
-          NodeId to = heir(table, partition, member);
+          NodeId to = chooseDestination(table, partition, member);
           if (to != null) {
             move(table, partition, member, to);
           }
@@ -308,15 +310,15 @@ public final class Rebalancing {
   /// Keeps a move from waiting for a lost node. The move continues without a lost source, and is
   /// canceled if its destination is lost. A lost leaderless replica that is neither is discarded,
   /// and moves after the current move.
-  private void endWaiting(PartitionDescriptor partition, Move move, NodeId lost) {
+  private void unblockMove(PartitionDescriptor partition, Move move, NodeId lost) {
     if (move.resizes()) {
-      endResizing(partition, move, lost);
+      unblockResize(partition, move, lost);
     } else if (move.from().equals(lost)) {
       if (!move.lost()) {
         changes.add(new CatalogChange.MoveReplica(partition.id(), lost, move.to(), true));
       }
-    } else if (move.to().equals(lost) && isGivenUp(move)) {
-      giveUp(partition);
+    } else if (move.to().equals(lost) && isCancelable(move)) {
+      cancelMove(partition);
     } else if (isAwaited(partition, lost)) {
       changes.add(
           new CatalogChange.RebuildReplica(partition.id(), lost, partition.originOf(lost), true));
@@ -325,13 +327,13 @@ public final class Rebalancing {
 
   /// Keeps a resize from waiting for a lost node. A lost replica is removed instead of a running
   /// one.
-  private void endResizing(PartitionDescriptor partition, Move move, NodeId lost) {
+  private void unblockResize(PartitionDescriptor partition, Move move, NodeId lost) {
     if (!move.guest().equals(lost)) {
       if (!move.isArriving() && partition.replicas().contains(lost)) {
-        giveUp(partition);
+        cancelMove(partition);
       }
     } else if (move.isArriving()) {
-      giveUp(partition);
+      cancelMove(partition);
     } else if (!move.lost()) {
       changes.add(new CatalogChange.ResizePartition(partition.id(), lost));
     }
@@ -345,7 +347,7 @@ public final class Rebalancing {
 
   /// Returns whether a move to a lost node is canceled. Canceling a withdrawal stops waiting for
   /// it.
-  private static boolean isGivenUp(Move move) {
+  private static boolean isCancelable(Move move) {
     return switch (move.stage()) {
       case RETIRING, JOINING, WITHDRAWING, ADDING -> true;
       case LEAVING, REMOVING -> false;
@@ -362,9 +364,12 @@ public final class Rebalancing {
 
   /// Chooses the destination of a replica: the least loaded of the nodes that spread the partition
   /// best over the sites. Returns null while all of those are busy.
-  private @Nullable NodeId heir(Table table, PartitionDescriptor partition, Member from) {
+  private @Nullable NodeId chooseDestination(
+      Table table, PartitionDescriptor partition, Member from) {
     return best(
-        partition, to -> mayTake(table, partition, from, to), to -> crowding(partition, from, to));
+        partition,
+        to -> mayReceive(table, partition, from, to),
+        to -> crowding(partition, from, to));
   }
 
   /// Waits for a busy node in the best site instead of choosing a worse site.
@@ -382,7 +387,7 @@ public final class Rebalancing {
         .orElse(null);
   }
 
-  private static boolean mayTake(
+  private static boolean mayReceive(
       Table table, PartitionDescriptor partition, Member from, Member to) {
     return (table.spec().strategy() != StrategyKind.LOCAL
             || (TableState.of(table).isReplaced() && !from.takesReplicas()))
@@ -429,7 +434,10 @@ public final class Rebalancing {
     PartitionDescriptor partition = crowded.partition();
     Member from =
         Collections.max(crowded.replicas(), Comparator.comparingInt(each -> replicas(each.id())));
-    NodeId to = moving.contains(partition.id()) ? null : heir(crowded.table(), partition, from);
+    NodeId to =
+        moving.contains(partition.id())
+            ? null
+            : chooseDestination(crowded.table(), partition, from);
     if (to != null
         && crowding(partition, from, catalog.member(to)) < crowding(partition, from, from)) {
       move(crowded.table(), partition, from, to);
@@ -439,10 +447,10 @@ public final class Rebalancing {
   // Nodes that are joining.
 
   /// A replica that could move to a joining node, and its current node.
-  private record Offer(Table table, PartitionDescriptor partition, Member from) {}
+  private record Candidate(Table table, PartitionDescriptor partition, Member from) {}
 
   private void join(Member to) {
-    List<Offer> offers = new ArrayList<>();
+    List<Candidate> candidates = new ArrayList<>();
     boolean mustWait = false;
     for (Member from : catalog.replicaNodes()) {
       if (replicas(from.id()) - replicas(to.id()) < 2) {
@@ -452,19 +460,19 @@ public final class Rebalancing {
         for (PartitionDescriptor partition : table.partitions()) {
           boolean fits =
               partition.replicas().contains(from.id())
-                  && mayTake(table, partition, from, to)
-                  && !TableMigrations.beginsAnew(table)
+                  && mayReceive(table, partition, from, to)
+                  && !TableMigrations.restartsOnReplicaLoss(table)
                   && crowding(partition, from, to) <= crowding(partition, from, from);
           boolean isBusy = moving.contains(partition.id()) || isReceiving(to.id(), partition);
           mustWait |= fits && isBusy;
           if (fits && !isBusy) {
-            offers.add(new Offer(table, partition, from));
+            candidates.add(new Candidate(table, partition, from));
           }
         }
       }
     }
-    if (!offers.isEmpty()) {
-      Offer best = offers.stream().max(byNeed(to.id())).orElseThrow();
+    if (!candidates.isEmpty()) {
+      Candidate best = candidates.stream().max(byNeed(to.id())).orElseThrow();
       move(best.table(), best.partition(), best.from(), to.id());
     } else if (!mustWait) {
       changes.add(new CatalogChange.MemberJoined(to.id()));
@@ -473,16 +481,18 @@ public final class Rebalancing {
 
   /// Ranks the candidates for a move: first by the source's replica count, then by its surplus in
   /// the table, and then by whether the move balances the preferred leaders.
-  private Comparator<Offer> byNeed(NodeId to) {
-    return Comparator.comparingInt((Offer offer) -> replicas(offer.from().id()))
+  private Comparator<Candidate> byNeed(NodeId to) {
+    return Comparator.comparingInt((Candidate candidate) -> replicas(candidate.from().id()))
         .thenComparingInt(
-            offer -> replicas(offer.table(), offer.from().id()) - replicas(offer.table(), to))
-        .thenComparing(offer -> leads(offer) == hasMoreLeaders(offer.from().id(), to))
-        .thenComparing(offer -> offer.partition().id(), Comparator.reverseOrder());
+            candidate ->
+                replicas(candidate.table(), candidate.from().id())
+                    - replicas(candidate.table(), to))
+        .thenComparing(candidate -> leads(candidate) == hasMoreLeaders(candidate.from().id(), to))
+        .thenComparing(candidate -> candidate.partition().id(), Comparator.reverseOrder());
   }
 
-  private static boolean leads(Offer offer) {
-    return offer.partition().replicas().getFirst().equals(offer.from().id());
+  private static boolean leads(Candidate candidate) {
+    return candidate.partition().replicas().getFirst().equals(candidate.from().id());
   }
 
   private boolean hasMoreLeaders(NodeId from, NodeId to) {
@@ -502,7 +512,7 @@ public final class Rebalancing {
         int count = table.spec().replicaCount();
         if (table.spec().strategy().isOfSites()
             || !SiteTolerance.isAchievable(catalog, count)
-            || TableMigrations.beginsAnew(table)) {
+            || TableMigrations.restartsOnReplicaLoss(table)) {
           continue;
         }
         for (PartitionDescriptor partition : table.partitions()) {

@@ -18,8 +18,8 @@ public final class RecentDecisions {
   /// Longer than a client retries any change.
   private static final long REMEMBERED_NANOS = 120_000_000_000L;
 
-  private final Map<NodeId, Long> ofNodes = new TreeMap<>();
-  private final Map<PartitionId, Long> ofPartitions = new TreeMap<>();
+  private final Map<NodeId, Long> memberChangedNanos = new TreeMap<>();
+  private final Map<PartitionId, Long> partitionChangedNanos = new TreeMap<>();
   private @Nullable Catalog last;
 
   /// Records the differences between a newly applied catalog and the previous one.
@@ -29,12 +29,12 @@ public final class RecentDecisions {
     if (before == null || before.version() == next.version()) {
       return;
     }
-    ofNodes.values().removeIf(changed -> nowNanos - changed > REMEMBERED_NANOS);
-    ofPartitions.values().removeIf(changed -> nowNanos - changed > REMEMBERED_NANOS);
+    memberChangedNanos.values().removeIf(changed -> nowNanos - changed > REMEMBERED_NANOS);
+    partitionChangedNanos.values().removeIf(changed -> nowNanos - changed > REMEMBERED_NANOS);
     for (Member member : next.members()) {
       Member known = before.member(member.id());
       if (known != null && known.state() != member.state()) {
-        ofNodes.put(member.id(), nowNanos);
+        memberChangedNanos.put(member.id(), nowNanos);
       }
     }
     Map<PartitionId, PartitionDescriptor> known = before.partitions();
@@ -43,7 +43,7 @@ public final class RecentDecisions {
             (id, partition) -> {
               PartitionDescriptor old = known.get(id);
               if (old != null && !old.equals(partition)) {
-                ofPartitions.put(id, nowNanos);
+                partitionChangedNanos.put(id, nowNanos);
               }
             });
   }
@@ -55,8 +55,8 @@ public final class RecentDecisions {
     Long changed =
         switch (change) {
           case CatalogChange.SetMemberState(NodeId node, Member.State state) ->
-              isSo(node, state) ? null : ofNodes.get(node);
-          case CatalogChange.MoveReplica move -> ofPartitions.get(move.partition());
+              hasState(node, state) ? null : memberChangedNanos.get(node);
+          case CatalogChange.MoveReplica move -> partitionChangedNanos.get(move.partition());
           default -> null;
         };
     return ageNanos == 0 || changed == null || nowNanos - changed > ageNanos
@@ -67,7 +67,7 @@ public final class RecentDecisions {
                 + " applied or superseded: see `gamut status --balance`");
   }
 
-  private boolean isSo(NodeId node, Member.State state) {
+  private boolean hasState(NodeId node, Member.State state) {
     Member member = last == null ? null : last.member(node);
     return member != null && member.state() == state;
   }

@@ -97,7 +97,7 @@ public final class ReplacedTables {
     }
     TreeMap<String, Table> blocking = new TreeMap<>();
     for (Table table : catalog.tables().values()) {
-      if (ClusterMembers.wrong(catalog, table, known.with(state)) == null
+      if (ClusterMembers.dependencyError(catalog, table, known.with(state)) == null
           && (state != Member.State.LOST
               || LossSafety.withoutMajority(catalog, table, node) == null)) {
         continue;

@@ -54,95 +54,96 @@ final class ReplicaMoves {
   }
 
   /// Returns why a move is not possible, or null if it is.
-  static Result.@Nullable Refused refusal(Catalog catalog, CatalogChange.MoveReplica move) {
+  static Result.@Nullable Refused validate(Catalog catalog, CatalogChange.MoveReplica move) {
     PartitionDescriptor partition = catalog.partitions().get(move.partition());
     if (partition == null) {
       return Result.Refused.of(Result.Reason.NOT_FOUND, "unknown partition " + move.partition());
     }
-    String wrong = wrong(catalog, partition, move);
-    return wrong == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, wrong);
+    String error = validationError(catalog, partition, move);
+    return error == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, error);
   }
 
-  private static @Nullable String wrong(
-      Catalog catalog, PartitionDescriptor partition, CatalogChange.MoveReplica of) {
+  private static @Nullable String validationError(
+      Catalog catalog, PartitionDescriptor partition, CatalogChange.MoveReplica change) {
     Table table = tableOf(catalog, partition.id());
     TableSpec spec = table.spec();
     boolean isAdaptable = ReplacedTables.isAdaptable(catalog, table);
     if (spec.strategy() == StrategyKind.LOCAL && !isAdaptable) {
       return "table '" + spec.name() + "' uses the local strategy, so its replicas cannot move";
     }
-    if (of.lost()
+    if (change.lost()
         && partition.replicas().size() == 1
-        && (!isAdaptable || partition.replicas().contains(of.from()))) {
+        && (!isAdaptable || partition.replicas().contains(change.from()))) {
       return partition.id() + " has only one replica, so no other replica can supply its data";
     }
-    Move under = partition.peers().move();
-    if (under != null) {
-      boolean isSame = under.from().equals(of.from()) && under.to().equals(of.to());
-      return isSame && !under.resizes()
+    Move current = partition.peers().move();
+    if (current != null) {
+      boolean isSame = current.from().equals(change.from()) && current.to().equals(change.to());
+      return isSame && !current.resizes()
           ? null
           : Text.format(
               "%s is already moving a replica (%s): wait until that move completes",
-              partition.id(), under.toText());
+              partition.id(), current.toText());
     }
-    if (isRetirement(catalog, partition, of)) {
+    if (isRetirement(catalog, partition, change)) {
       return null;
     }
-    if (!partition.replicas().contains(of.from())) {
+    if (!partition.replicas().contains(change.from())) {
       return Text.format(
           "%s has no replica of %s; its replicas are on %s",
-          of.from(), partition.id(), partition.replicas());
+          change.from(), partition.id(), partition.replicas());
     }
-    if (partition.replicas().contains(of.to())) {
-      return of.to() + " already has a replica of " + partition.id();
+    if (partition.replicas().contains(change.to())) {
+      return change.to() + " already has a replica of " + partition.id();
     }
-    Member to = catalog.member(of.to());
-    Member from = catalog.member(of.from());
+    Member to = catalog.member(change.to());
+    Member from = catalog.member(change.from());
     if (to == null || from == null) {
-      return (to == null ? of.to() : of.from()) + " is not a member of this cluster";
+      return (to == null ? change.to() : change.from()) + " is not a member of this cluster";
     }
     if (!to.takesReplicas() && !Defect.MOVE_TO_LEAVING_NODE.isPlanted()) {
-      return of.to() + " is " + to.state().label() + " and cannot receive replicas";
+      return change.to() + " is " + to.state().label() + " and cannot receive replicas";
     }
     return !spec.strategy().isOfSites() || to.site().equals(from.site())
         ? null
         : Text.format(
             "%s is in site %s and %s is in %s: a replica of a multi-leader table can move"
                 + " only within its site",
-            of.to(), to.site(), of.from(), from.site());
+            change.to(), to.site(), change.from(), from.site());
   }
 
   /// Returns whether a move removes a handoff node from a leaderless partition, after it has handed
   /// its writes to a replica. This applies only to nodes that are leaving the cluster: earlier
   /// releases have no such nodes, and reject the move.
   private static boolean isRetirement(
-      Catalog catalog, PartitionDescriptor partition, CatalogChange.MoveReplica of) {
-    Member from = catalog.member(of.from());
+      Catalog catalog, PartitionDescriptor partition, CatalogChange.MoveReplica change) {
+    Member from = catalog.member(change.from());
     return from != null
         && !from.takesReplicas()
-        && partition.peers().fallbacks().contains(of.from())
-        && partition.replicas().contains(of.to());
+        && partition.peers().fallbacks().contains(change.from())
+        && partition.replicas().contains(change.to());
   }
 
   /// Returns the catalog after a validated move has started. If the move is already in progress and
   /// its source is reported lost, it continues without the source.
-  static Catalog begin(Catalog catalog, long version, CatalogChange.MoveReplica of) {
-    ReplicaMoves moving = of(catalog, version, of.partition());
-    if (of.lost()) {
-      moving.discard(of.from());
+  static Catalog start(Catalog catalog, long version, CatalogChange.MoveReplica change) {
+    ReplicaMoves moving = of(catalog, version, change.partition());
+    if (change.lost()) {
+      moving.discard(change.from());
     }
-    Move under = moving.partition.peers().move();
-    if (under == null) {
-      return isRetirement(catalog, moving.partition, of)
-          ? moving.retire(of.from(), of.to(), of.lost())
-          : moving.begin(of.from(), of.to(), of.lost());
+    Move current = moving.partition.peers().move();
+    if (current == null) {
+      return isRetirement(catalog, moving.partition, change)
+          ? moving.retire(change.from(), change.to(), change.lost())
+          : moving.start(change.from(), change.to(), change.lost());
     }
-    if (!of.lost() || under.lost()) {
+    if (!change.lost() || current.lost()) {
       return catalog;
     }
-    return under.stage() == Move.Stage.LEAVING
-        ? moving.left(under.origin())
-        : moving.with(new Move(under.from(), under.to(), under.origin(), true, under.stage()));
+    return current.stage() == Move.Stage.LEAVING
+        ? moving.retireOrigin(current.origin())
+        : moving.with(
+            new Move(current.from(), current.to(), current.origin(), true, current.stage()));
   }
 
   private static ReplicaMoves of(Catalog catalog, long version, PartitionId id) {
@@ -159,7 +160,7 @@ final class ReplicaMoves {
     throw new IllegalStateException("no table has " + id);
   }
 
-  private Catalog begin(NodeId from, NodeId to, boolean lost) {
+  private Catalog start(NodeId from, NodeId to, boolean lost) {
     int fallback = fallbacks.indexOf(to);
     if (fallback < 0) {
       return with(new Move(from, to, nextOrigin++, lost, Move.Stage.JOINING));
@@ -175,37 +176,37 @@ final class ReplicaMoves {
     fallbacks.remove(fallback);
     long origin = origins.remove(replicas.size() + fallback);
     return lost
-        ? left(origin)
+        ? retireOrigin(origin)
         : with(new Move(replica, node, origin, false, Move.Stage.WITHDRAWING));
   }
 
   /// Returns the catalog after a move has completed a stage or was canceled, or the same catalog if
   /// the change is outdated.
-  static Catalog advance(Catalog catalog, long version, CatalogChange.AdvanceMove of) {
-    PartitionDescriptor partition = catalog.partitions().get(of.partition());
-    if (partition == null || partition.stage() != of.stage()) {
+  static Catalog advance(Catalog catalog, long version, CatalogChange.AdvanceMove change) {
+    PartitionDescriptor partition = catalog.partitions().get(change.partition());
+    if (partition == null || partition.stage() != change.stage()) {
       DefensiveBranch.STALE_MOVE_STEP_IGNORED.taken();
       return catalog;
     }
-    Move under = partition.peers().move();
-    if (under == null) {
+    Move current = partition.peers().move();
+    if (current == null) {
       return catalog;
     }
-    ReplicaMoves moving = of(catalog, version, of.partition());
+    ReplicaMoves moving = of(catalog, version, change.partition());
     if (!partition.isLeaderless()) {
-      return moving.advanceOrdered(under, of.back());
+      return moving.advanceOrdered(current, change.back());
     }
-    return switch (under.stage()) {
-      case RETIRING -> of.back() ? moving.restoreHandoffNode(under) : moving.join(under);
-      case JOINING -> of.back() ? moving.withdraw(under) : moving.replace(under);
+    return switch (current.stage()) {
+      case RETIRING -> change.back() ? moving.restoreHandoffNode(current) : moving.join(current);
+      case JOINING -> change.back() ? moving.withdraw(current) : moving.replace(current);
       // A second cancellation stops waiting for the node, which may be lost.
       case WITHDRAWING -> {
-        if (of.back()) {
-          moving.discard(under.guest());
+        if (change.back()) {
+          moving.discard(current.guest());
         }
-        yield moving.left(under.origin());
+        yield moving.retireOrigin(current.origin());
       }
-      case LEAVING -> of.back() ? catalog : moving.left(under.origin());
+      case LEAVING -> change.back() ? catalog : moving.retireOrigin(current.origin());
       case ADDING, REMOVING -> catalog;
     };
   }
@@ -214,21 +215,23 @@ final class ReplicaMoves {
   /// sets the target, and is notified when it is reached. A cancellation can come too late, after
   /// the new replica has replaced a lost one. If the new replica is lost as well, the catalog does
   /// not wait for the group to remove it.
-  private Catalog advanceOrdered(Move under, boolean back) {
-    if (under.resizes() && !(back && under.isArriving())) {
-      return resized(under, back);
+  private Catalog advanceOrdered(Move current, boolean isCanceled) {
+    if (current.resizes() && !(isCanceled && current.isArriving())) {
+      return resized(current, isCanceled);
     }
-    if (under.isArriving() && back) {
+    if (current.isArriving() && isCanceled) {
       return with(
-          new Move(under.from(), under.to(), nextOrigin++, under.lost(), Move.Stage.WITHDRAWING));
+          new Move(
+              current.from(), current.to(), nextOrigin++, current.lost(), Move.Stage.WITHDRAWING));
     }
-    Member to = catalog.member(under.to());
-    boolean isGone = back && isLost(to);
-    if (under.stage() == Move.Stage.JOINING || (back && under.lost() && !isGone)) {
-      replicas.set(replicas.indexOf(under.from()), under.to());
-      former.remove((long) under.from().value());
-      former.add((long) under.to().value());
-    } else if (back && !isGone) {
+    Member to = catalog.member(current.to());
+    boolean isDestinationLost = isCanceled && isLost(to);
+    if (current.stage() == Move.Stage.JOINING
+        || (isCanceled && current.lost() && !isDestinationLost)) {
+      replicas.set(replicas.indexOf(current.from()), current.to());
+      former.remove((long) current.from().value());
+      former.add((long) current.to().value());
+    } else if (isCanceled && !isDestinationLost) {
       return catalog;
     }
     return with(null);
@@ -237,9 +240,9 @@ final class ReplicaMoves {
   /// Completes a resize, and lists the node in `former`, so that it does not mistake the partition
   /// for a new one if it receives a replica again. If a removal is canceled after the replica has
   /// left the group, the group adds it again.
-  private Catalog resized(Move under, boolean back) {
-    NodeId node = under.guest();
-    if (under.isArriving() || back) {
+  private Catalog resized(Move current, boolean isCanceled) {
+    NodeId node = current.guest();
+    if (current.isArriving() || isCanceled) {
       replicas.add(node);
     }
     former.remove((long) node.value());
@@ -249,29 +252,36 @@ final class ReplicaMoves {
 
   /// Returns the catalog after a partition has started to add or remove a replica, or has stopped
   /// waiting for a lost replica that is being removed. Returns the same catalog if neither applies.
-  static Catalog resize(Catalog catalog, long version, CatalogChange.ResizePartition of) {
-    PartitionDescriptor partition = catalog.partitions().get(of.partition());
+  static Catalog resize(Catalog catalog, long version, CatalogChange.ResizePartition change) {
+    PartitionDescriptor partition = catalog.partitions().get(change.partition());
     if (partition == null) {
       return catalog;
     }
     if (partition.isLeaderless()) {
-      return of(catalog, version, of.partition()).removeSurplus(of.node());
+      return of(catalog, version, change.partition()).removeSurplus(change.node());
     }
-    Member member = catalog.member(of.node());
-    Move under = partition.peers().move();
-    if (under != null) {
-      return under.stage() == Move.Stage.REMOVING && under.from().equals(of.node())
-          ? of(catalog, version, of.partition())
-              .with(new Move(of.node(), under.to(), under.origin(), isLost(member), under.stage()))
+    Member member = catalog.member(change.node());
+    Move current = partition.peers().move();
+    if (current != null) {
+      return current.stage() == Move.Stage.REMOVING && current.from().equals(change.node())
+          ? of(catalog, version, change.partition())
+              .with(
+                  new Move(
+                      change.node(),
+                      current.to(),
+                      current.origin(),
+                      isLost(member),
+                      current.stage()))
           : catalog;
     }
-    int more = tableOf(catalog, partition.id()).spec().replicaCount() - partition.replicas().size();
-    boolean isReplica = partition.replicas().contains(of.node());
-    if (more < 0 && isReplica) {
-      return of(catalog, version, of.partition()).remove(of.node(), isLost(member));
+    int shortfall =
+        tableOf(catalog, partition.id()).spec().replicaCount() - partition.replicas().size();
+    boolean isReplica = partition.replicas().contains(change.node());
+    if (shortfall < 0 && isReplica) {
+      return of(catalog, version, change.partition()).remove(change.node(), isLost(member));
     }
-    return more > 0 && !isReplica && member != null && member.takesReplicas()
-        ? of(catalog, version, of.partition()).add(of.node())
+    return shortfall > 0 && !isReplica && member != null && member.takesReplicas()
+        ? of(catalog, version, change.partition()).add(change.node())
         : catalog;
   }
 
@@ -294,83 +304,89 @@ final class ReplicaMoves {
   /// Removes a replica of a replaced leaderless table. It leaves as in the last stage of a move, so
   /// it hands over its conflict log.
   private Catalog removeSurplus(NodeId node) {
-    int place = replicas.indexOf(node);
-    if (place < 0
+    int position = replicas.indexOf(node);
+    if (position < 0
         || partition.peers().move() != null
         || partition.countInSite(table.spec()) <= table.spec().replicaCount()
         || !ReplacedTables.survivesWithout(catalog, partition, node)) {
       return catalog;
     }
-    replicas.remove(place);
-    long origin = origins.remove(place);
+    replicas.remove(position);
+    long origin = origins.remove(position);
     return rebuilding.remove(node) || isLost(catalog.member(node))
-        ? left(origin)
+        ? retireOrigin(origin)
         : with(new Move(node, replicas.getFirst(), origin, false, Move.Stage.LEAVING));
   }
 
-  private Catalog restoreHandoffNode(Move under) {
-    fallbacks.add(under.to());
-    origins.add(under.origin());
+  private Catalog restoreHandoffNode(Move current) {
+    fallbacks.add(current.to());
+    origins.add(current.origin());
     return with(null);
   }
 
-  private Catalog join(Move under) {
-    former.add(under.origin());
-    return with(new Move(under.from(), under.to(), nextOrigin++, under.lost(), Move.Stage.JOINING));
-  }
-
-  private Catalog withdraw(Move under) {
+  private Catalog join(Move current) {
+    former.add(current.origin());
     return with(
-        new Move(under.from(), under.to(), under.origin(), under.lost(), Move.Stage.WITHDRAWING));
+        new Move(current.from(), current.to(), nextOrigin++, current.lost(), Move.Stage.JOINING));
   }
 
-  private Catalog replace(Move under) {
-    int place = replicas.indexOf(under.from());
-    replicas.set(place, under.to());
-    long origin = origins.set(place, under.origin());
-    boolean hasNothing = rebuilding.remove(under.from());
-    return under.lost() || hasNothing
-        ? left(origin)
-        : with(new Move(under.from(), under.to(), origin, false, Move.Stage.LEAVING));
+  private Catalog withdraw(Move current) {
+    return with(
+        new Move(
+            current.from(),
+            current.to(),
+            current.origin(),
+            current.lost(),
+            Move.Stage.WITHDRAWING));
+  }
+
+  private Catalog replace(Move current) {
+    int position = replicas.indexOf(current.from());
+    replicas.set(position, current.to());
+    long origin = origins.set(position, current.origin());
+    boolean wasRebuilding = rebuilding.remove(current.from());
+    return current.lost() || wasRebuilding
+        ? retireOrigin(origin)
+        : with(new Move(current.from(), current.to(), origin, false, Move.Stage.LEAVING));
   }
 
   /// Returns why a replica cannot be discarded, or null if it can.
-  static Result.@Nullable Refused refusal(Catalog catalog, CatalogChange.RebuildReplica of) {
-    PartitionDescriptor partition = catalog.partitions().get(of.partition());
+  static Result.@Nullable Refused validate(Catalog catalog, CatalogChange.RebuildReplica change) {
+    PartitionDescriptor partition = catalog.partitions().get(change.partition());
     if (partition == null) {
-      return Result.Refused.of(Result.Reason.NOT_FOUND, "unknown partition " + of.partition());
+      return Result.Refused.of(Result.Reason.NOT_FOUND, "unknown partition " + change.partition());
     }
-    String wrong = wrong(catalog, partition, of);
-    return wrong == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, wrong);
+    String error = validationError(catalog, partition, change);
+    return error == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, error);
   }
 
-  private static @Nullable String wrong(
-      Catalog catalog, PartitionDescriptor partition, CatalogChange.RebuildReplica of) {
+  private static @Nullable String validationError(
+      Catalog catalog, PartitionDescriptor partition, CatalogChange.RebuildReplica change) {
     if (!partition.isLeaderless()) {
       return partition.id()
           + " does not belong to a leaderless table: under other strategies, the leader"
           + " rebuilds replicas";
     }
-    if (!partition.participants().contains(of.node())) {
+    if (!partition.participants().contains(change.node())) {
       return Text.format(
           "%s has no replica of %s; its replicas are on %s",
-          of.node(), partition.id(), partition.participants());
+          change.node(), partition.id(), partition.participants());
     }
-    if (of.forced()) {
-      return RebuildSafety.nothingLeft(partition, of.node());
+    if (change.forced()) {
+      return RebuildSafety.nothingLeft(partition, change.node());
     }
-    TableSpec spec = tableOf(catalog, of.partition()).spec();
+    TableSpec spec = tableOf(catalog, change.partition()).spec();
     return catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        ? RebuildSafety.riskWithHints(spec, partition, of.node())
-        : RebuildSafety.risk(spec, partition, of.node());
+        ? RebuildSafety.riskWithHints(spec, partition, change.node())
+        : RebuildSafety.risk(spec, partition, change.node());
   }
 
   /// Returns the catalog after a validated rebuild has replaced a replica by an empty one on its
   /// node.
-  static Catalog begin(Catalog catalog, long version, CatalogChange.RebuildReplica of) {
-    ReplicaMoves moving = of(catalog, version, of.partition());
-    return moving.partition.originOf(of.node()) == of.origin()
-        ? moving.rebuildLost(of.node())
+  static Catalog start(Catalog catalog, long version, CatalogChange.RebuildReplica change) {
+    ReplicaMoves moving = of(catalog, version, change.partition());
+    return moving.partition.originOf(change.node()) == change.origin()
+        ? moving.rebuildLost(change.node())
         : catalog;
   }
 
@@ -382,41 +398,45 @@ final class ReplicaMoves {
 
   private Catalog rebuildLost(NodeId node) {
     discard(node);
-    Move under = partition.peers().move();
-    if (under != null && under.guest().equals(node)) {
-      return switch (under.stage()) {
-        case RETIRING -> join(under);
+    Move current = partition.peers().move();
+    if (current != null && current.guest().equals(node)) {
+      return switch (current.stage()) {
+        case RETIRING -> join(current);
         case JOINING ->
-            with(new Move(under.from(), under.to(), nextOrigin++, under.lost(), under.stage()));
-        case WITHDRAWING, LEAVING, ADDING, REMOVING -> left(under.origin());
+            with(
+                new Move(
+                    current.from(), current.to(), nextOrigin++, current.lost(), current.stage()));
+        case WITHDRAWING, LEAVING, ADDING, REMOVING -> retireOrigin(current.origin());
       };
     }
-    int home = replicas.indexOf(node);
-    int place = home < 0 ? replicas.size() + fallbacks.indexOf(node) : home;
+    int replicaPosition = replicas.indexOf(node);
+    int position =
+        replicaPosition < 0 ? replicas.size() + fallbacks.indexOf(node) : replicaPosition;
     former.add(
         origins.set(
-            place, Defect.REBUILD_WITH_OLD_ORIGIN.isPlanted() ? origins.get(place) : nextOrigin++));
-    if (home >= 0 && !rebuilding.contains(node)) {
+            position,
+            Defect.REBUILD_WITH_OLD_ORIGIN.isPlanted() ? origins.get(position) : nextOrigin++));
+    if (replicaPosition >= 0 && !rebuilding.contains(node)) {
       rebuilding.add(node);
     }
-    return with(under);
+    return with(current);
   }
 
   /// Returns the catalog after a replica has been rebuilt, or the same catalog if the report is a
   /// duplicate or refers to an older epoch.
-  static Catalog rebuilt(Catalog catalog, long version, CatalogChange.Rebuilt of) {
-    PartitionDescriptor partition = catalog.partitions().get(of.partition());
+  static Catalog rebuilt(Catalog catalog, long version, CatalogChange.Rebuilt change) {
+    PartitionDescriptor partition = catalog.partitions().get(change.partition());
     if (partition == null
-        || partition.epoch() != of.epoch()
-        || !partition.isRebuilding(of.node())) {
+        || partition.epoch() != change.epoch()
+        || !partition.isRebuilding(change.node())) {
       return catalog;
     }
-    ReplicaMoves moving = of(catalog, version, of.partition());
-    moving.rebuilding.remove(of.node());
+    ReplicaMoves moving = of(catalog, version, change.partition());
+    moving.rebuilding.remove(change.node());
     return moving.with(partition.peers().move());
   }
 
-  private Catalog left(long origin) {
+  private Catalog retireOrigin(long origin) {
     former.add(origin);
     return with(null);
   }

@@ -104,7 +104,7 @@ final class TableHistories {
         history = history.with(table.id(), new Fence(fence.generation(), entry.index(), millis));
       }
     }
-    return Alteration.made(catalog.with(entry.index(), history));
+    return Alteration.applied(catalog.with(entry.index(), history));
   }
 
   /// Releases a lock, unless a later one has replaced it.

@@ -43,9 +43,9 @@ final class TableMaker {
 
   /// Gives a table the partitions that a specification describes.
   ///
-  /// @param uncut the existing table, which has no partitions; null for a new table
+  /// @param unsplit the existing table, which has no partitions; null for a new table
   static Catalog place(
-      Catalog catalog, long version, TableId id, TableSpec spec, @Nullable Table uncut) {
+      Catalog catalog, long version, TableId id, TableSpec spec, @Nullable Table unsplit) {
     Catalog.Counters counters = catalog.counters();
     Placement placement = new Placement(catalog, spec);
     List<Bytes> starts = starts(spec);
@@ -70,7 +70,8 @@ final class TableMaker {
       origin += originsOf(spec, replicas.size()) + fallbacks.size();
     }
     Catalog.Counters next = counters.withPartitions(counters.partition() + starts.size(), origin);
-    Table table = uncut == null ? new Table(id, spec, partitions) : uncut.with(spec, partitions);
+    Table table =
+        unsplit == null ? new Table(id, spec, partitions) : unsplit.with(spec, partitions);
     return catalog.with(version, table, next);
   }
 

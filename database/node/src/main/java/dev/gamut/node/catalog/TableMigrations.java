@@ -33,25 +33,25 @@ final class TableMigrations {
   private TableMigrations() {}
 
   /// Returns the catalog without the target tables of a table's migration, if it has one.
-  static Catalog withoutCopy(Catalog catalog, long version, Table table) {
-    Catalog left = catalog;
+  static Catalog withoutTargets(Catalog catalog, long version, Table table) {
+    Catalog remaining = catalog;
     for (Table each : catalog.tables().values()) {
       if (table.id().equals(TableState.of(each).source())) {
-        left = left.without(version, each.name());
+        remaining = remaining.without(version, each.name());
       }
     }
-    return left;
+    return remaining;
   }
 
   /// Returns the catalog without a table's migration targets and the tables that it has replaced.
   static Catalog withoutRelated(Catalog catalog, long version, Table table) {
-    Catalog left = withoutCopy(catalog, version, table);
+    Catalog remaining = withoutTargets(catalog, version, table);
     for (Table old = catalog.replacedBy(table.id());
         old != null;
         old = catalog.replacedBy(old.id())) {
-      left = ended(left.without(version, old.name()), old);
+      remaining = asDropped(remaining.without(version, old.name()), old);
     }
-    return left;
+    return remaining;
   }
 
   /// Starts a migration by creating the target table, with the indexes of the source.
@@ -59,7 +59,7 @@ final class TableMigrations {
   /// @param cutover the initial cutover state; null for an entry of release 0.4.0, whose target
   ///   records no [TableIdentity] either
   /// @throws IllegalArgumentException if the target table would be invalid
-  static Catalog begin(
+  static Catalog start(
       Catalog catalog, long version, Table table, TableSpec wanted, @Nullable Cutover cutover) {
     TableId id = new TableId(catalog.counters().table());
     String name = name("copy_", catalog, id);
@@ -68,31 +68,33 @@ final class TableMigrations {
       spec = TableCopy.reverting(spec, table.id());
     }
     TableIdentity identity = TableIdentity.of(table).inheritedBy(table.spec(), spec);
-    Catalog made =
+    Catalog next =
         TableMaker.add(catalog, version, cutover == null ? spec : identity.recordIn(spec));
-    Table copy = there(made, name).with(table.indexes());
+    Table target = requireTable(next, name).with(table.indexes());
     int nodes = catalog.replicaNodes().size();
     if (new ItemConversion(table.spec(), wanted).mayLeaveOver()) {
-      TableId leftOver = new TableId(made.counters().table());
+      TableId leftOver = new TableId(next.counters().table());
       int replicas = Math.clamp(table.spec().replicaCount(), TableSpec.replicasFor(nodes), nodes);
       TableSpec plain = TableSpec.consensus(table.name()).withPartitions(1).withReplicas(replicas);
-      made =
+      next =
           TableMaker.add(
-              made,
+              next,
               version,
-              TableCopy.copyOf(table.id(), plain, name("left_over_", made, leftOver)));
-      copy = copy.with(TableCopy.leavingOverIn(copy.spec(), leftOver));
+              TableCopy.copyOf(table.id(), plain, name("left_over_", next, leftOver)));
+      target = target.with(TableCopy.leavingOverIn(target.spec(), leftOver));
     }
-    made = made.with(version, copy, made.counters());
-    for (Table rows : catalog.indexTables(table)) {
-      GlobalIndex index = TableState.of(rows).globalIndex();
+    next = next.with(version, target, next.counters());
+    for (Table indexTable : catalog.indexTables(table)) {
+      GlobalIndex index = TableState.of(indexTable).globalIndex();
       if (index != null) {
-        made = TableMaker.add(made, version, GlobalIndex.tableFor(copy, index.index(), nodes));
+        next = TableMaker.add(next, version, GlobalIndex.tableFor(target, index.index(), nodes));
       }
     }
-    TableSpec copied = TableCopy.copiedTo(table.spec(), id);
-    return made.with(
-        version, table.with(cutover == null ? copied : cutover.recordIn(copied)), made.counters());
+    TableSpec migrating = TableCopy.copiedTo(table.spec(), id);
+    return next.with(
+        version,
+        table.with(cutover == null ? migrating : cutover.recordIn(migrating)),
+        next.counters());
   }
 
   static String name(String prefix, Catalog catalog, TableId id) {
@@ -103,7 +105,7 @@ final class TableMigrations {
     return name;
   }
 
-  private static Table there(Catalog catalog, String name) {
+  private static Table requireTable(Catalog catalog, String name) {
     Table table = catalog.table(name);
     if (table == null) {
       throw new IllegalStateException("no table " + name);
@@ -113,7 +115,7 @@ final class TableMigrations {
 
   /// Applies a step of a migration, or returns the same catalog if the table's state does not allow
   /// it.
-  static Catalog proceed(Catalog catalog, LogEntry entry, CatalogChange.AdvanceMigration change) {
+  static Catalog advance(Catalog catalog, LogEntry entry, CatalogChange.AdvanceMigration change) {
     long version = entry.index();
     Table table = catalog.table(change.original());
     if (table == null) {
@@ -121,12 +123,12 @@ final class TableMigrations {
     }
     TableSpec spec = table.spec();
     TableState state = TableState.of(spec);
-    TableId copy = state.target();
+    TableId target = state.target();
     long attempt = change.attempt();
     boolean isOfAttempt = attempt != 0 && state.cutoverAttempt() == attempt;
     return switch (change.step()) {
       case SWITCH ->
-          copy != null && !state.isCuttingOver() && !state.isUnlocking()
+          target != null && !state.isCuttingOver() && !state.isUnlocking()
               ? with(catalog, version, table, TableCopy.switching(spec, version))
               : catalog;
       case REPLACE, REPLACE_AND_KEEP ->
@@ -156,11 +158,11 @@ final class TableMigrations {
       case UNLOCK_NAME -> TableHistories.unlock(catalog, version, table.id(), attempt);
       case CANCEL -> cancel(catalog, version, table);
       case TAKE_LATEST ->
-          copy == null ? catalog : with(catalog, version, table, TableCopy.takingLatest(spec));
+          target == null ? catalog : with(catalog, version, table, TableCopy.takingLatest(spec));
       case RESTART ->
-          copy != null && copy.value() == attempt ? restart(catalog, version, table) : catalog;
+          target != null && target.value() == attempt ? restart(catalog, version, table) : catalog;
       case FORGET ->
-          state.isReplaced() ? ended(catalog.without(version, table.name()), table) : catalog;
+          state.isReplaced() ? asDropped(catalog.without(version, table.name()), table) : catalog;
     };
   }
 
@@ -183,14 +185,14 @@ final class TableMigrations {
     if (catalog.copyOf(table) == null) {
       return catalog;
     }
-    TableSpec left = TableCopy.notCopied(TableCopy.givenUp(table.spec()));
-    return with(withoutCopy(catalog, version, table), version, table, left);
+    TableSpec remaining = TableCopy.notCopied(TableCopy.givenUp(table.spec()));
+    return with(withoutTargets(catalog, version, table), version, table, remaining);
   }
 
   /// Returns whether a table is loaded again from scratch instead of having a replica moved or
   /// rebuilt. The replicas of a leaderless target are filled individually, and do not replicate to
   /// each other.
-  static boolean beginsAnew(Table table) {
+  static boolean restartsOnReplicaLoss(Table table) {
     return TableState.of(table).isTarget() && table.spec().strategy().hasQuorums();
   }
 
@@ -198,79 +200,81 @@ final class TableMigrations {
   /// Returns null for a partition of any other table.
   static @Nullable Catalog withoutReplica(Catalog catalog, long version, PartitionId id) {
     PartitionDescriptor partition = catalog.partitions().get(id);
-    Table copy = partition == null ? null : catalog.table(partition.table());
-    if (copy != null && beginsAnew(copy) && TableState.of(copy).isStaged()) {
+    Table target = partition == null ? null : catalog.table(partition.table());
+    if (target != null && restartsOnReplicaLoss(target) && TableState.of(target).isStaged()) {
       // Only the restore can load it again.
-      return catalog.without(version, copy.name());
+      return catalog.without(version, target.name());
     }
-    TableId original = copy != null && beginsAnew(copy) ? TableState.of(copy).source() : null;
-    Table table = original == null ? null : catalog.table(original);
+    TableId source =
+        target != null && restartsOnReplicaLoss(target) ? TableState.of(target).source() : null;
+    Table table = source == null ? null : catalog.table(source);
     return table == null ? null : restart(catalog, version, table);
   }
 
   /// Replaces the target by an empty one on the nodes that currently accept replicas. Cancels the
   /// migration if there are too few.
   private static Catalog restart(Catalog catalog, long version, Table table) {
-    Table copy = catalog.copyOf(table);
-    if (copy == null || PlacementRules.fault(catalog, copy.spec()) != null) {
+    Table target = catalog.copyOf(table);
+    if (target == null || PlacementRules.fault(catalog, target.spec()) != null) {
       return cancel(catalog, version, table);
     }
     Table unlocked = table.with(TableCopy.givenUp(table.spec()));
-    return begin(
-        withoutCopy(catalog, version, table),
+    return start(
+        withoutTargets(catalog, version, table),
         version,
         unlocked,
-        copy.spec(),
+        target.spec(),
         TableState.of(table).cutover());
   }
 
   /// Drops the table of the values that the target cannot store, or makes it an ordinary table.
   private static Catalog settleLeftOver(
       Catalog catalog, long version, Table table, CatalogChange.MigrationStep step) {
-    Table copy = catalog.copyOf(table);
-    TableId id = copy == null ? null : TableState.of(copy).leftOverTable();
+    Table target = catalog.copyOf(table);
+    TableId id = target == null ? null : TableState.of(target).leftOverTable();
     Table leftOver = id == null ? null : catalog.table(id);
-    if (copy == null || leftOver == null) {
+    if (target == null || leftOver == null) {
       return catalog;
     }
-    Catalog left = catalog.without(version, leftOver.name());
+    Catalog remaining = catalog.without(version, leftOver.name());
     return step == CatalogChange.MigrationStep.REPLACE
-        ? with(left, version, copy, TableCopy.leavingOverIn(copy.spec(), null))
+        ? with(remaining, version, target, TableCopy.leavingOverIn(target.spec(), null))
         : with(
-            left,
+            remaining,
             version,
             leftOver,
             TableCopy.forNew(leftOver.spec())
-                .named(TableRenames.unusedName(left, table.name(), "siblings")));
+                .named(TableRenames.unusedName(remaining, table.name(), "siblings")));
   }
 
   /// Replaces the source table by the target. The source is dropped, unless it is still needed for
   /// its change feed, its loss reports or retried writes.
   private static Catalog replace(Catalog catalog, LogEntry entry, Table table) {
     long version = entry.index();
-    Table copy = catalog.copyOf(table);
-    if (copy == null) {
+    Table target = catalog.copyOf(table);
+    if (target == null) {
       return catalog;
     }
-    List<Table> indexes = catalog.indexTables(copy);
-    Catalog left = catalog.without(version, table.name()).without(version, copy.name());
+    List<Table> indexes = catalog.indexTables(target);
+    Catalog remaining = catalog.without(version, table.name()).without(version, target.name());
     TableSpec spec =
-        TableCopy.inPlaceOf(table, copy.spec(), entry.time().millis(), catalog.counters().origin());
-    Catalog next = left.with(version, copy.with(spec), left.counters());
-    for (Table rows : indexes) {
-      GlobalIndex index = TableState.of(rows).globalIndex();
+        TableCopy.inPlaceOf(
+            table, target.spec(), entry.time().millis(), catalog.counters().origin());
+    Catalog next = remaining.with(version, target.with(spec), remaining.counters());
+    for (Table indexTable : indexes) {
+      GlobalIndex index = TableState.of(indexTable).globalIndex();
       if (index != null) {
         String name = GlobalIndex.tableName(table.name(), index.index().name());
-        next = next.with(version, rows.with(rows.spec().named(name)), next.counters());
+        next = next.with(version, indexTable.with(indexTable.spec().named(name)), next.counters());
       }
     }
-    long keptMillis = keptMillis(catalog, table, entry.time().millis());
-    if (keptMillis == 0) {
-      return ended(next, table);
+    long retentionMillis = retentionMillis(catalog, table, entry.time().millis());
+    if (retentionMillis == 0) {
+      return asDropped(next, table);
     }
-    long until = entry.time().millis() + keptMillis;
+    long until = entry.time().millis() + retentionMillis;
     TableSpec changes =
-        TableCopy.replaced(table.spec(), copy.id(), name("replaced_", next, table.id()), until);
+        TableCopy.replaced(table.spec(), target.id(), name("replaced_", next, table.id()), until);
     if (catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       changes = TableCopy.retainingInheritance(changes, table.spec());
     }
@@ -278,26 +282,27 @@ final class TableMigrations {
   }
 
   /// Returns how long a table is retained after it is replaced, or 0 if it is dropped immediately.
-  private static long keptMillis(Catalog catalog, Table table, long nowMillis) {
-    long keptMillis =
+  private static long retentionMillis(Catalog catalog, Table table, long nowMillis) {
+    long retentionMillis =
         Math.max(
             TableCopy.notCopied(table.spec()).changesMillis(),
             table.spec().strategy().ordersWrites() ? 0 : LOOKUP_MILLIS);
     Cutover cutover = TableState.of(table).cutover();
     if (cutover == null) {
-      return keptMillis;
+      return retentionMillis;
     }
     // The loss reports of earlier tables are found only through this one.
     Table earlier = catalog.replacedBy(table.id());
     if (earlier != null && !LossReports.ofNewestKind(catalog, earlier).isEmpty()) {
-      keptMillis = Math.max(keptMillis, TableState.of(earlier).retainedUntilMillis() - nowMillis);
+      retentionMillis =
+          Math.max(retentionMillis, TableState.of(earlier).retainedUntilMillis() - nowMillis);
     }
-    return Math.max(keptMillis, cutover.keepReportsMillis());
+    return Math.max(retentionMillis, cutover.keepReportsMillis());
   }
 
   /// Treats a removed table as dropped, so that the transactions that it has decided are finished
   /// first.
-  private static Catalog ended(Catalog without, Table table) {
+  private static Catalog asDropped(Catalog without, Table table) {
     return TransactionTables.fault(table.spec()) == null ? without.keeping(table) : without;
   }
 }

@@ -32,7 +32,7 @@ final class TableRenames {
     }
     String fault = fault(catalog, table, to);
     return fault == null
-        ? Alteration.made(renamed(catalog, entry, table, to))
+        ? Alteration.applied(renamed(catalog, entry, table, to))
         : Alteration.refused(Reason.BAD_REQUEST, fault);
   }
 
@@ -49,11 +49,11 @@ final class TableRenames {
     } catch (IllegalArgumentException e) {
       return e.getMessage();
     }
-    return conversionFault(table);
+    return migrationFault(table);
   }
 
   /// Returns why a table cannot be renamed yet, or null. A migration finds the table by its name.
-  static @Nullable String conversionFault(Table table) {
+  static @Nullable String migrationFault(Table table) {
     return TableState.of(table).isMigrating() ? CopyRules.isBeingCopied(table.name()) : null;
   }
 
@@ -78,12 +78,13 @@ final class TableRenames {
   static Catalog moved(Catalog catalog, long version, Table table, TableSpec spec) {
     Catalog next = catalog.without(version, table.name());
     next = next.with(version, table.with(spec), next.counters());
-    for (Table rows : catalog.indexTables(table)) {
-      GlobalIndex index = TableState.of(rows).globalIndex();
+    for (Table indexTable : catalog.indexTables(table)) {
+      GlobalIndex index = TableState.of(indexTable).globalIndex();
       if (index != null) {
         TableSpec named =
-            rows.spec().named(GlobalIndex.tableName(spec.name(), index.index().name()));
-        Table moved = rows.with(NameGeneration.with(named, TableState.of(spec).nameGeneration()));
+            indexTable.spec().named(GlobalIndex.tableName(spec.name(), index.index().name()));
+        Table moved =
+            indexTable.with(NameGeneration.with(named, TableState.of(spec).nameGeneration()));
         next = next.with(version, moved, next.counters());
       }
     }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Computes the catalog after a step of a restore, see [TableRestore].
 final class TableRestores {
-  private static final Alteration GONE =
+  private static final Alteration TABLE_MISSING =
       Alteration.refused(
           Reason.NOT_FOUND,
           "a table of the restore no longer exists: the restore was abandoned, or the table lost a"
@@ -51,9 +51,9 @@ final class TableRestores {
         case RestoreStep.Swap(List<TableId> tables) -> swap(catalog, entry, tables);
         case RestoreStep.Undo undo -> undo(catalog, entry, undo);
         case RestoreStep.End(List<TableId> tables) ->
-            Alteration.made(end(catalog, version, tables));
+            Alteration.applied(end(catalog, version, tables));
         case RestoreStep.RaiseTokens(long token) ->
-            Alteration.made(raiseTokens(catalog, version, token));
+            Alteration.applied(raiseTokens(catalog, version, token));
       };
     } catch (IllegalArgumentException e) {
       return Alteration.refused(Reason.BAD_REQUEST, String.valueOf(e.getMessage()));
@@ -72,7 +72,7 @@ final class TableRestores {
     Table existing = TableRestore.stagedFor(catalog, wanted.name());
     if (existing != null) {
       return TableRestore.source(existing.spec()).equals(stage.source())
-          ? Alteration.made(catalog)
+          ? Alteration.applied(catalog)
           : Alteration.refused(Reason.ALREADY_EXISTS, TableRestore.isBeingRestored(wanted.name()));
     }
     String fault =
@@ -92,18 +92,18 @@ final class TableRestores {
             last.origin(),
             entry.time().millis());
     TableSpec staged = TableRestore.staged(wanted, stage.before(), stage.source(), assigned);
-    return Alteration.made(TableMaker.add(next, entry.index(), staged));
+    return Alteration.applied(TableMaker.add(next, entry.index(), staged));
   }
 
   private static Alteration addIndex(
       Catalog catalog, long version, @Nullable Table table, IndexSpec index) {
     if (table == null) {
-      return GONE;
+      return TABLE_MISSING;
     }
     Table known = catalog.withGlobalIndexes(table);
     // Another run of the same restore may have published the table.
     if (!TableRestore.isStaged(table.spec()) || known.index(index.name()) != null) {
-      return Alteration.made(catalog);
+      return Alteration.applied(catalog);
     }
     if (known.indexes().size() >= Limits.INDEX_COUNT_MAX || ItemConversion.counts(table.spec())) {
       return Alteration.refused(
@@ -114,18 +114,18 @@ final class TableRestores {
     }
     if (index.scope() == IndexSpec.Scope.GLOBAL) {
       TableSpec rows = GlobalIndex.tableFor(table, index, catalog.replicaNodes().size());
-      return Alteration.made(TableMaker.add(catalog, version, rows));
+      return Alteration.applied(TableMaker.add(catalog, version, rows));
     }
     List<IndexSpec> indexes = new ArrayList<>(table.indexes());
     indexes.add(new IndexSpec(version, index.name(), index.fields()));
-    return Alteration.made(catalog.with(version, table.with(indexes), catalog.counters()));
+    return Alteration.applied(catalog.with(version, table.with(indexes), catalog.counters()));
   }
 
   /// Leaves a majority of each partition's replicas in each site, from which the rest is rebuilt.
   private static Alteration exclude(
       Catalog catalog, long version, @Nullable Table table, NodeId node) {
     if (table == null) {
-      return GONE;
+      return TABLE_MISSING;
     }
     Catalog next = catalog;
     for (PartitionDescriptor partition : table.partitions()) {
@@ -147,9 +147,9 @@ final class TableRestores {
       }
       var rebuild =
           new CatalogChange.RebuildReplica(partition.id(), node, partition.originOf(node), true);
-      next = ReplicaMoves.begin(next, version, rebuild);
+      next = ReplicaMoves.start(next, version, rebuild);
     }
-    return Alteration.made(next);
+    return Alteration.applied(next);
   }
 
   private static Alteration publish(Catalog catalog, LogEntry entry, RestoreStep.Publish publish) {
@@ -158,7 +158,7 @@ final class TableRestores {
     for (TableId id : publish.tables()) {
       Table staged = next.table(id);
       if (staged == null) {
-        return GONE;
+        return TABLE_MISSING;
       }
       if (!TableRestore.isStaged(staged.spec())) {
         continue;
@@ -172,7 +172,7 @@ final class TableRestores {
       if (!publish.replaces() || !next.isInPlace(previous)) {
         return Alteration.refused(Reason.ALREADY_EXISTS, "table '" + name + "' already exists");
       }
-      String fault = TableRenames.conversionFault(previous);
+      String fault = TableRenames.migrationFault(previous);
       if (fault != null) {
         return Alteration.refused(Reason.BAD_REQUEST, fault);
       }
@@ -181,7 +181,7 @@ final class TableRestores {
       TableSpec published = TableRestore.published(staged, previous.spec());
       next = TableRenames.reassigned(next, version, staged, published);
     }
-    return Alteration.made(next);
+    return Alteration.applied(next);
   }
 
   private static Alteration swap(Catalog before, LogEntry entry, List<TableId> tables) {
@@ -200,7 +200,7 @@ final class TableRestores {
         next = withSwap(before, next, entry, requireNonNull(next.table(id)));
       }
     }
-    return Alteration.made(next);
+    return Alteration.applied(next);
   }
 
   /// Returns why tables cannot be part of one swap, or null. Restores from the same backup share
@@ -274,7 +274,7 @@ final class TableRestores {
         next = TableRenames.renamed(next, entry, marked, swap.name());
       }
     }
-    return Alteration.made(next);
+    return Alteration.applied(next);
   }
 
   private static Catalog end(Catalog catalog, long version, List<TableId> tables) {

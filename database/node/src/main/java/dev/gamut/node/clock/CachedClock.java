@@ -10,18 +10,18 @@ import dev.gamut.io.Loop;
 public final class CachedClock {
   private final Clock clock;
   private final Loop loop;
-  private final Runnable askTurnEnd;
+  private final Runnable requestTurnEnd;
   private final CorrectedTime corrected = new CorrectedTime();
   private boolean isRead;
   private boolean isVerified;
   private volatile long roundTripNanos;
   private Now now = new Now(0, 0);
 
-  /// @param askTurnEnd requests a call of [#turnEnds] at the end of the loop iteration
-  public CachedClock(Clock clock, Loop loop, Runnable askTurnEnd) {
+  /// @param requestTurnEnd requests a call of [#turnEnds] at the end of the loop iteration
+  public CachedClock(Clock clock, Loop loop, Runnable requestTurnEnd) {
     this.clock = clock;
     this.loop = loop;
-    this.askTurnEnd = askTurnEnd;
+    this.requestTurnEnd = requestTurnEnd;
   }
 
   public long monotonicNanos() {
@@ -46,7 +46,7 @@ public final class CachedClock {
       // A caller outside the loop, such as the simulator, is in no iteration, so nothing is cached.
       if (loop.isCurrent()) {
         isRead = true;
-        askTurnEnd.run();
+        requestTurnEnd.run();
       }
     }
     return now;
@@ -91,19 +91,19 @@ public final class CachedClock {
     private long correctionMillis;
     private long lastNanos;
     private long lastMillis;
-    private boolean began;
+    private boolean isInitialized;
 
     /// Returns the upper bound of the corrected wall-clock time.
     long latestMillis(WallTime wall, long nowNanos) {
       long millis = ClockReading.middle(wall);
-      if (began) {
+      if (isInitialized) {
         long elapsed = (nowNanos - lastNanos) / MILLI;
-        long set = millis - lastMillis - elapsed;
-        if (Math.abs(set) > ClockReading.TOLERANCE_MILLIS + elapsed / DRIFT) {
-          correctionMillis -= set;
+        long stepMillis = millis - lastMillis - elapsed;
+        if (Math.abs(stepMillis) > ClockReading.TOLERANCE_MILLIS + elapsed / DRIFT) {
+          correctionMillis -= stepMillis;
         }
       }
-      began = true;
+      isInitialized = true;
       lastNanos = nowNanos;
       lastMillis = millis;
       return wall.latestMillis() + correctionMillis;

@@ -21,12 +21,12 @@ public record ClockReading(long originMillis, long errorMillis, long atNanos) {
 
   /// Returns the reading in another node's response.
   ///
-  /// @param shownMillis that node's wall-clock time when it received the request
-  /// @param askedNanos this node's monotonic time when it sent the request
-  public static ClockReading answered(long shownMillis, long askedNanos, long nowNanos) {
-    long halfway = askedNanos + (nowNanos - askedNanos) / 2;
-    long errorMillis = (nowNanos - askedNanos) / 2 / MILLI + 1;
-    return new ClockReading(shownMillis - halfway / MILLI, errorMillis, nowNanos);
+  /// @param peerMillis that node's wall-clock time when it received the request
+  /// @param requestNanos this node's monotonic time when it sent the request
+  public static ClockReading answered(long peerMillis, long requestNanos, long nowNanos) {
+    long halfway = requestNanos + (nowNanos - requestNanos) / 2;
+    long errorMillis = (nowNanos - requestNanos) / 2 / MILLI + 1;
+    return new ClockReading(peerMillis - halfway / MILLI, errorMillis, nowNanos);
   }
 
   /// Returns the midpoint of a clock's error interval.

@@ -32,13 +32,13 @@ public final class Clocks {
   /// After a reboot, that request's monotonic time has another origin, and the reading would be
   /// wrong by half the difference.
   ///
-  /// @param askedNanos the monotonic time of the request, as echoed by the peer
-  public void readResponse(NodeId node, long shownMillis, long askedNanos, long nowNanos) {
-    if (askedNanos - startedNanos >= 0 && nowNanos - askedNanos >= 0) {
-      read(node, ClockReading.answered(shownMillis, askedNanos, nowNanos));
+  /// @param requestNanos the monotonic time of the request, as echoed by the peer
+  public void readResponse(NodeId node, long peerMillis, long requestNanos, long nowNanos) {
+    if (requestNanos - startedNanos >= 0 && nowNanos - requestNanos >= 0) {
+      read(node, ClockReading.answered(peerMillis, requestNanos, nowNanos));
       roundTrips
           .computeIfAbsent(node, _ -> new RoundTripEstimate())
-          .add(nowNanos - askedNanos, nowNanos);
+          .add(nowNanos - requestNanos, nowNanos);
     }
   }
 

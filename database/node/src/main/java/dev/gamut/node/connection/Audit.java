@@ -37,41 +37,41 @@ final class Audit {
 
   void opened(Connection connection, Access access) {
     Caller caller = connection.caller();
-    String who = who(caller, "", access);
+    String name = callerName(caller, "", access);
     boolean isKnown = !(caller instanceof Caller.User(Bytes digest)) || access.user(digest) != null;
-    if (who == null || caller instanceof Caller.Anybody) {
+    if (name == null || caller instanceof Caller.Anybody) {
       return;
     }
     String host = connection.remote().replaceFirst(":[0-9]+$", "");
     if (isKnown) {
-      events.accept(LogLine.of("signed-in", "user", who, "from", connection.remote()));
-    } else if (isNews("sign-in " + host)) {
-      events.accept(LogLine.of("sign-in-refused", "user", who, "from", connection.remote()));
+      events.accept(LogLine.of("signed-in", "user", name, "from", connection.remote()));
+    } else if (shouldLog("sign-in " + host)) {
+      events.accept(LogLine.of("sign-in-refused", "user", name, "from", connection.remote()));
     }
   }
 
   /// Audits a request that has completed or was rejected.
-  void answered(Connection connection, Access access, Request request, Result result) {
+  void completed(Connection connection, Access access, Request request, Result result) {
     if (request.operation() instanceof CatalogChange.PrepareNameChange(var change, _)) {
       // A preparation that succeeds is followed by the change itself.
       if (result instanceof Result.Refused) {
-        answered(connection, access, request.with(change), result);
+        completed(connection, access, request.with(change), result);
       }
       return;
     }
     boolean isForbidden =
         result instanceof Result.Refused refused && refused.reason() == Result.Reason.FORBIDDEN;
     boolean isDone = !(result instanceof Result.Refused) && isAudited(request.operation());
-    String who =
+    String name =
         isForbidden || isDone
-            ? who(connection.caller(), request.envelope().principal(), access)
+            ? callerName(connection.caller(), request.envelope().principal(), access)
             : null;
-    if (who == null) {
+    if (name == null) {
       return;
     }
     String kind = request.operation().kind().name().toLowerCase(Locale.ROOT);
     String reason = result instanceof Result.Refused refused ? refused.message() : null;
-    if (reason != null && !isNews(who + ' ' + kind + ' ' + reason)) {
+    if (reason != null && !shouldLog(name + ' ' + kind + ' ' + reason)) {
       return;
     }
     // A user whose request comes through another node's gateway has signed in on that node.
@@ -80,7 +80,7 @@ final class Audit {
         LogLine.of(
             reason == null ? "catalog-changed" : "forbidden",
             "user",
-            who,
+            name,
             isOwn ? "from" : "through",
             connection.remote(),
             "operation",
@@ -101,12 +101,12 @@ final class Audit {
             || operation instanceof CatalogChange.OfNodes);
   }
 
-  private boolean isNews(String refusal) {
+  private boolean shouldLog(String refusal) {
     return refusals.isNews(refusal, nanoTime.getAsLong());
   }
 
   /// Returns the name under which a caller is audited, or null if it is not audited.
-  private static @Nullable String who(Caller caller, String principal, Access access) {
+  private static @Nullable String callerName(Caller caller, String principal, Access access) {
     return switch (caller) {
       case Caller.Anybody _ -> access.isOpen() ? null : "(nobody)";
       case Caller.Node _ ->

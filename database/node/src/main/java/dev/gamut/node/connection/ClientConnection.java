@@ -59,10 +59,10 @@ public final class ClientConnection {
   private boolean closed;
 
   /// Whether the client sends a [SendTime].
-  private boolean knowsTime;
+  private boolean usesSendTime;
 
   /// Whether the unsent bytes exceeded [#UNREAD_BYTES_MAX] at the last check.
-  private boolean behind;
+  private boolean isBacklogged;
 
   ClientConnection(
       ConnectionHost host, Connection connection, Audit audit, ResponsesInTransit inTransit) {
@@ -76,13 +76,13 @@ public final class ClientConnection {
             connection,
             UNREAD_BYTES_MAX / 2,
             (read, arrivedNanos) -> admit(read, arrivedNanos, 0),
-            read -> refuse(read, UNREAD));
+            read -> reject(read, UNREAD));
   }
 
   /// Handles a frame of requests. A malformed frame closes the connection, because the client does
   /// not follow the protocol and no later data can be trusted.
   void receive(Bytes frame) {
-    behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
+    isBacklogged = connection.queuedBytes() > UNREAD_BYTES_MAX;
     host.load().wake();
     try {
       long lateNanos = lateNanos(SendTime.of(frame));
@@ -104,7 +104,7 @@ public final class ClientConnection {
     if (sentAtNanos == SendTime.UNKNOWN) {
       return 0;
     }
-    knowsTime = true;
+    usesSendTime = true;
     long late = host.monotonicNanos() - sentAtNanos;
     return Defect.TRUST_TIME_LEFT.isPlanted() ? 0 : Math.clamp(late, 0, NodeCall.TIME_NANOS_MAX);
   }
@@ -118,17 +118,17 @@ public final class ClientConnection {
   }
 
   private void admit(Request request, long arrivedNanos, long transitNanos) {
-    if (isUnread(request)) {
+    if (mustDefer(request)) {
       if (!deferred.add(request, arrivedNanos)) {
-        refuse(request, UNREAD);
+        reject(request, UNREAD);
       }
       return;
     }
     Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {
-      host.route(new SessionCall(request, arrivedNanos, deadlineNanos(request, arrivedNanos)));
+      host.route(new ConnectionCall(request, arrivedNanos, deadlineNanos(request, arrivedNanos)));
     } else if (!hold(request, refused, arrivedNanos, transitNanos)) {
-      refuse(request, refused);
+      reject(request, refused);
     }
   }
 
@@ -136,13 +136,13 @@ public final class ClientConnection {
     return arrivedNanos + Math.min(request.envelope().remainingNanos(), NodeCall.TIME_NANOS_MAX);
   }
 
-  private void refuse(Request request, Result.Refused refused) {
+  private void reject(Request request, Result.Refused refused) {
     RequestCounters requests = host.requests();
     requests.count(request.operation(), refused);
     requests
         .recent()
         .refused(host.chain().tableOf(request), request, refused, host.monotonicNanos());
-    audit.answered(connection, host.chain().access(), request, refused);
+    audit.completed(connection, host.chain().access(), request, refused);
     write(request.envelope().requestId(), refused, null);
   }
 
@@ -173,18 +173,18 @@ public final class ClientConnection {
             : held;
     Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {
-      host.route(new SessionCall(request, arrivedNanos, deadlineNanos(held, arrivedNanos)));
+      host.route(new ConnectionCall(request, arrivedNanos, deadlineNanos(held, arrivedNanos)));
     } else {
-      refuse(request, refused);
+      reject(request, refused);
     }
   }
 
   /// Returns whether a request is a read that must wait for the client to receive earlier
   /// responses.
-  private boolean isUnread(Request request) {
-    if (behind && request.operation() instanceof Operation.Read) {
-      behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
-      return behind;
+  private boolean mustDefer(Request request) {
+    if (isBacklogged && request.operation() instanceof Operation.Read) {
+      isBacklogged = connection.queuedBytes() > UNREAD_BYTES_MAX;
+      return isBacklogged;
     }
     return TestMode.ENABLED
         && request.operation() instanceof Operation.Read
@@ -203,7 +203,7 @@ public final class ClientConnection {
     deferred.ended(requestId);
     if (out.isEmpty()) {
       host.flushAtTurnEnd(this);
-      if (knowsTime) {
+      if (usesSendTime) {
         SendTime.write(out, host.monotonicNanos());
       }
     }
@@ -211,7 +211,7 @@ public final class ClientConnection {
     out.end();
     if (FRAME_SIZE_MAX.isExceededBy(out.sizeBytes())) {
       connection.send(out.take());
-      behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
+      isBacklogged = connection.queuedBytes() > UNREAD_BYTES_MAX;
     }
   }
 
@@ -222,12 +222,12 @@ public final class ClientConnection {
   }
 
   /// An admitted request of this connection. Its response may come from another loop.
-  private final class SessionCall implements NodeCall {
+  private final class ConnectionCall implements NodeCall {
     /// The request as it arrived, before its principal was resolved.
     private final Request received;
 
     private final Request request;
-    private final long begunNanos;
+    private final long startNanos;
     private final long deadlineNanos;
     private final @Nullable TableId charged;
     private boolean isAnsweredElsewhere;
@@ -243,11 +243,11 @@ public final class ClientConnection {
 
     private long longestWaitNanos;
 
-    SessionCall(Request received, long begunNanos, long deadlineNanos) {
+    ConnectionCall(Request received, long startNanos, long deadlineNanos) {
       this.received = received;
       this.request = host.chain().access().named(connection.caller(), received);
-      this.begunNanos = begunNanos;
-      this.waitsSinceNanos = begunNanos;
+      this.startNanos = startNanos;
+      this.waitsSinceNanos = startNanos;
       this.deadlineNanos = deadlineNanos;
       this.charged = host.chain().charged();
     }
@@ -283,15 +283,15 @@ public final class ClientConnection {
                   finish(result, receipt);
                 });
       } else {
-        host.loop().post(this::repeat);
+        host.loop().post(this::retryRead);
       }
     }
 
     /// Executes a read again whose result was discarded.
-    private void repeat() {
+    private void retryRead() {
       release();
-      if (!closed && !deferred.add(received, begunNanos)) {
-        ClientConnection.this.refuse(received, UNREAD);
+      if (!closed && !deferred.add(received, startNanos)) {
+        ClientConnection.this.reject(received, UNREAD);
       }
     }
 
@@ -319,7 +319,7 @@ public final class ClientConnection {
     private SlowDetails details(@Nullable Receipt receipt, long nowNanos) {
       if (isAnsweredElsewhere) {
         longestWait = Wait.NODE;
-        longestWaitNanos = nowNanos - begunNanos;
+        longestWaitNanos = nowNanos - startNanos;
       } else if (wait != null) {
         endWait(nowNanos);
       }
@@ -334,22 +334,22 @@ public final class ClientConnection {
       release();
       long now = host.monotonicNanos();
       TableId table = host.chain().tableOf(request);
-      host.requests().answered(table, request, result, now - begunNanos);
+      host.requests().answered(table, request, result, now - startNanos);
       host.requests().uses().answered(table, request, result, now);
-      if (now - begunNanos >= TableTimes.SLOW_NANOS_MIN) {
-        host.requests().times().slow(table, request, details(receipt, now), begunNanos, now);
+      if (now - startNanos >= TableTimes.SLOW_NANOS_MIN) {
+        host.requests().times().slow(table, request, details(receipt, now), startNanos, now);
       }
       if (!isAnsweredElsewhere) {
-        host.requests().recent().answered(table, request, result, now - begunNanos, now);
+        host.requests().recent().answered(table, request, result, now - startNanos, now);
       }
       Result.Refused revoked = revokedSinceAdmission(result);
-      audit.answered(
+      audit.completed(
           connection, host.chain().access(), request, revoked == null ? result : revoked);
       if (revoked != null) {
         write(request.envelope().requestId(), revoked, null);
-      } else if (!isUnread(request)) {
+      } else if (!mustDefer(request)) {
         write(request.envelope().requestId(), visible(result), receipt);
-      } else if (!closed && !deferred.add(received, begunNanos)) {
+      } else if (!closed && !deferred.add(received, startNanos)) {
         write(request.envelope().requestId(), UNREAD, null);
       }
     }

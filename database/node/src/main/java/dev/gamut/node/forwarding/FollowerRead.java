@@ -13,38 +13,38 @@ import org.jspecify.annotations.Nullable;
 /// the leader as a linearizable read, and the follower learns from the response how current it is.
 /// One forwarded read thus lets the follower serve many later ones.
 public final class FollowerRead implements NodeCall {
-  private final NodeCall asked;
+  private final NodeCall caller;
   private final RequestForwarder forwarder;
-  private final long begunNanos;
+  private final long startNanos;
   private final Learner learner;
 
   /// Receives the log positions that the leader confirms.
   public interface Learner {
     /// @param position the log up to here contains every write acknowledged before the read started
-    void confirmed(long position, long begunNanos);
+    void confirmed(long position, long startNanos);
   }
 
   public FollowerRead(
-      NodeCall asked, RequestForwarder forwarder, long begunNanos, Learner learner) {
-    this.asked = asked;
+      NodeCall caller, RequestForwarder forwarder, long startNanos, Learner learner) {
+    this.caller = caller;
     this.forwarder = forwarder;
-    this.begunNanos = begunNanos;
+    this.startNanos = startNanos;
     this.learner = learner;
   }
 
   @Override
   public Request request() {
-    return asked.request();
+    return caller.request();
   }
 
   @Override
   public long deadlineNanos() {
-    return asked.deadlineNanos();
+    return caller.deadlineNanos();
   }
 
   @Override
   public void waitsFor(Wait next, long nowNanos) {
-    asked.waitsFor(next, nowNanos);
+    caller.waitsFor(next, nowNanos);
   }
 
   @Override
@@ -52,27 +52,27 @@ public final class FollowerRead implements NodeCall {
     if (result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.NOT_LEADER
         && refused.leader() != null) {
-      forwarder.pass(new ForwardedCall(ofLeader(), forwarder), refused.leader());
+      forwarder.pass(new ForwardedCall(leaderRead(), forwarder), refused.leader());
     } else {
-      asked.answer(result, receipt);
+      caller.answer(result, receipt);
     }
   }
 
   /// Returns the linearizable read that is sent to the leader.
-  private NodeCall ofLeader() {
+  private NodeCall leaderRead() {
     return OwnCall.at(
         Level.LINEARIZABLE,
         true,
-        asked,
+        caller,
         (result, receipt) -> {
           if (receipt != null && receipt.level() == Level.Kind.LINEARIZABLE) {
-            learner.confirmed(receipt.position(), begunNanos);
+            learner.confirmed(receipt.position(), startNanos);
           }
           if (!(result instanceof Result.Refused)) {
-            asked.answeredElsewhere();
+            caller.answeredElsewhere();
           }
-          boolean isWanted = asked.request().envelope().receiptWanted();
-          asked.answer(result, isWanted ? receipt : null);
+          boolean isWanted = caller.request().envelope().receiptWanted();
+          caller.answer(result, isWanted ? receipt : null);
         });
   }
 }

@@ -38,7 +38,7 @@ public final class ForwardedCall implements NodeCall {
   private int hops;
   private boolean held;
   private boolean isAnsweredElsewhere;
-  private boolean isEnded;
+  private boolean isCompleted;
 
   /// What a hop sends. If a replica denies a request that this node has permitted, one of them has
   /// missed a change of privileges, and the one with the newer catalog decides.
@@ -62,7 +62,7 @@ public final class ForwardedCall implements NodeCall {
   final class Alarm extends TimedTask {
     @Override
     public void fire(long nowNanos) {
-      forwarder.lookAt(ForwardedCall.this, nowNanos);
+      forwarder.checkProgress(ForwardedCall.this, nowNanos);
     }
   }
 
@@ -88,7 +88,7 @@ public final class ForwardedCall implements NodeCall {
       refusal = refused;
       forwarder.pass(this, leader);
     } else {
-      end(result, receipt);
+      complete(result, receipt);
     }
   }
 
@@ -178,37 +178,37 @@ public final class ForwardedCall implements NodeCall {
         return;
       }
       hops += step == Step.FIRST ? 1 : 0;
-      Envelope asked =
+      Envelope envelope =
           step == Step.AUTHORIZED ? request().envelope().inNameOf("") : request().envelope();
       long left =
           Defect.RESTART_DEADLINE_AT_HOP.isPlanted()
-              ? asked.remainingNanos()
+              ? envelope.remainingNanos()
               : Math.max(0, deadlineNanos() - nowNanos);
-      new Request(asked.forwarded(requestId, left), request().operation()).write(out.begin());
+      new Request(envelope.forwarded(requestId, left), request().operation()).write(out.begin());
       out.end();
     }
 
     @Override
-    protected void answered(Response answer) {
-      if (isEnded) {
+    protected void answered(Response response) {
+      if (isCompleted) {
         return;
       }
       if (RESPONSE_LOST.isTaken()) {
         ForwardedCall.this.lost(Outcome.Cause.DISCONNECTED);
       } else if (step == Step.GET_CATALOG) {
-        boolean isAuthorized = forwarder.overrules(answer.result(), request());
+        boolean isAuthorized = forwarder.overrules(response.result(), request());
         forwarder.proceed(ForwardedCall.this, isAuthorized ? Step.AUTHORIZED : Step.RECHECK);
-      } else if (step == Step.FIRST && mayHaveMissedGrant(answer.result())) {
+      } else if (step == Step.FIRST && mayHaveMissedGrant(response.result())) {
         forwarder.proceed(ForwardedCall.this, Step.GET_CATALOG);
       } else {
         answeredElsewhere();
-        forwarder.answered(ForwardedCall.this, answer);
+        forwarder.handleResponse(ForwardedCall.this, response);
       }
     }
 
     @Override
-    protected void lost(String why) {
-      if (!isEnded) {
+    protected void lost(String reason) {
+      if (!isCompleted) {
         ForwardedCall.this.lost(Outcome.Cause.DISCONNECTED);
       }
     }
@@ -219,9 +219,9 @@ public final class ForwardedCall implements NodeCall {
     }
 
     @Override
-    protected void unsent(String why) {
+    protected void unsent(String reason) {
       // A call that has timed out may still have been in the queue.
-      if (!isEnded) {
+      if (!isCompleted) {
         forwarder.unsent(ForwardedCall.this);
       }
     }
@@ -230,14 +230,14 @@ public final class ForwardedCall implements NodeCall {
   /// Ends a call that was sent but can receive no response. A write then has an unknown outcome.
   void lost(Outcome.Cause cause) {
     boolean inDoubt = request().operation().changes() && hop().step != Step.GET_CATALOG;
-    end(
-        inDoubt ? new Result.Written(new Outcome.Unknown(cause)) : RequestForwarder.ANSWER_LOST,
+    complete(
+        inDoubt ? new Result.Written(new Outcome.Unknown(cause)) : RequestForwarder.RESPONSE_LOST,
         null);
   }
 
-  void end(Result result, @Nullable Receipt receipt) {
-    isEnded = true;
-    forwarder.ended(this, result);
+  void complete(Result result, @Nullable Receipt receipt) {
+    isCompleted = true;
+    forwarder.completed(this, result);
     if (isAnsweredElsewhere) {
       caller.answeredElsewhere();
     }

@@ -47,11 +47,11 @@ final class KeepAlive extends ChannelRequest {
   }
 
   @Override
-  protected void answered(Response answer) {}
+  protected void answered(Response response) {}
 
   @Override
-  protected void lost(String why) {}
+  protected void lost(String reason) {}
 
   @Override
-  protected void unsent(String why) {}
+  protected void unsent(String reason) {}
 }

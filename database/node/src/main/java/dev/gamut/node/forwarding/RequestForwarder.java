@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 public final class RequestForwarder {
   public static final Result.Refused NOBODY_REACHED =
       refused(Result.Reason.NOT_REACHED, "this node cannot reach a replica of the partition");
-  static final Result.Refused ANSWER_LOST =
+  static final Result.Refused RESPONSE_LOST =
       refused(Result.Reason.NOT_REACHED, "the replica did not respond to the forwarded request");
   private static final Result.Refused UNKNOWN_PARTITION =
       refused(Result.Reason.STALE_EPOCH, "the partition is not in this node's catalog");
@@ -64,7 +64,7 @@ public final class RequestForwarder {
   private static final long MILLI = 1_000_000;
 
   /// How often a call is checked for a timeout or an unresponsive destination.
-  private static final Limit LOOK_NANOS =
+  private static final Limit CHECK_NANOS =
       new Limit(
           "forwarding.check-interval",
           Duration.ofMillis(250),
@@ -199,22 +199,22 @@ public final class RequestForwarder {
     long now = channels.now();
     long size = RequestChain.weigh(call.request());
     if (now >= call.deadlineNanos()) {
-      call.end(call.isForLeader() ? call.refusal() : TOO_LATE, null);
+      call.complete(call.isForLeader() ? call.refusal() : TOO_LATE, null);
       return;
     }
     if (!call.isHeld() && (usedBytes + size > bytesMax || BUDGET_FULL.isTaken())) {
-      call.end(FULL, null);
+      call.complete(FULL, null);
       return;
     }
     followCatalog();
     if (to == null && !partitions.containsKey(partition(call))) {
-      call.end(UNKNOWN_PARTITION, null);
+      call.complete(UNKNOWN_PARTITION, null);
       return;
     }
     NodeId receiver = to == null ? choose(partition(call), now) : to;
     RequestChannel channel = receiver == null || isClosed ? null : channel(receiver);
     if (receiver == null || channel == null || !channel.isUsable(now)) {
-      call.end(call.refusal(), null);
+      call.complete(call.refusal(), null);
       return;
     }
     if (!call.isHeld()) {
@@ -224,7 +224,7 @@ public final class RequestForwarder {
     PartitionDescriptor partition = partitions.get(partition(call));
     channel.enqueue(
         call.sendTo(receiver, partition == null ? TableId.CATALOG : partition.table(), step));
-    awaitAnswer(call, now);
+    scheduleCheck(call, now);
   }
 
   private static PartitionId partition(ForwardedCall call) {
@@ -273,7 +273,7 @@ public final class RequestForwarder {
     if (catalog != known) {
       known = catalog;
       partitions = catalog.partitionsWithReplicas();
-      noteSites(catalog);
+      updateSites(catalog);
       preferred.keySet().retainAll(partitions.keySet());
       fallbackUntilNanos.keySet().retainAll(partitions.keySet());
       channels.follow(catalog, List.of());
@@ -307,7 +307,7 @@ public final class RequestForwarder {
 
   /// Records this node's site and the multi-leader tables, whose requests are forwarded within the
   /// site.
-  private void noteSites(Catalog catalog) {
+  private void updateSites(Catalog catalog) {
     for (List<NodeId> nodes : Member.sites(catalog.members()).values()) {
       site = nodes.contains(dependencies.self()) ? nodes : site;
     }
@@ -319,19 +319,19 @@ public final class RequestForwarder {
   }
 
   /// Handles a response. After a retryable rejection, later requests prefer another replica.
-  void answered(ForwardedCall call, Response answer) {
+  void handleResponse(ForwardedCall call, Response response) {
     PartitionId partition = partition(call);
-    if (answer.result() instanceof Result.Refused refused && refused.reason().isRetryable()) {
-      turnFrom(partition, call.hop().to);
+    if (response.result() instanceof Result.Refused refused && refused.reason().isRetryable()) {
+      preferNextReplica(partition, call.hop().to);
       if (refused.leader() == null && refused.reason() != Result.Reason.OVERLOADED) {
         fallbackUntilNanos.put(partition, channels.now() + FALLBACK_NANOS.get());
       }
     } else if (REPLICA_ROTATED.isTaken()) {
-      turnFrom(partition, call.hop().to);
+      preferNextReplica(partition, call.hop().to);
     } else if (partitions.containsKey(partition)) {
       preferred.put(partition, call.hop().to);
     }
-    call.answer(answer.result(), answer.receipt());
+    call.answer(response.result(), response.receipt());
   }
 
   long catalogVersion() {
@@ -356,7 +356,7 @@ public final class RequestForwarder {
     forward(call, call.hop().to, step);
   }
 
-  private void turnFrom(PartitionId partition, NodeId by) {
+  private void preferNextReplica(PartitionId partition, NodeId by) {
     List<NodeId> replicas = candidates(partition);
     int index = replicas.indexOf(by);
     if (index >= 0) {
@@ -366,15 +366,15 @@ public final class RequestForwarder {
 
   /// Handles a call that was certainly not delivered: tries another replica, or rejects it.
   void unsent(ForwardedCall call) {
-    turnFrom(partition(call), call.hop().to);
+    preferNextReplica(partition(call), call.hop().to);
     if (call.isForLeader()) {
-      call.end(call.refusal(), null);
+      call.complete(call.refusal(), null);
     } else {
       forward(call, null);
     }
   }
 
-  void ended(ForwardedCall call, Result result) {
+  void completed(ForwardedCall call, Result result) {
     if (call.isHeld()) {
       queue.remove(call.alarm);
       usedBytes -= RequestChain.weigh(call.request());
@@ -382,13 +382,13 @@ public final class RequestForwarder {
     }
   }
 
-  private void awaitAnswer(ForwardedCall call, long nowNanos) {
-    queue.set(call.alarm, Math.min(call.deadlineNanos(), nowNanos + LOOK_NANOS.get()));
+  private void scheduleCheck(ForwardedCall call, long nowNanos) {
+    queue.set(call.alarm, Math.min(call.deadlineNanos(), nowNanos + CHECK_NANOS.get()));
   }
 
   /// Ends a call that has timed out, reroutes one that is still queued for an unreachable node, and
   /// lets the channel close an unresponsive connection.
-  void lookAt(ForwardedCall call, long nowNanos) {
+  void checkProgress(ForwardedCall call, long nowNanos) {
     RequestChannel channel = channel(call.hop().to);
     boolean isLate = nowNanos >= call.deadlineNanos();
     if (channel == null || isLate) {
@@ -400,7 +400,7 @@ public final class RequestForwarder {
       if (wasSent) {
         call.lost(Outcome.Cause.TIMED_OUT);
       } else {
-        call.end(call.refusal(), null);
+        call.complete(call.refusal(), null);
       }
       return;
     }
@@ -409,7 +409,7 @@ public final class RequestForwarder {
       unsent(call);
       return;
     }
-    awaitAnswer(call, nowNanos);
+    scheduleCheck(call, nowNanos);
     channel.suspect(nowNanos);
   }
 

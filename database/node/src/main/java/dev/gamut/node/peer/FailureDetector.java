@@ -25,21 +25,21 @@ public final class FailureDetector {
   /// The reserved partition id under which liveness messages are sent.
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 3);
 
-  private static final int LOOKS_A_BEAT = 4;
-  private static final int LOOKS_A_MESSAGE = 2;
+  private static final int CHECKS_PER_HEARTBEAT = 4;
+  private static final int CHECKS_PER_MESSAGE = 2;
 
   /// A pause is remembered for this many checks, or up to twice as many: 30 s with the defaults.
-  private static final Limit LOOKS_REMEMBERED = new Limit("peer.pause-memory", 600, 20, 200);
+  private static final Limit CHECKS_REMEMBERED = new Limit("peer.pause-memory", 600, 20, 200);
 
   private final Loop loop;
   private final Clock clock;
-  private final Others others;
-  private final long lookNanos;
+  private final Others listener;
+  private final long checkIntervalNanos;
   private final long silenceNanosMin;
   private final long silenceNanosMax;
   private final Map<NodeId, Peer> peers = new TreeMap<>();
-  private long lookedAtNanos;
-  private long looks;
+  private long checkedAtNanos;
+  private long checks;
 
   /// How long this node has been running, without its own pauses.
   private long ranNanos;
@@ -73,34 +73,34 @@ public final class FailureDetector {
     long pausedEarlierNanos;
   }
 
-  public FailureDetector(RaftConfig raft, Loop loop, Clock clock, Others others) {
+  public FailureDetector(RaftConfig raft, Loop loop, Clock clock, Others listener) {
     this.loop = loop;
     this.clock = clock;
-    this.others = others;
-    this.lookNanos = raft.heartbeatNanos() / LOOKS_A_BEAT;
+    this.listener = listener;
+    this.checkIntervalNanos = raft.heartbeatNanos() / CHECKS_PER_HEARTBEAT;
     this.silenceNanosMin = raft.heartbeatNanos() * 5 / 2;
     this.silenceNanosMax = raft.electionTimeoutMinNanos();
   }
 
   public void start() {
-    lookedAtNanos = clock.monotonicNanos();
-    next = loop.schedule(lookedAtNanos + lookNanos, this::look);
+    checkedAtNanos = clock.monotonicNanos();
+    next = loop.schedule(checkedAtNanos + checkIntervalNanos, this::check);
   }
 
-  private void look() {
-    long passedNanos = Math.min(clock.monotonicNanos() - lookedAtNanos, 2 * lookNanos);
+  private void check() {
+    long passedNanos = Math.min(clock.monotonicNanos() - checkedAtNanos, 2 * checkIntervalNanos);
     ranNanos += passedNanos;
-    looks++;
-    if (looks % LOOKS_A_MESSAGE == 0) {
-      others.tellAlive();
+    checks++;
+    if (checks % CHECKS_PER_MESSAGE == 0) {
+      listener.tellAlive();
     }
-    peers.forEach((node, peer) -> look(node, peer, passedNanos));
+    peers.forEach((node, peer) -> check(node, peer, passedNanos));
     start();
   }
 
-  private void look(NodeId node, Peer peer, long passedNanos) {
+  private void check(NodeId node, Peer peer, long passedNanos) {
     peer.silentNanos += passedNanos;
-    if (looks % LOOKS_REMEMBERED.get() == 0) {
+    if (checks % CHECKS_REMEMBERED.get() == 0) {
       peer.pausedEarlierNanos = peer.pausedNanos;
       peer.pausedNanos = 0;
     }
@@ -109,7 +109,7 @@ public final class FailureDetector {
         && !peer.hasEnded
         && peer.silentNanos >= Math.clamp(paused * 3 / 2, silenceNanosMin, silenceNanosMax)) {
       peer.isReported = true;
-      others.fellSilent(node);
+      listener.fellSilent(node);
     }
     reportAlive(node, peer);
   }
@@ -117,7 +117,7 @@ public final class FailureDetector {
   private void reportAlive(NodeId node, Peer peer) {
     if (peer.wasAlive != isAlive(node)) {
       peer.wasAlive = !peer.wasAlive;
-      others.aliveChanged(node, peer.wasAlive);
+      listener.aliveChanged(node, peer.wasAlive);
     }
   }
 

@@ -45,14 +45,14 @@ import org.jspecify.annotations.Nullable;
 /// the empty start is written before anything else and remains until then. Without it, a restart
 /// would find part of the catalog on disk and conclude that the node had lost nothing.
 public final class CatalogRecovery {
-  private static final long PAUSE_NANOS = 20_000_000L;
+  private static final long POLL_NANOS = 20_000_000L;
 
   /// The number of polls, ten seconds in total, after which the reason for the wait is logged.
-  private static final int PAUSES_UNTIL_TOLD = 500;
+  private static final int POLLS_UNTIL_LOGGED = 500;
 
   /// Stored instead of an origin while the disk is known to be empty, but not which replicas it
   /// had.
-  private static final long NOT_HEARD = 0;
+  private static final long UNKNOWN_ORIGIN = 0;
 
   /// More founding nodes than this are a majority of the catalog's voters. See [Bootstrap].
   private static final int FEW_FOUNDERS = 2;
@@ -69,7 +69,7 @@ public final class CatalogRecovery {
   private final Bootstrap bootstrap;
   private final Supplier<Catalog> catalog;
   private final Shard first;
-  private final RecoveredReplicas found;
+  private final RecoveredReplicas replicas;
   private boolean current;
 
   /// The last index of the catalog's log at startup, or after the replica recovered lost entries;
@@ -80,34 +80,34 @@ public final class CatalogRecovery {
   private long startCommit = -1;
 
   private long startedNanos;
-  private boolean there;
+  private boolean replicasKnown;
 
   /// Whether the disk has this node's data, possibly as an older copy, and did not start empty.
-  private boolean whole;
+  private boolean isDiskIntact;
 
   /// Whether no node had data when this one started. It may know tables by now, but has lost none.
   private boolean newCluster;
 
   /// Whether the disk is empty and the cluster is not new: only the other nodes have the catalog.
-  private boolean isElsewhere;
+  private boolean isCatalogRemote;
 
   /// Whether the store records that the node started with an empty disk.
-  private boolean isNoted;
+  private boolean isEmptyDiskRecorded;
 
   /// Resumes startup after the wait for a contact from an existing cluster; null outside that wait.
-  private @Nullable Runnable listening;
+  private @Nullable Runnable afterListening;
 
-  private Loop.@Nullable Timer waiting;
-  private int pauses;
+  private Loop.@Nullable Timer timer;
+  private int polls;
 
   public CatalogRecovery(
-      NodeSettings settings, Supplier<Catalog> catalog, Shard first, RecoveredReplicas found) {
+      NodeSettings settings, Supplier<Catalog> catalog, Shard first, RecoveredReplicas replicas) {
     this.self = settings.self();
     this.members = settings.members();
     this.bootstrap = settings.bootstrap();
     this.catalog = catalog;
     this.first = first;
-    this.found = found;
+    this.replicas = replicas;
   }
 
   /// Reads the record of an earlier disk loss, and records an empty disk. Then calls `done`.
@@ -116,31 +116,31 @@ public final class CatalogRecovery {
   }
 
   private void loaded(@Nullable Bytes lost, Runnable done) {
-    isNoted = lost != null && originOf(lost) == NOT_HEARD;
+    isEmptyDiskRecorded = lost != null && originOf(lost) == UNKNOWN_ORIGIN;
     if (lost != null) {
-      found.lostBelow(originOf(lost));
+      replicas.lostBelow(originOf(lost));
     }
-    whole = !found.isEmpty() && !isNoted;
+    isDiskIntact = !replicas.isEmpty() && !isEmptyDiskRecorded;
 
-    if (whole) {
+    if (isDiskIntact) {
       done.run();
     } else if (members.size() > FEW_FOUNDERS) {
-      note(done);
+      recordEmptyDisk(done);
     } else {
-      askWhetherNew(() -> note(done));
+      checkWhetherClusterIsNew(() -> recordEmptyDisk(done));
     }
   }
 
-  private void askWhetherNew(Runnable next) {
+  private void checkWhetherClusterIsNew(Runnable next) {
     switch (bootstrap) {
       case NEW_CLUSTER -> next.run();
       case NEW_HOST -> {
-        if (isNoted && members.size() == 1) {
+        if (isEmptyDiskRecorded && members.size() == 1) {
           // An existing cluster contacted this node before the restart.
-          isElsewhere();
+          waitForCluster();
           next.run();
         } else {
-          listening = next;
+          afterListening = next;
           first.event(
               LogLine.of(
                   "listens-for-cluster",
@@ -148,28 +148,28 @@ public final class CatalogRecovery {
                   LISTEN_NANOS / 1_000_000_000,
                   "help",
                   "to create a new cluster without waiting, run gamut serve --new-cluster"));
-          waiting = first.loop().schedule(first.monotonicNanos() + LISTEN_NANOS, this::goOn);
+          timer = first.loop().schedule(first.monotonicNanos() + LISTEN_NANOS, this::stopListening);
         }
       }
       case NEW_DISK -> {
-        isElsewhere();
+        waitForCluster();
         next.run();
       }
     }
   }
 
-  private void goOn() {
-    Runnable next = listening;
-    listening = null;
+  private void stopListening() {
+    Runnable next = afterListening;
+    afterListening = null;
     close();
     if (next != null) {
       next.run();
     }
   }
 
-  private void isElsewhere() {
-    isElsewhere = true;
-    found.catalogIsElsewhere();
+  private void waitForCluster() {
+    isCatalogRemote = true;
+    replicas.markCatalogRemote();
     first.event(
         LogLine.of(
             "waits-for-cluster",
@@ -184,29 +184,29 @@ public final class CatalogRecovery {
   /// Records a message from a peer. A peer that is not in the configuration joined later, which
   /// proves that the cluster is not new.
   public void contacted(NodeId from) {
-    if (listening != null && members.stream().noneMatch(member -> member.id().equals(from))) {
-      isElsewhere();
-      goOn();
+    if (afterListening != null && members.stream().noneMatch(member -> member.id().equals(from))) {
+      waitForCluster();
+      stopListening();
     }
   }
 
   /// Durably records that the disk was empty, because the journal will soon contain the catalog's
   /// group again. The only node of a new cluster has lost nothing, and needs no record.
-  private void note(Runnable done) {
-    if (isNoted || isFounder()) {
+  private void recordEmptyDisk(Runnable done) {
+    if (isEmptyDiskRecorded || isFounder()) {
       done.run();
     } else {
-      isNoted = true;
-      write(lost(NOT_HEARD), () -> first.store().flush(done));
+      isEmptyDiskRecorded = true;
+      write(lossRecord(UNKNOWN_ORIGIN), () -> first.store().flush(done));
     }
   }
 
   /// Returns whether this is the only node of a new cluster: no other node can have its catalog.
   private boolean isFounder() {
-    return members.size() == 1 && !isElsewhere;
+    return members.size() == 1 && !isCatalogRemote;
   }
 
-  private static Store.Batch lost(long origin) {
+  private static Store.Batch lossRecord(long origin) {
     return new Store.Batch().put(StoreKeys.lost(), new ByteWriter(8).varint(origin).take());
   }
 
@@ -227,37 +227,37 @@ public final class CatalogRecovery {
     }
   }
 
-  public void clusterIsNew() {
+  public void markClusterNew() {
     newCluster = true;
   }
 
   /// Returns whether it is known which replicas this node had.
-  public boolean isThere() {
-    return there;
+  public boolean areReplicasKnown() {
+    return replicasKnown;
   }
 
   /// Polls until the catalog is current.
   ///
-  /// @param recovered called when [#isThere] or [#isCurrent] becomes true
+  /// @param recovered called when [#areReplicasKnown] or [#isCurrent] becomes true
   public void await(Runnable recovered) {
     if (!isCurrent()) {
-      if (!there && whole && !found.isOlder() && hasReapplied()) {
-        there = true;
+      if (!replicasKnown && isDiskIntact && !replicas.isOlder() && hasReapplied()) {
+        replicasKnown = true;
         recovered.run();
       }
       awaitLater(recovered);
-    } else if (found.isOlder()) {
+    } else if (replicas.isOlder()) {
       StateLoader.position(
           first.store(),
           CatalogStateMachine.descriptor(members),
           at -> first.run(() -> awaitTerm(at, recovered)));
     } else {
-      isCurrentNow(recovered);
+      completeRecovery(recovered);
     }
   }
 
   private void awaitLater(Runnable recovered) {
-    if (++pauses == PAUSES_UNTIL_TOLD) {
+    if (++polls == POLLS_UNTIL_LOGGED) {
       first.event(
           LogLine.of(
               "catalog-unknown",
@@ -268,8 +268,8 @@ public final class CatalogRecovery {
               "start the other nodes; if several have lost their disks, see"
                   + " docs/how-to/operate/recover.md"));
     }
-    long due = first.monotonicNanos() + PAUSE_NANOS;
-    waiting = first.loop().schedule(due, () -> await(recovered));
+    long due = first.monotonicNanos() + POLL_NANOS;
+    timer = first.loop().schedule(due, () -> await(recovered));
   }
 
   /// Waits until an entry of the current leader's term is applied. A node with an older copy of its
@@ -279,35 +279,35 @@ public final class CatalogRecovery {
     if (replica != null
         && applied.term() == replica.status().term()
         && (replica.status().leader() != null || replica instanceof SilentReplica)) {
-      isCurrentNow(recovered);
+      completeRecovery(recovered);
     } else {
       awaitLater(recovered);
     }
   }
 
-  private void isCurrentNow(Runnable recovered) {
-    found.catalogIsCurrent(catalog.get());
-    if (whole) {
-      there = true;
+  private void completeRecovery(Runnable recovered) {
+    replicas.markCatalogCurrent(catalog.get());
+    if (isDiskIntact) {
+      replicasKnown = true;
       recovered.run();
     } else {
-      noteLost(recovered);
+      recordLostReplicas(recovered);
     }
   }
 
   /// Durably records that the replicas which the catalog assigns to this node were lost with its
   /// disk, unless they are pending or the cluster is new. Nothing else would show that after a
   /// restart.
-  private void noteLost(Runnable recovered) {
+  private void recordLostReplicas(Runnable recovered) {
     long origin = catalog.get().counters().origin();
     boolean isNew = newCluster || origin == Catalog.Counters.FIRST.origin();
     Store store = first.store();
     Runnable done =
         () -> {
-          there = true;
+          replicasKnown = true;
           recovered.run();
         };
-    if (isNew && !isNoted) {
+    if (isNew && !isEmptyDiskRecorded) {
       done.run();
     } else if (isNew) {
       // If a crash lost this deletion, replicas with an empty log would be considered lost.
@@ -316,8 +316,8 @@ public final class CatalogRecovery {
     } else {
       long pending = catalog.get().pending().fromOrigin(self);
       long below = Math.min(origin, pending);
-      found.lostBelow(below);
-      write(lost(below), () -> store.flush(done));
+      replicas.lostBelow(below);
+      write(lossRecord(below), () -> store.flush(done));
     }
   }
 
@@ -345,7 +345,7 @@ public final class CatalogRecovery {
       }
       // An uncommitted tail may have been truncated, and is not waited for.
       boolean hasAppliedLog = status.applied() >= Math.min(knownIndex, status.last());
-      if (!whole || found.isOlder()) {
+      if (!isDiskIntact || replicas.isOlder()) {
         current = hasAppliedLog;
       } else if (hasReapplied() && first.monotonicNanos() - startedNanos >= LEADER_WAIT_NANOS) {
         // Release 0.5.0 applied entries beyond its durable commit index.
@@ -358,8 +358,8 @@ public final class CatalogRecovery {
   }
 
   public void close() {
-    if (waiting != null) {
-      waiting.cancel();
+    if (timer != null) {
+      timer.cancel();
     }
   }
 }

@@ -49,15 +49,15 @@ public final class OlderCopyMonitor {
   public static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 2);
 
   /// How long replicas wait for responses before they start. It only avoids a restart.
-  private static final Limit PATIENCE_NANOS =
+  private static final Limit PEER_WAIT_NANOS =
       new Limit("recovery.peer-wait", Duration.ofMillis(300), Duration.ZERO, Duration.ofMillis(20));
 
   /// How long a node without any response rejects requests, so that distant peers can connect.
   private static final long ISOLATION_NANOS = 4_000_000_000L;
 
-  private static final int TELL = 0;
-  private static final int ASK = 1;
-  private static final int ANSWER = 2;
+  private static final int REPORT = 0;
+  private static final int QUERY = 1;
+  private static final int RESPONSE = 2;
 
   private static final int STORED_REPORT = 1;
   private static final int RECOVERING = 2;
@@ -67,7 +67,7 @@ public final class OlderCopyMonitor {
   private final Supplier<Catalog> catalog;
   private final NodeWorld world;
   private final Shard first;
-  private final RecoveredReplicas found;
+  private final RecoveredReplicas replicas;
   private final PeerAdmission admission;
   private final DiskReports reports;
   private final long nonce;
@@ -76,11 +76,11 @@ public final class OlderCopyMonitor {
   /// The peers that know of no later state.
   private final Set<NodeId> confirmed = new TreeSet<>();
 
-  /// The peers that were queried in response to a message since the last [#askPeers].
+  /// The peers that were queried in response to a message since the last [#queryPeers].
   private final Set<NodeId> prompted = new TreeSet<>();
 
   /// Where the journal ended when this node started.
-  private JournalPosition began;
+  private JournalPosition startPosition;
 
   /// False until the generation is loaded, and while a new one is being saved.
   private boolean isIdentified;
@@ -103,20 +103,21 @@ public final class OlderCopyMonitor {
   /// Whether the last report may have preceded the sync of the records that caused it.
   private boolean isSyncPending;
 
-  private @Nullable Runnable begin;
-  private Loop.@Nullable Timer waiting;
+  private @Nullable Runnable pendingStart;
+  private Loop.@Nullable Timer timer;
 
-  public OlderCopyMonitor(NodeContext node, RecoveredReplicas found, PeerAdmission admission) {
+  public OlderCopyMonitor(NodeContext node, RecoveredReplicas replicas, PeerAdmission admission) {
     this.self = node.settings().self();
     this.catalog = node.catalog();
     this.world = node.world();
     this.first = node.shards().first();
-    this.found = found;
+    this.replicas = replicas;
     this.admission = admission;
     this.reports = new DiskReports(first, world.recovered().groups().get(DiskReports.GROUP));
     this.nonce = world.entropy().nextLong();
-    this.startedEmpty = found.isEmpty();
-    this.began = new JournalPosition(world.recovered().journalId(), 0, world.recovered().durable());
+    this.startedEmpty = replicas.isEmpty();
+    this.startPosition =
+        new JournalPosition(world.recovered().journalId(), 0, world.recovered().durable());
   }
 
   /// Sets the listener that learns whether the node must reject requests, because a reachable peer
@@ -144,14 +145,15 @@ public final class OlderCopyMonitor {
   }
 
   private void loaded(@Nullable Bytes encoded, Runnable done) {
-    CopyNote note = CopyNote.decode(encoded);
+    OlderCopyRecord note = OlderCopyRecord.decode(encoded);
     long generation = Math.max(note.generation(), reports.generation());
-    began = new JournalPosition(began.journal(), generation, began.durable());
-    found.olderBelow(note.olderBelow());
-    found.setRollback(note.rollback());
+    startPosition =
+        new JournalPosition(startPosition.journal(), generation, startPosition.durable());
+    replicas.olderBelow(note.olderBelow());
+    replicas.setRollback(note.rollback());
     if (note.isRecovering()) {
       isRecovering = true;
-      found.isOlderCopy();
+      replicas.markOlderCopy();
     }
     if (startedEmpty) {
       supersede();
@@ -159,11 +161,14 @@ public final class OlderCopyMonitor {
       isolatedFromNanos = first.monotonicNanos() + ISOLATION_NANOS;
       identified();
     }
-    if (startedEmpty || found.isOlder() || others().isEmpty()) {
+    if (startedEmpty || replicas.isOlder() || others().isEmpty()) {
       done.run();
     } else {
-      begin = done;
-      waiting = first.loop().schedule(first.monotonicNanos() + PATIENCE_NANOS.get(), this::begin);
+      pendingStart = done;
+      timer =
+          first
+              .loop()
+              .schedule(first.monotonicNanos() + PEER_WAIT_NANOS.get(), this::startReplicas);
     }
   }
 
@@ -171,9 +176,9 @@ public final class OlderCopyMonitor {
     return catalog.get().members().stream().map(Member::id).filter(id -> !id.equals(self)).toList();
   }
 
-  private void begin() {
-    Runnable due = begin;
-    begin = null;
+  private void startReplicas() {
+    Runnable due = pendingStart;
+    pendingStart = null;
     close();
     if (due != null) {
       due.run();
@@ -182,40 +187,40 @@ public final class OlderCopyMonitor {
 
   private void identified() {
     isIdentified = true;
-    askPeers();
+    queryPeers();
   }
 
   /// Repeats the query to the members whose response is needed. Called with every heartbeat.
-  public void askPeers() {
+  public void queryPeers() {
     if (survey != null && survey.isComplete(others(), first.monotonicNanos())) {
-      isOlder(survey.result());
+      recoverFromOlderCopy(survey.result());
     }
     prompted.clear();
-    others().stream().filter(this::needsAnswer).forEach(this::ask);
+    others().stream().filter(this::needsResponse).forEach(this::query);
     reportDoubt();
   }
 
   /// Queries a node that has sent a message, which this node's catalog may not list yet.
   public void contacted(NodeId from) {
-    if (needsAnswer(from) && prompted.add(from)) {
-      ask(from);
+    if (needsResponse(from) && prompted.add(from)) {
+      query(from);
     }
   }
 
-  private boolean needsAnswer(NodeId peer) {
+  private boolean needsResponse(NodeId peer) {
     return isIdentified && (survey != null || !confirmed.contains(peer));
   }
 
-  private void ask(NodeId peer) {
+  private void query(NodeId peer) {
     admission.announceTo(peer);
-    first.send(peer, CHANNEL, 0, out -> began.at(0).write(out.u8(ASK).i64(nonce)));
+    first.send(peer, CHANNEL, 0, out -> startPosition.at(0).write(out.u8(QUERY).i64(nonce)));
   }
 
   /// Reports the journal's position, but not to a peer whose response could then reflect it.
   ///
   /// @param isCaughtUp whether all replicas have started and recovered
   public void runMaintenance(boolean isCaughtUp) {
-    if (isCaughtUp && found.isOlder()) {
+    if (isCaughtUp && replicas.isOlder()) {
       isRecovering = false;
     }
     reports.runMaintenance();
@@ -229,7 +234,11 @@ public final class OlderCopyMonitor {
     }
     for (NodeId peer : others()) {
       if (confirmed.contains(peer)) {
-        first.send(peer, CHANNEL, 0, out -> began.at(reportedPosition).write(out.u8(TELL).i64(1)));
+        first.send(
+            peer,
+            CHANNEL,
+            0,
+            out -> startPosition.at(reportedPosition).write(out.u8(REPORT).i64(1)));
       }
     }
   }
@@ -240,15 +249,18 @@ public final class OlderCopyMonitor {
       int kind = in.u8();
       long number = in.i64();
       switch (kind) {
-        case TELL -> told(from, JournalPosition.read(in), number != 0);
-        case ASK -> asked(from, number, in.remaining() > 0 ? JournalPosition.read(in) : null);
-        case ANSWER -> {
+        case REPORT -> handleReport(from, JournalPosition.read(in), number != 0);
+        case QUERY ->
+            handleQuery(from, number, in.remaining() > 0 ? JournalPosition.read(in) : null);
+        case RESPONSE -> {
           JournalPosition last = in.bool() ? JournalPosition.read(in) : null;
-          if (last != null && confirmed.contains(from) && last.generation() > began.generation()) {
+          if (last != null
+              && confirmed.contains(from)
+              && last.generation() > startPosition.generation()) {
             superseded(from, last);
-          } else if (number == nonce && needsAnswer(from)) {
+          } else if (number == nonce && needsResponse(from)) {
             boolean storesReports = in.remaining() > 0;
-            answered(from, last, storesReports, storesReports ? in.u8() : 0);
+            handleResponse(from, last, storesReports, storesReports ? in.u8() : 0);
           }
           reportDoubt();
         }
@@ -260,27 +272,27 @@ public final class OlderCopyMonitor {
   }
 
   /// @param ordersDisks false for release 0.5.0, whose empty disks all start at generation 0
-  private void told(NodeId from, JournalPosition now, boolean ordersDisks) {
+  private void handleReport(NodeId from, JournalPosition now, boolean ordersDisks) {
     JournalPosition last = reports.of(from);
     if (last == null || !now.isBefore(last) || (!ordersDisks && last.journal() != now.journal())) {
       reports.put(from, now, () -> {});
     } else if (ordersDisks && now.generation() < last.generation()) {
-      answer(from, 0);
+      respond(from, 0);
     }
   }
 
   /// @param disk null from release 0.5.0
-  private void asked(NodeId from, long question, @Nullable JournalPosition disk) {
+  private void handleQuery(NodeId from, long queryId, @Nullable JournalPosition disk) {
     startListener.accept(from);
     JournalPosition last = reports.of(from);
     if (disk != null && (last == null || last.generation() < disk.generation())) {
-      reports.put(from, disk, () -> answer(from, question));
+      reports.put(from, disk, () -> respond(from, queryId));
     } else if (reports.isSaved(from)) {
-      answer(from, question);
+      respond(from, queryId);
     }
   }
 
-  private void answer(NodeId to, long question) {
+  private void respond(NodeId to, long queryId) {
     JournalPosition last = reports.of(to);
     int flags =
         (reports.isLive(to) ? 0 : STORED_REPORT)
@@ -291,20 +303,20 @@ public final class OlderCopyMonitor {
         to,
         CHANNEL,
         0,
-        out -> out.u8(ANSWER).i64(question).optional(last, each -> each.write(out)).u8(flags));
+        out -> out.u8(RESPONSE).i64(queryId).optional(last, each -> each.write(out)).u8(flags));
   }
 
-  private void answered(
+  private void handleResponse(
       NodeId from, @Nullable JournalPosition last, boolean storesReports, int flags) {
     boolean isTrusted = confirmed.contains(from);
-    if (last != null && !isTrusted && began.isBefore(last)) {
+    if (last != null && !isTrusted && startPosition.isBefore(last)) {
       contradicted(from, last, (flags & STORED_REPORT) != 0);
     } else if (survey == null
-        && (isTrusted || !storesReports || (last != null && began.isOfSameDisk(last)))) {
+        && (isTrusted || !storesReports || (last != null && startPosition.isOfSameDisk(last)))) {
       confirmed.add(from);
       admission.confirm(from);
       if (confirmed.containsAll(others())) {
-        begin();
+        startReplicas();
       }
     }
     if (survey != null) {
@@ -317,15 +329,15 @@ public final class OlderCopyMonitor {
   /// running.
   private void superseded(NodeId from, JournalPosition later) {
     reportedGeneration = Math.max(reportedGeneration, later.generation());
-    isOlder(new Rollback(List.of(), List.of(from)));
+    recoverFromOlderCopy(new Rollback(List.of(), List.of(from)));
   }
 
   private void contradicted(NodeId from, JournalPosition later, boolean isStored) {
     reportedGeneration = Math.max(reportedGeneration, later.generation());
-    if (startedEmpty || found.isOlder()) {
+    if (startedEmpty || replicas.isOlder()) {
       supersede();
     } else if (!isStored) {
-      isOlder(new Rollback(List.of(), List.of(from)));
+      recoverFromOlderCopy(new Rollback(List.of(), List.of(from)));
     } else {
       if (survey == null) {
         survey = new RollbackSurvey(self, first.monotonicNanos());
@@ -338,15 +350,17 @@ public final class OlderCopyMonitor {
 
   private void supersede() {
     startGeneration();
-    reports.saveGeneration(began.generation(), this::identified);
+    reports.saveGeneration(startPosition.generation(), this::identified);
   }
 
   /// The time of day orders this generation after those that only unreachable peers know.
   private void startGeneration() {
-    long next = Math.max(began.generation(), reportedGeneration) + 1;
-    began =
+    long next = Math.max(startPosition.generation(), reportedGeneration) + 1;
+    startPosition =
         new JournalPosition(
-            began.journal(), Math.max(next, world.clock().wall().latestMillis()), began.durable());
+            startPosition.journal(),
+            Math.max(next, world.clock().wall().latestMillis()),
+            startPosition.durable());
     isIdentified = false;
     survey = null;
     confirmed.clear();
@@ -354,7 +368,7 @@ public final class OlderCopyMonitor {
     close();
   }
 
-  private void isOlder(Rollback rollback) {
+  private void recoverFromOlderCopy(Rollback rollback) {
     String reason =
         "this node's disk was reverted to an older copy or has lost its latest writes: "
             + (rollback.witnesses().isEmpty() ? "another node" : rollback.witnesses().getFirst())
@@ -378,16 +392,16 @@ public final class OlderCopyMonitor {
     }
     isRecovering = true;
     startGeneration();
-    isRestarting = begin == null;
+    isRestarting = pendingStart == null;
     // No replica may start before the note is durable.
     write(
-        new CopyNote(began.generation(), CopyNote.RECOVERING, rollback),
+        new OlderCopyRecord(startPosition.generation(), OlderCopyRecord.RECOVERING, rollback),
         () -> {
-          if (begin != null) {
-            found.isOlderCopy();
-            found.setRollback(rollback);
+          if (pendingStart != null) {
+            replicas.markOlderCopy();
+            replicas.setRollback(rollback);
             identified();
-            begin();
+            startReplicas();
           } else {
             world.fatal().accept(new OlderCopyException(reason));
           }
@@ -395,14 +409,17 @@ public final class OlderCopyMonitor {
   }
 
   /// Records that all replicas have started, so that each tracks its own recovery from here on.
-  public void replicasBegan() {
+  public void replicasStarted() {
     reportDoubt();
-    if (found.isOlder() && !isRestarting) {
-      write(new CopyNote(began.generation(), found.olderBelow(), found.rollback()), () -> {});
+    if (replicas.isOlder() && !isRestarting) {
+      write(
+          new OlderCopyRecord(
+              startPosition.generation(), replicas.olderBelow(), replicas.rollback()),
+          () -> {});
     }
   }
 
-  private void write(CopyNote note, Runnable done) {
+  private void write(OlderCopyRecord note, Runnable done) {
     Store store = first.store();
     if (store.write(new Store.Batch().put(StoreKeys.copies(), note.encode())) == Store.STALLED) {
       store.onWritable(() -> write(note, done));
@@ -412,8 +429,8 @@ public final class OlderCopyMonitor {
   }
 
   public void close() {
-    if (waiting != null) {
-      waiting.cancel();
+    if (timer != null) {
+      timer.cancel();
     }
   }
 
@@ -423,17 +440,17 @@ public final class OlderCopyMonitor {
   /// @param generation see [JournalPosition#generation]
   /// @param olderBelow replicas of leaderless tables with an origin below this are of an older copy
   ///   until they are rebuilt; 0 while it is not known which replicas the node had
-  private record CopyNote(long generation, long olderBelow, Rollback rollback) {
+  private record OlderCopyRecord(long generation, long olderBelow, Rollback rollback) {
     static final long RECOVERING = 0;
-    private static final CopyNote NONE = new CopyNote(0, 1, Rollback.NONE);
+    private static final OlderCopyRecord NONE = new OlderCopyRecord(0, 1, Rollback.NONE);
 
-    static CopyNote decode(@Nullable Bytes encoded) {
+    static OlderCopyRecord decode(@Nullable Bytes encoded) {
       if (encoded == null) {
         return NONE;
       }
       try {
         ByteReader in = new ByteReader(encoded);
-        return new CopyNote(
+        return new OlderCopyRecord(
             in.varint(), in.varint(), in.remaining() > 0 ? Rollback.read(in) : Rollback.NONE);
       } catch (MalformedException e) {
         throw new IllegalStateException("the note of an older copy cannot be read", e);

@@ -60,7 +60,7 @@ public final class RecoveredReplicas {
 
   /// Records that only other nodes have the catalog. Its replica then waits for a snapshot, like
   /// one that has left its group.
-  void catalogIsElsewhere() {
+  void markCatalogRemote() {
     PartitionId id = PartitionId.CATALOG;
     Bytes state = ConsensusStarter.markOfLeft();
     groups.putIfAbsent(id, new RecoveredGroup(id, state, 1, 0, false, false, List.of()));
@@ -73,7 +73,7 @@ public final class RecoveredReplicas {
 
   /// Records that the disk is an older copy: any replica on it may be incomplete, and some may be
   /// missing.
-  void isOlderCopy() {
+  void markOlderCopy() {
     older = true;
     olderBelow = Long.MAX_VALUE;
   }
@@ -99,7 +99,7 @@ public final class RecoveredReplicas {
   }
 
   /// Records that the catalog is recovered. Replicas that are created later cannot have lost data.
-  void catalogIsCurrent(Catalog catalog) {
+  void markCatalogCurrent(Catalog catalog) {
     doubtedBelow = Math.min(doubtedBelow, catalog.counters().origin());
     olderBelow = Math.min(olderBelow, catalog.counters().origin());
   }
@@ -195,7 +195,7 @@ public final class RecoveredReplicas {
   ///
   /// @param ordered true for the Raft replicas that have not recorded their removal, false for all
   ///   others
-  public List<PartitionId> left(Catalog catalog, Set<PartitionId> wanted, boolean ordered) {
+  public List<PartitionId> departed(Catalog catalog, Set<PartitionId> wanted, boolean ordered) {
     List<PartitionId> left = new ArrayList<>();
     groups.forEach(
         (id, group) -> {
@@ -207,7 +207,7 @@ public final class RecoveredReplicas {
     return left;
   }
 
-  /// Returns the journal's state record of a replica that [#left] returned.
+  /// Returns the journal's state record of a replica that [#departed] returned.
   public Bytes stateOf(PartitionId id) {
     return requireNonNull(groups.get(id)).state();
   }
@@ -224,7 +224,7 @@ public final class RecoveredReplicas {
   }
 
   /// Records that a replica has lost records since the node started.
-  public void damaged(RecoveredGroup group) {
+  public void markDamaged(RecoveredGroup group) {
     groups.put(group.id(), group);
   }
 

@@ -15,17 +15,17 @@ final class RefusalEpisodeTest {
 
   @Test
   void itBeginsOnceAndEndsWhenNothingWasRefusedForSomeSeconds() {
-    assertEquals(Change.NONE, episode.look(SECOND, 0));
-    assertEquals(Change.BEGINS, episode.look(2 * SECOND, 10));
+    assertEquals(Change.NONE, episode.update(SECOND, 0));
+    assertEquals(Change.BEGINS, episode.update(2 * SECOND, 10));
     assertTrue(episode.isOn());
-    assertEquals(Change.NONE, episode.look(5 * SECOND, 30));
-    assertEquals(Change.NONE, episode.look(9 * SECOND, 30));
-    assertEquals(Change.ENDS, episode.look(10 * SECOND, 30));
+    assertEquals(Change.NONE, episode.update(5 * SECOND, 30));
+    assertEquals(Change.NONE, episode.update(9 * SECOND, 30));
+    assertEquals(Change.ENDS, episode.update(10 * SECOND, 30));
     assertFalse(episode.isOn());
     assertEquals(30, episode.refused());
     assertEquals(3_000, episode.millis());
-    assertEquals(Change.NONE, episode.look(20 * SECOND, 30));
-    assertEquals(Change.BEGINS, episode.look(21 * SECOND, 31));
+    assertEquals(Change.NONE, episode.update(20 * SECOND, 30));
+    assertEquals(Change.BEGINS, episode.update(21 * SECOND, 31));
     assertEquals(1, episode.refused());
   }
 }

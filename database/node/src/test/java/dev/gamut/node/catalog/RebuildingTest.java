@@ -66,8 +66,8 @@ final class RebuildingTest {
   }
 
   private void writeOff(CatalogChange.RebuildReplica of) {
-    assertNull(ReplicaMoves.refusal(catalog, of));
-    catalog = ReplicaMoves.begin(catalog, ++version, of);
+    assertNull(ReplicaMoves.validate(catalog, of));
+    catalog = ReplicaMoves.start(catalog, ++version, of);
     assertReadable();
   }
 
@@ -80,7 +80,7 @@ final class RebuildingTest {
 
   private void move(NodeId from, NodeId to) {
     catalog =
-        ReplicaMoves.begin(
+        ReplicaMoves.start(
             catalog, ++version, new CatalogChange.MoveReplica(PARTITION, from, to, false));
   }
 
@@ -105,7 +105,7 @@ final class RebuildingTest {
   }
 
   private String refusal(NodeId node, boolean forced) {
-    Result.Refused refused = ReplicaMoves.refusal(catalog, of(node, forced));
+    Result.Refused refused = ReplicaMoves.validate(catalog, of(node, forced));
     return refused == null ? "" : refused.message();
   }
 
@@ -136,7 +136,7 @@ final class RebuildingTest {
     long old = partition().epoch();
     writeOff(first);
     Catalog begun = catalog;
-    assertSame(begun, ReplicaMoves.begin(catalog, 9, first), "that one is written off");
+    assertSame(begun, ReplicaMoves.start(catalog, 9, first), "that one is written off");
     assertSame(
         begun, ReplicaMoves.rebuilt(catalog, 9, new CatalogChange.Rebuilt(PARTITION, old, node)));
     rebuilt(home(0));

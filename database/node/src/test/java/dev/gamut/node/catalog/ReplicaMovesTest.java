@@ -68,8 +68,8 @@ final class ReplicaMovesTest {
 
   private void begin(NodeId from, NodeId to, boolean lost) {
     CatalogChange.MoveReplica move = new CatalogChange.MoveReplica(PARTITION, from, to, lost);
-    assertNull(ReplicaMoves.refusal(catalog, move));
-    catalog = ReplicaMoves.begin(catalog, ++version, move);
+    assertNull(ReplicaMoves.validate(catalog, move));
+    catalog = ReplicaMoves.start(catalog, ++version, move);
     assertReadable();
   }
 
@@ -90,7 +90,7 @@ final class ReplicaMovesTest {
 
   private String refusal(NodeId from, NodeId to) {
     return requireNonNull(
-            ReplicaMoves.refusal(
+            ReplicaMoves.validate(
                 catalog, new CatalogChange.MoveReplica(PARTITION, from, to, false)))
         .message();
   }
@@ -240,7 +240,7 @@ final class ReplicaMovesTest {
     CatalogChange.MoveReplica unknown =
         new CatalogChange.MoveReplica(new PartitionId(77), home(0), stranger, false);
     assertTrue(
-        requireNonNull(ReplicaMoves.refusal(catalog, unknown))
+        requireNonNull(ReplicaMoves.validate(catalog, unknown))
             .message()
             .contains("unknown partition p77"));
   }
@@ -252,10 +252,10 @@ final class ReplicaMovesTest {
     CatalogChange.MoveReplica move =
         new CatalogChange.MoveReplica(PARTITION, home(0), free(), true);
     assertTrue(
-        requireNonNull(ReplicaMoves.refusal(catalog, move)).message().contains("one replica"));
+        requireNonNull(ReplicaMoves.validate(catalog, move)).message().contains("one replica"));
     begin(home(0), free(), false);
     assertTrue(
-        requireNonNull(ReplicaMoves.refusal(catalog, move)).message().contains("one replica"),
+        requireNonNull(ReplicaMoves.validate(catalog, move)).message().contains("one replica"),
         "nor when it has begun to move");
   }
 

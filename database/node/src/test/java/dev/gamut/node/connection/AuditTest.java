@@ -73,8 +73,8 @@ final class AuditTest {
   @Test
   void changesOfTablesAreToldAndReadsAreNot() {
     Connection ann = new Line(new Caller.User(User.digest("t")));
-    audit.answered(ann, ACCESS, DROP, new Result.Changed(2));
-    audit.answered(ann, ACCESS, request(new Operation.Get(Bytes.EMPTY)), new Result.Missing());
+    audit.completed(ann, ACCESS, DROP, new Result.Changed(2));
+    audit.completed(ann, ACCESS, request(new Operation.Get(Bytes.EMPTY)), new Result.Missing());
     assertEquals(
         List.of("catalog-changed user=ann from=c1 operation=drop_table name=carts"), lines);
   }
@@ -83,13 +83,13 @@ final class AuditTest {
   void theSameRefusalIsToldOnceAMinute() {
     Connection ann = new Line(new Caller.User(User.digest("t")));
     for (int i = 0; i < 100; i++) {
-      audit.answered(ann, ACCESS, DROP, FORBIDDEN);
+      audit.completed(ann, ACCESS, DROP, FORBIDDEN);
     }
     assertEquals(
         List.of("forbidden user=ann from=c1 operation=drop_table name=carts reason=\"no right\""),
         lines);
     nanos += 60_000_000_000L;
-    audit.answered(ann, ACCESS, DROP, FORBIDDEN);
+    audit.completed(ann, ACCESS, DROP, FORBIDDEN);
     assertEquals(2, lines.size());
   }
 }

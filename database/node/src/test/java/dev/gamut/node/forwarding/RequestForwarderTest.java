@@ -172,7 +172,7 @@ final class RequestForwarderTest {
   void aDeniedWriteIsNotInDoubtIfTheConnectionEnds() {
     Asked asked = denied();
     world.node(2).end();
-    assertEquals(RequestForwarder.ANSWER_LOST, asked.answer());
+    assertEquals(RequestForwarder.RESPONSE_LOST, asked.answer());
   }
 
   @Test

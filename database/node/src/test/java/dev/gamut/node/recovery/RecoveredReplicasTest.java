@@ -59,7 +59,7 @@ final class RecoveredReplicasTest {
   private List<PartitionId> left(RecoveredGroup group, Set<PartitionId> wanted) {
     Map<PartitionId, RecoveredGroup> groups = new TreeMap<>();
     groups.put(group.id(), group);
-    return new RecoveredReplicas(groups, false).left(catalog, wanted, false);
+    return new RecoveredReplicas(groups, false).departed(catalog, wanted, false);
   }
 
   private static RecoveredGroup group(PartitionId id, Bytes state, boolean damaged) {
@@ -92,13 +92,13 @@ final class RecoveredReplicasTest {
     Table table = new Table(new TableId(1), TableSpec.consensus("t"), List.of(elsewhere));
     Catalog moved = catalog.with(2, table, catalog.counters());
     Map<PartitionId, RecoveredGroup> held = Map.of(PARTITION, group(PARTITION, Bytes.EMPTY, false));
-    assertEquals(List.of(), new RecoveredReplicas(held, false).left(moved, Set.of(), false));
+    assertEquals(List.of(), new RecoveredReplicas(held, false).departed(moved, Set.of(), false));
     assertEquals(
-        List.of(PARTITION), new RecoveredReplicas(held, false).left(moved, Set.of(), true));
+        List.of(PARTITION), new RecoveredReplicas(held, false).departed(moved, Set.of(), true));
     Bytes mark = ConsensusStarter.markOfLeft();
     Map<PartitionId, RecoveredGroup> left = Map.of(PARTITION, group(PARTITION, mark, false));
     assertEquals(
-        List.of(PARTITION), new RecoveredReplicas(left, false).left(moved, Set.of(), false));
+        List.of(PARTITION), new RecoveredReplicas(left, false).departed(moved, Set.of(), false));
   }
 
   @Test
@@ -108,7 +108,8 @@ final class RecoveredReplicasTest {
     Map<PartitionId, RecoveredGroup> groups =
         Map.of(PARTITION, group(PARTITION, mark(EPOCH), false));
     assertEquals(
-        List.of(PARTITION), new RecoveredReplicas(groups, false).left(without, Set.of(), false));
+        List.of(PARTITION),
+        new RecoveredReplicas(groups, false).departed(without, Set.of(), false));
   }
 
   @Test
@@ -128,7 +129,7 @@ final class RecoveredReplicasTest {
   @Test
   void afterRecordsOfUnknownReplicasWereLostOnlyTablesFromBeforeAreDoubted() {
     RecoveredReplicas recovered = new RecoveredReplicas(Map.of(), true);
-    recovered.catalogIsCurrent(catalog);
+    recovered.markCatalogCurrent(catalog);
     long next = catalog.counters().origin();
     assertTrue(requireNonNull(newcomer(recovered, 5, next - 1)).damaged());
     assertNull(newcomer(recovered, 6, next));
@@ -145,7 +146,7 @@ final class RecoveredReplicasTest {
     RecoveredGroup whole = group(PARTITION, Bytes.utf8("x"), false);
     RecoveredReplicas recovered =
         new RecoveredReplicas(isOnDisk ? Map.of(PARTITION, whole) : Map.of(), false);
-    recovered.isOlderCopy();
+    recovered.markOlderCopy();
     List<NodeId> all = List.of(SELF, new NodeId(2), new NodeId(3)).subList(0, replicas);
     return recovered.of(
         new PartitionDescriptor(PARTITION, new TableId(2), EPOCH, 2, Bytes.EMPTY, null, all),
