@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// first loop.
 ///
 ///     report    each node periodically sends its [JournalPosition], which the others store
-///     ask       a starting node identifies its disk to each peer, and requests its own last report;
+///     ask       a starting node identifies its disk to each peer, and queries its own last report;
 ///               the peer responds once it has durably recorded the disk
 ///     confirm   replicas communicate with a peer only after it has reported no later state
 ///     recover   otherwise, the node records that it is outdated and starts a new generation; if
