@@ -15,9 +15,9 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PauseLimit;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.catalog.ReplacedTables;
 import dev.gamut.node.shard.Shard;
 import dev.gamut.node.strategy.replica.OwnCall;
@@ -34,12 +34,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// The work of the catalog's leader while a copy takes the place of a table ([TableCopy]): whoever
-/// copies may end at any moment, and the partitions of the table must not stay locked for it. An
-/// attempt that takes too long has failed as soon as the catalog says so; then its locks go. On the
-/// first loop.
+/// Supervises the cutovers of online migrations ([dev.gamut.model.TableCopy]) on the catalog
+/// leader. A migration's worker can stop at any time, and must not leave the table's partitions
+/// locked. An attempt that takes too long is first marked as failed in the catalog, and then its
+/// locks are released. Runs on the first loop.
 final class CutoverSupervisor {
-  private static final long ANSWER_NANOS = 1_000_000_000;
+  private static final long TIMEOUT_NANOS = 1_000_000_000;
   private static final long PAUSE_NANOS = 50_000_000;
 
   /// The budget of an attempt starts with its catalog entry, which the worker learns of and reads
@@ -58,13 +58,13 @@ final class CutoverSupervisor {
   private final Shard first;
   private final CatalogProposals proposals;
 
-  /// Attempts that this leader has seen.
-  private final Set<Long> seen = new HashSet<>();
+  /// The attempts and name locks whose expiry this leader has scheduled.
+  private final Set<Long> expiring = new HashSet<>();
 
-  /// The partitions of each attempt that have yet to take its locks away.
-  private final Map<Long, Set<PartitionId>> left = new HashMap<>();
+  /// For each failed attempt, the partitions that have yet to release its locks.
+  private final Map<Long, Set<PartitionId>> lockedPartitions = new HashMap<>();
 
-  /// Replaced tables whose items go, or have gone.
+  /// The replaced tables whose items are being deleted or have been deleted.
   private final Set<TableId> emptied = new HashSet<>();
 
   /// When each other node was last reachable.
@@ -81,46 +81,49 @@ final class CutoverSupervisor {
     this.catalog = catalog;
   }
 
-  /// Called by the leader of the catalog when that has changed, and now and then.
-  void proceed(Catalog latest) {
+  /// Takes the steps that are due. Called on the catalog leader after each change, and
+  /// periodically.
+  void advance(Catalog latest) {
     logFailures(latest);
     catalog = latest;
     timeLocks(latest);
-    Set<Long> there = new HashSet<>();
+    Set<Long> active = new HashSet<>();
     for (Table table : latest.tables().values()) {
-      long switching = TableCopy.switching(table.spec());
-      long unlocking = TableCopy.unlocking(table.spec());
-      there.add(switching);
-      there.add(unlocking);
-      if (switching != 0 && isInterrupted(table, switching)) {
-        giveUp(table, switching);
-      } else if (switching != 0 && seen.add(switching)) {
-        expireAttempt(table, switching);
+      TableState state = TableState.of(table);
+      long cutoverAttempt = state.cutoverAttempt();
+      long unlockingAttempt = state.unlockingAttempt();
+      active.add(cutoverAttempt);
+      active.add(unlockingAttempt);
+      if (cutoverAttempt != 0 && isInterrupted(table, cutoverAttempt)) {
+        abortAttempt(table, cutoverAttempt);
+      } else if (cutoverAttempt != 0 && expiring.add(cutoverAttempt)) {
+        expireAttempt(table, cutoverAttempt);
       }
-      if (unlocking != 0 && !left.containsKey(unlocking)) {
+      if (unlockingAttempt != 0 && !lockedPartitions.containsKey(unlockingAttempt)) {
         Set<PartitionId> partitions = new HashSet<>();
         table.partitions().forEach(partition -> partitions.add(partition.id()));
-        left.put(unlocking, partitions);
-        table.partitions().forEach(partition -> unlock(table, partition, unlocking));
-      } else if (unlocking != 0 && Set.of().equals(left.get(unlocking))) {
+        lockedPartitions.put(unlockingAttempt, partitions);
+        table.partitions().forEach(partition -> unlock(table, partition, unlockingAttempt));
+      } else if (unlockingAttempt != 0 && Set.of().equals(lockedPartitions.get(unlockingAttempt))) {
         // The proposal may have been lost.
-        proposals.make(
-            new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, unlocking));
+        proposals.submit(
+            new CatalogChange.AdvanceMigration(
+                table.id(), MigrationStep.UNLOCKED, unlockingAttempt));
       }
     }
     for (Table table : latest.tables().values()) {
       adjustLimit(table);
-      if (TableCopy.isReplaced(table.spec())) {
-        lookAfter(table);
+      if (TableState.of(table).isReplaced()) {
+        reclaimSpace(table);
       }
     }
     for (TableHistory.Fence fence : latest.history().fences().values()) {
-      there.add(fence.lock());
+      active.add(fence.lock());
       expireLock(fence);
     }
     emptied.retainAll(latest.tables().values().stream().map(Table::id).toList());
-    seen.retainAll(there);
-    left.keySet().retainAll(there);
+    expiring.retainAll(active);
+    lockedPartitions.keySet().retainAll(active);
   }
 
   /// Aborts an attempt when its budget is used up.
@@ -128,9 +131,9 @@ final class CutoverSupervisor {
     Runnable expire =
         () -> {
           if (proposals.isLeader()) {
-            giveUp(table, attempt);
+            abortAttempt(table, attempt);
           } else {
-            seen.remove(attempt);
+            expiring.remove(attempt);
           }
         };
     long endNanos = startOf(attempt) + Cutover.budgetNanos(table.spec());
@@ -167,7 +170,7 @@ final class CutoverSupervisor {
 
   /// Makes the default limit of a cutover follow the [PauseLimit].
   private void adjustLimit(Table table) {
-    Cutover cutover = Cutover.of(table.spec());
+    Cutover cutover = TableState.of(table).cutover();
     if (cutover == null || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return;
     }
@@ -176,19 +179,19 @@ final class CutoverSupervisor {
     long slackMillis = millis - cutover.limitMillis();
     if ((slackMillis < 0 || slackMillis > LIMIT_SLACK_MILLIS)
         && !cutover.withDefaultLimit(millis).equals(cutover)) {
-      proposals.make(
+      proposals.submit(
           new CatalogChange.AdvanceMigration(
               table.id(), MigrationStep.DEFAULT_LIMIT, millis / 100 * 100));
     }
   }
 
-  /// Starts the time of new locks. Followers do so too, so that an election extends no lock.
+  /// Starts timing new locks. Followers do so too, so that an election does not extend a lock.
   void timeLocks(Catalog latest) {
     Set<Long> locks = new HashSet<>();
     for (TableHistory.Fence fence : latest.history().fences().values()) {
       locks.add(fence.lock());
     }
-    latest.tables().values().forEach(table -> locks.add(TableCopy.switching(table.spec())));
+    latest.tables().values().forEach(table -> locks.add(TableState.of(table).cutoverAttempt()));
     for (Member member : latest.members()) {
       if (isReachable(member.id())) {
         reachedNanos.put(member.id(), first.monotonicNanos());
@@ -200,7 +203,7 @@ final class CutoverSupervisor {
 
   /// Schedules the release of a lock for a change of a table's name, whose client may have stopped.
   private void expireLock(TableHistory.Fence fence) {
-    if (fence.lock() != 0 && seen.add(fence.lock())) {
+    if (fence.lock() != 0 && expiring.add(fence.lock())) {
       long ageNanos = first.monotonicNanos() - startOf(fence.lock());
       releaseAfter(Math.max(0, fence.lockMillis() * 1_000_000 - ageNanos), fence.lock());
     }
@@ -211,28 +214,29 @@ final class CutoverSupervisor {
   }
 
   private void release(long lock) {
-    if (!proposals.isLeader() || !seen.contains(lock)) {
-      seen.remove(lock);
+    if (!proposals.isLeader() || !expiring.contains(lock)) {
+      expiring.remove(lock);
       return;
     }
     for (TableId table : catalog.history().fences().keySet()) {
       if (catalog.history().fence(table).lock() == lock) {
-        proposals.make(new CatalogChange.AdvanceMigration(table, MigrationStep.UNLOCK_NAME, lock));
+        proposals.submit(
+            new CatalogChange.AdvanceMigration(table, MigrationStep.UNLOCK_NAME, lock));
       }
     }
     // A proposal can be lost.
-    releaseAfter(ANSWER_NANOS, lock);
+    releaseAfter(TIMEOUT_NANOS, lock);
   }
 
   /// Logs an aborted attempt, and again when the node that ran it has reported its last step.
   private void logFailures(Catalog latest) {
     for (Table table : latest.tables().values()) {
-      Cutover now = Cutover.of(table.spec());
+      Cutover now = TableState.of(table).cutover();
       if (now == null || now.failedAttempts() == 0) {
         continue;
       }
       Table earlier = catalog.table(table.id());
-      Cutover before = earlier == null ? null : Cutover.of(earlier.spec());
+      Cutover before = earlier == null ? null : TableState.of(earlier).cutover();
       if (before == null
           || before.failedAttempts() != now.failedAttempts()
           || before.failedStep() != now.failedStep()) {
@@ -272,19 +276,19 @@ final class CutoverSupervisor {
     }
   }
 
-  /// A replaced table gives back the room of its changes in time, and that of its items at once,
-  /// unless its replicas are compared with each other by them.
-  private void lookAfter(Table table) {
+  /// Reclaims the space of a replaced table. Its items are deleted immediately, unless its replicas
+  /// need them to compare their contents. The table itself is dropped when its retention ends.
+  private void reclaimSpace(Table table) {
     if (table.spec().strategy().ordersWrites() && emptied.add(table.id())) {
-      table.partitions().forEach(partition -> empty(table.id(), partition));
+      table.partitions().forEach(partition -> dropItems(table.id(), partition));
     }
-    if (first.time().wallMillis() >= TableCopy.until(table.spec())) {
-      proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.FORGET, 0));
+    if (first.time().wallMillis() >= TableState.of(table).retainedUntilMillis()) {
+      proposals.submit(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.FORGET, 0));
     }
   }
 
-  private void empty(TableId table, PartitionDescriptor partition) {
-    ask(
+  private void dropItems(TableId table, PartitionDescriptor partition) {
+    send(
         partition,
         new MigrationRequest.DropItems(),
         result -> {
@@ -294,33 +298,35 @@ final class CutoverSupervisor {
         });
   }
 
-  private void giveUp(Table table, long attempt) {
+  private void abortAttempt(Table table, long attempt) {
     Table now = catalog.table(table.id());
-    if (now != null && TableCopy.switching(now.spec()) == attempt) {
+    if (now != null && TableState.of(now).cutoverAttempt() == attempt) {
       DefensiveBranch.ABANDONED_CUTOVER_ABORTED.taken();
-      proposals.make(new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCK, attempt));
-      // Another node may lead the catalog by now, or the proposal be lost.
-      seen.remove(attempt);
+      proposals.submit(
+          new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCK, attempt));
+      // The proposal may be lost, or the leader may have changed, so allow another expiry.
+      expiring.remove(attempt);
     }
   }
 
   private void unlock(Table table, PartitionDescriptor partition, long attempt) {
-    Set<PartitionId> partitions = left.get(attempt);
+    Set<PartitionId> partitions = lockedPartitions.get(attempt);
     if (partitions == null || !partitions.contains(partition.id()) || !proposals.isLeader()) {
-      left.remove(attempt);
+      lockedPartitions.remove(attempt);
       return;
     }
-    ask(
+    send(
         partition,
         new MigrationRequest.UnlockAll(attempt),
-        result -> answered(table, partition, attempt, result));
+        result -> handleUnlockResponse(table, partition, attempt, result));
   }
 
-  private void ask(PartitionDescriptor partition, MigrationRequest request, Consumer<Result> done) {
+  private void send(
+      PartitionDescriptor partition, MigrationRequest request, Consumer<Result> done) {
     Envelope envelope =
         Envelope.own(
             Priority.CONTROL,
-            first.time().withRoundTrips(ANSWER_NANOS, 6),
+            first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             partition.id(),
             partition.epoch(),
             OperationId.NONE,
@@ -328,12 +334,13 @@ final class CutoverSupervisor {
     first.route(
         new OwnCall(
             new Request(envelope, new Operation.MigrationOperation(request)),
-            first.monotonicNanos() + first.time().withRoundTrips(ANSWER_NANOS, 6),
+            first.monotonicNanos() + first.time().withRoundTrips(TIMEOUT_NANOS, 6),
             (result, _) -> first.run(() -> done.accept(result))));
   }
 
-  private void answered(Table table, PartitionDescriptor partition, long attempt, Result result) {
-    Set<PartitionId> partitions = left.get(attempt);
+  private void handleUnlockResponse(
+      Table table, PartitionDescriptor partition, long attempt, Result result) {
+    Set<PartitionId> partitions = lockedPartitions.get(attempt);
     if (partitions == null) {
       return;
     }
@@ -347,7 +354,7 @@ final class CutoverSupervisor {
     }
     partitions.remove(partition.id());
     if (partitions.isEmpty()) {
-      proposals.make(
+      proposals.submit(
           new CatalogChange.AdvanceMigration(table.id(), MigrationStep.UNLOCKED, attempt));
     }
   }

@@ -15,9 +15,9 @@ import dev.gamut.wire.RedisItems;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Connects the Redis services of the nodes through the peer network, and tells them what they need
-/// to know of this node. Messages may be lost, duplicated or reordered. Earlier releases ignore
-/// them. Thread-safe; callbacks run on the node's loops and must not block.
+/// Connects the Redis services of the nodes through the peer network, and gives them access to this
+/// node's state. Messages may be lost, duplicated or reordered. Earlier releases ignore them.
+/// Thread-safe; callbacks run on the node's loops and must not block.
 public final class GatewayChannel {
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 9);
 
@@ -28,6 +28,8 @@ public final class GatewayChannel {
   /// Confined to the first loop.
   private Network.Receiver receiver = (_, _) -> {};
 
+  /// This node's view of the leader of a partition.
+  ///
   /// @param leader null if this node has no replica or knows no leader
   /// @param needsFullDisk see [Replica#needsFullDisk]
   public record Leadership(@Nullable NodeId leader, boolean needsFullDisk) {}
@@ -55,12 +57,12 @@ public final class GatewayChannel {
   }
 
   /// Reports what this node knows of the leader of a partition.
-  public void findLeader(PartitionId partition, Consumer<Leadership> answer) {
+  public void findLeader(PartitionId partition, Consumer<Leadership> callback) {
     Shard shard = shards.of(partition);
     shard.run(
         () -> {
           Replica replica = shard.replicas().get(partition);
-          answer.accept(
+          callback.accept(
               replica == null
                   ? new Leadership(null, false)
                   : new Leadership(replica.status().leader(), replica.needsFullDisk()));
@@ -101,7 +103,7 @@ public final class GatewayChannel {
   }
 
   /// Reports the node's mode.
-  public void mode(Consumer<Mode> answer) {
-    shards.first().run(() -> answer.accept(mode.current()));
+  public void mode(Consumer<Mode> callback) {
+    shards.first().run(() -> callback.accept(mode.current()));
   }
 }

@@ -10,10 +10,10 @@ import dev.gamut.node.environment.NodeSettings;
 import dev.gamut.wire.CatalogChange;
 import java.util.function.Consumer;
 
-/// Sees to it that the catalog says of this node what its configuration says: where it is reached,
-/// and in which site it is. A cluster gets its sites that way, node by node as they are started
-/// with them. It proposes the change until the catalog has it, less and less often: an earlier
-/// release may lead, which does not know it. On the first loop.
+/// Keeps this node's addresses and site in the catalog equal to those in its configuration. A
+/// cluster thus acquires its sites as each node is started with one. The change is proposed with
+/// exponential backoff until it is applied, because the leader may run an earlier release that does
+/// not support it. Runs on the first loop.
 final class MemberAnnouncement {
   private static final long PAUSE_NANOS_MIN = 100_000_000L;
   private static final long PAUSE_NANOS_MAX = 10_000_000_000L;
@@ -26,8 +26,8 @@ final class MemberAnnouncement {
   private Loop.Timer timer = () -> {};
   private boolean isWaiting;
   private boolean isClosed;
-  private boolean isThere = true;
-  private String keptSite;
+  private boolean isAnnounced = true;
+  private String catalogSite;
   private long sinceNanos;
 
   MemberAnnouncement(
@@ -43,36 +43,36 @@ final class MemberAnnouncement {
     this.clock = clock;
     this.proposals = proposals;
     this.events = events;
-    this.keptSite = self.site();
+    this.catalogSite = self.site();
   }
 
-  /// This node has applied another catalog.
+  /// Announces this node if a newly applied catalog differs from its configuration.
   void follow(Catalog catalog) {
-    boolean wasThere = isThere;
+    boolean wasAnnounced = isAnnounced;
     Member admitted = catalog.admitted(self);
-    isThere = catalog.members().contains(admitted);
-    if (!admitted.site().equals(keptSite)) {
-      keptSite = admitted.site();
-      if (!keptSite.equals(self.site())) {
+    isAnnounced = catalog.members().contains(admitted);
+    if (!admitted.site().equals(catalogSite)) {
+      catalogSite = admitted.site();
+      if (!catalogSite.equals(self.site())) {
         events.accept(
             LogLine.of(
                 "site-kept",
                 "site",
-                keptSite,
+                catalogSite,
                 "configured",
                 self.site(),
                 "reason",
                 "multi-leader tables place their replicas by site"));
       }
     }
-    if (wasThere && !isThere) {
+    if (wasAnnounced && !isAnnounced) {
       sinceNanos = clock.monotonicNanos();
     }
     propose();
   }
 
   private void propose() {
-    if (isThere || isWaiting || isClosed) {
+    if (isAnnounced || isWaiting || isClosed) {
       return;
     }
     proposals.accept(new CatalogChange.AnnounceMember(self));

@@ -15,20 +15,19 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Finds out whether this node is a member still, once nobody leads the catalog for it. When a
-/// cluster is returned to a backup, a node that joined after that was made is none: what it has
-/// belongs to a history that was undone, and it must not serve it. Any member that has the newest
-/// catalog can tell.
+/// Checks whether this node is still a member of its cluster when it knows no catalog leader. After
+/// a cluster is reverted to a backup, a node that joined later is not a member, and must not serve
+/// data from the discarded history. Any member with the newest catalog can respond.
 ///
 /// A node that was declared lost receives no more catalogs, so it learns of that in the same way.
-/// It counts as lost until it has a current catalog in which it is not. On the first loop.
+/// It counts as lost until it has a current catalog in which it is not. Runs on the first loop.
 final class MemberCheck {
-  /// Frames for this one are for no replica.
+  /// The reserved partition id under which membership queries and responses are sent.
   static final PartitionId CHANNEL = new PartitionId(Long.MAX_VALUE - 4);
 
-  private static final int ASK = 1;
-  private static final int NO_MEMBER = 2;
-  private static final int GIVEN_UP = 3;
+  private static final int QUERY = 1;
+  private static final int NOT_A_MEMBER = 2;
+  private static final int DECLARED_LOST = 3;
 
   private final NodeId self;
   private final Supplier<Catalog> catalog;
@@ -55,31 +54,31 @@ final class MemberCheck {
   }
 
   /// @param listener receives whether this node was declared lost, whenever that changes
-  void tellLost(Consumer<Boolean> listener) {
+  void addLostListener(Consumer<Boolean> listener) {
     listeners.add(listener);
     if (isLost) {
       listener.accept(true);
     }
   }
 
-  /// Asks the others. The leader also tells lost nodes that run, because a learner that was paused
-  /// still assumes that it has a leader.
+  /// Queries the other members if no leader is known. The leader also notifies lost nodes that are
+  /// running, because a learner that was paused still assumes that it has a leader.
   void runMaintenance() {
-    if (standing(self) == GIVEN_UP) {
+    if (membershipStatus(self) == DECLARED_LOST) {
       declaredLost();
     } else if (isLost && proposals.hasLeader()) {
-      proposals.askVersion(this::resumeIfCanceled);
+      proposals.readVersion(this::resumeIfCanceled);
     }
     if (!proposals.hasLeader()) {
       for (Member member : catalog.get().members()) {
         if (!member.id().equals(self)) {
-          first.send(member.id(), CHANNEL, 0, out -> out.u8(ASK));
+          first.send(member.id(), CHANNEL, 0, out -> out.u8(QUERY));
         }
       }
     } else if (proposals.isLeader()) {
       for (Member member : catalog.get().members()) {
         if (member.state() == Member.State.LOST && liveness.isAlive(member.id())) {
-          answer(member.id());
+          notifyIfExcluded(member.id());
         }
       }
     }
@@ -90,9 +89,9 @@ final class MemberCheck {
       ByteReader in = new ByteReader(body);
       int kind = in.u8();
       switch (kind) {
-        case ASK -> answer(from);
-        case NO_MEMBER -> end();
-        case GIVEN_UP -> declaredLost();
+        case QUERY -> notifyIfExcluded(from);
+        case NOT_A_MEMBER -> stopIfRemoved();
+        case DECLARED_LOST -> declaredLost();
         default -> throw new MalformedException("kind " + kind + " is not known here");
       }
     } catch (MalformedException e) {
@@ -100,30 +99,32 @@ final class MemberCheck {
     }
   }
 
-  /// This node may be behind with the catalog, and then says nothing.
-  private void answer(NodeId from) {
-    if (standing(from) != 0) {
+  /// Notifies a node that it is lost or not a member, but only if this node's catalog is the
+  /// newest.
+  private void notifyIfExcluded(NodeId from) {
+    if (membershipStatus(from) != 0) {
       proposals.checkNewest(
           isNewest -> {
-            int standing = standing(from);
-            if (isNewest && standing != 0) {
-              first.send(from, CHANNEL, 0, out -> out.u8(standing));
+            int status = membershipStatus(from);
+            if (isNewest && status != 0) {
+              first.send(from, CHANNEL, 0, out -> out.u8(status));
             }
           });
     }
   }
 
-  /// What a node is to be told; 0 for nothing.
-  private int standing(NodeId node) {
+  /// Returns the message to send to a node, or 0 if it is a member that is not lost.
+  private int membershipStatus(NodeId node) {
     Member member = catalog.get().member(node);
     if (member == null) {
-      return NO_MEMBER;
+      return NOT_A_MEMBER;
     }
-    return member.state() == Member.State.LOST ? GIVEN_UP : 0;
+    return member.state() == Member.State.LOST ? DECLARED_LOST : 0;
   }
 
-  /// A catalog that was never changed is that of the configuration: the node may be about to join.
-  private void end() {
+  /// Stops this node, unless it may be about to join: catalog version 0 only reflects its
+  /// configuration.
+  private void stopIfRemoved() {
     Catalog known = catalog.get();
     if (known.version() > 0 && known.member(self) != null && !proposals.hasLeader()) {
       fatal.accept(
@@ -140,7 +141,7 @@ final class MemberCheck {
     if (isLost
         && newest.isPresent()
         && catalog.get().version() >= newest.getAsLong()
-        && standing(self) == 0) {
+        && membershipStatus(self) == 0) {
       setLost(false);
     }
   }
@@ -150,7 +151,8 @@ final class MemberCheck {
     listeners.forEach(listener -> listener.accept(next));
   }
 
-  /// The others take over what this node had, and it hears no more of the catalog.
+  /// Records that this node was declared lost: others replace its replicas, and it receives no
+  /// catalogs.
   private void declaredLost() {
     if (!isLost) {
       setLost(true);

@@ -20,17 +20,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Knowledge of the catalog's leader about the other nodes that the catalog does not say: who runs.
-/// Only the choice of what is to be done looks at that; what was chosen is in the catalog, and goes
-/// on under every leader. On the first loop.
+/// Tracks which nodes are running, for the decisions of the catalog leader. Liveness affects only
+/// which changes are proposed. Their effect is stored in the catalog, so any later leader continues
+/// them. Runs on the first loop.
 final class MemberLiveness {
   private static final long SECOND = 1_000_000_000L;
 
-  /// A node that is silent for so long gets no replicas.
-  private static final long SILENT_NANOS = 10 * SECOND;
+  /// A node that is unresponsive for this long receives no new replicas.
+  private static final long DOWN_NANOS = 10 * SECOND;
 
-  /// A replica does not go to a node any more that is silent for so long.
-  private static final Limit AWAY_NANOS =
+  /// A move is canceled when its destination has been unresponsive for this long.
+  private static final Limit MOVE_ABORT_NANOS =
       new Limit(
           "catalog.move-abort-delay",
           Duration.ofSeconds(60),
@@ -71,34 +71,34 @@ final class MemberLiveness {
   }
 
   boolean isDown(NodeId node) {
-    return detector.hasEnded(node) || isSilentFor(node, SILENT_NANOS);
+    return detector.hasEnded(node) || isSilentFor(node, DOWN_NANOS);
   }
 
   Rebalancing.Silence silence(Catalog catalog) {
-    Set<NodeId> silent = new TreeSet<>();
-    Set<NodeId> gone = new TreeSet<>();
+    Set<NodeId> down = new TreeSet<>();
+    Set<NodeId> unreachable = new TreeSet<>();
     for (Member member : catalog.members()) {
       NodeId node = member.id();
       boolean isKnown = node.equals(self) || admission.supports(node, catalog.clusterVersion());
       if (!isKnown || isDown(node)) {
-        silent.add(node);
+        down.add(node);
       }
-      if (isDown(node) && isSilentFor(node, AWAY_NANOS.get())) {
-        gone.add(node);
+      if (isDown(node) && isSilentFor(node, MOVE_ABORT_NANOS.get())) {
+        unreachable.add(node);
       }
     }
     long now = shards.first().monotonicNanos();
     movedAtNanos.replaceAll((id, at) -> isMoving(catalog.partitions().get(id)) ? now : at);
     movedAtNanos.values().removeIf(at -> PINNED_NANOS.isExceededBy(now - at));
-    return new Rebalancing.Silence(silent, gone, new TreeSet<>(movedAtNanos.keySet()));
+    return new Rebalancing.Silence(down, unreachable, new TreeSet<>(movedAtNanos.keySet()));
   }
 
   private static boolean isMoving(@Nullable PartitionDescriptor partition) {
     return partition != null && partition.peers().move() != null;
   }
 
-  /// Why a node cannot be given up for lost; null when it can, or for another change. Also records
-  /// the moves that operators request.
+  /// Returns the rejection of a change that would unsafely declare a node lost, or else null. Also
+  /// records the moves that operators request.
   Result.@Nullable Refused check(CatalogChange change, Catalog catalog) {
     if (change instanceof CatalogChange.MoveReplica move) {
       movedAtNanos.put(move.partition(), shards.first().monotonicNanos());
@@ -111,7 +111,7 @@ final class MemberLiveness {
     if (member == null || member.state() == Member.State.LOST) {
       return null;
     }
-    String wrong =
+    String error =
         node.equals(self) || detector.isAlive(node)
             ? node
                 + " is running and reachable, and declaring it lost would discard data"
@@ -119,6 +119,6 @@ final class MemberLiveness {
                 + node
                 + ". To declare it lost anyway, stop its process first"
             : LossSafety.problem(catalog, node);
-    return wrong == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, wrong);
+    return error == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, error);
   }
 }

@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Delays a drop, rename or restore by a client up to release 0.5.0, which does not probe the nodes
-/// itself. The change proceeds once the nodes that have been silent since its arrival could form no
-/// quorum of its tables. Runs on the first loop.
+/// itself. The change proceeds once the nodes that have sent nothing since its arrival could form
+/// no quorum of its tables. Runs on the first loop.
 ///
 /// @param proceed passes the request to the catalog's replica
 record NameChangeProbe(
@@ -46,7 +46,7 @@ record NameChangeProbe(
 
   private void poll(NodeCall call, CatalogChange change, long sinceNanos) {
     long now = first.monotonicNanos();
-    List<NodeId> silent =
+    List<NodeId> unresponsive =
         catalog.get().members().stream()
             .filter(member -> member.state() != Member.State.LOST)
             .map(Member::id)
@@ -54,7 +54,7 @@ record NameChangeProbe(
             .toList();
     Optional<Table> exposed =
         NameChanges.losingNames(change, catalog.get()).stream()
-            .filter(table -> NameSafety.canFormQuorum(table, silent))
+            .filter(table -> NameSafety.canFormQuorum(table, unresponsive))
             .findFirst();
     if (exposed.isEmpty()) {
       proceed.accept(call);
@@ -69,7 +69,7 @@ record NameChangeProbe(
               "the unreachable nodes %s could continue to serve table %s under that name;"
                   + " retry when they are reachable, or run the current `gamut` command with"
                   + " --force",
-              silent, exposed.get().name()));
+              unresponsive, exposed.get().name()));
     }
   }
 }

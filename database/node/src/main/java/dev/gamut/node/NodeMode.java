@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Which requests a node takes at present. On the first loop.
+/// Determines the node's [Mode], which decides which requests it accepts. Runs on the first loop.
 final class NodeMode {
   private final Consumer<String> events;
   private final Consumer<Mode> changed;
@@ -24,10 +24,10 @@ final class NodeMode {
   private boolean isDiskInDoubt;
   private Mode mode = Mode.RECOVERING;
 
-  /// The mode if there were room, and no replica recovered.
-  private Mode intended = Mode.RECOVERING;
+  /// The mode that the life cycle requests. Other conditions override it only if it is normal.
+  private Mode requested = Mode.RECOVERING;
 
-  /// @param changed hears of every new mode
+  /// @param changed receives each new mode
   NodeMode(Consumer<String> events, Consumer<Mode> changed, BooleanSupplier isCatalogQuarantined) {
     this.isCatalogQuarantined = isCatalogQuarantined;
     this.events = events;
@@ -38,24 +38,24 @@ final class NodeMode {
     return mode;
   }
 
-  /// A node that drains keeps draining, even if its recovery ends meanwhile.
+  /// Requests a mode. A draining node keeps draining, even if its recovery completes.
   void enter(Mode next) {
-    if (intended != Mode.DRAINING) {
-      intended = next;
+    if (requested != Mode.DRAINING) {
+      requested = next;
     }
-    enterWhatIsDue();
+    update();
   }
 
-  /// @param why which of the shard's files has no room; empty when all have
+  /// @param reason describes the file that the shard cannot write; empty if it can write again
   /// @param isFault whether the cause is an I/O error other than a full disk
-  void diskSpaceChanged(Shard shard, String why, boolean isFault) {
+  void diskSpaceChanged(Shard shard, String reason, boolean isFault) {
     Mode cause = isFault ? Mode.UNWRITABLE : Mode.FULL;
-    if (why.isEmpty()) {
+    if (reason.isEmpty()) {
       full.remove(shard);
     } else if (full.put(shard, cause) != cause) {
-      events.accept(LogLine.of("no-room", "reason", why));
+      events.accept(LogLine.of("no-room", "reason", reason));
     }
-    enterWhatIsDue();
+    update();
   }
 
   void recoveringChanged(Shard shard, boolean isRecovering) {
@@ -64,22 +64,22 @@ final class NodeMode {
     } else {
       recovering.remove(shard);
     }
-    enterWhatIsDue();
+    update();
   }
 
   void lostChanged(boolean isLost) {
     this.isLost = isLost;
-    enterWhatIsDue();
+    update();
   }
 
   void diskDoubtChanged(boolean isInDoubt) {
     isDiskInDoubt = isInDoubt;
-    enterWhatIsDue();
+    update();
   }
 
-  private Mode due() {
-    if (intended != Mode.NORMAL) {
-      return intended;
+  private Mode effectiveMode() {
+    if (requested != Mode.NORMAL) {
+      return requested;
     }
     if (isLost) {
       return Mode.LOST;
@@ -99,12 +99,12 @@ final class NodeMode {
     return recovering.isEmpty() ? Mode.NORMAL : Mode.CATCHING_UP;
   }
 
-  void enterWhatIsDue() {
-    Mode due = due();
-    if (due != mode) {
-      mode = due;
-      events.accept(LogLine.of("mode-changed", "mode", due.label()));
-      changed.accept(due);
+  void update() {
+    Mode effective = effectiveMode();
+    if (effective != mode) {
+      mode = effective;
+      events.accept(LogLine.of("mode-changed", "mode", effective.label()));
+      changed.accept(effective);
     }
   }
 }

@@ -31,11 +31,12 @@ import org.jspecify.annotations.Nullable;
 public final class Admission {
   private static final double NANOS = 1e9;
 
-  /// Callers with less time are refused at once.
-  private static final long PATIENT_NANOS = 4_000_000_000L;
+  /// A request with less time remaining is queued only as part of a burst.
+  private static final long QUEUE_REMAINING_NANOS = 4_000_000_000L;
 
-  /// Who has time waits a quarter of it at the most.
-  private static final int PARTS_WAITED = 4;
+  /// A request is queued only if its remaining time is at least this multiple of the estimated
+  /// wait.
+  private static final int WAIT_FACTOR = 4;
 
   /// The size of a burst that is queued regardless of the estimated wait. A loop that has been idle
   /// or has just started overestimates the cost of a request many times. This covers the largest
@@ -48,12 +49,13 @@ public final class Admission {
   /// A load that exceeds [#BURST_MAX] is no burst, until nothing has been rejected for this long.
   private static final double BURST_RECOVERY_SECONDS = 1;
 
-  /// Between two samples no more passes than is so many times the longest delay of work: the load
-  /// may have multiplied since the last one.
-  private static final int DELAYS_AT_ONCE = 5;
+  /// Caps the work admitted between two samples at this multiple of the maximum queueing delay,
+  /// because the load may have multiplied since the last sample.
+  private static final int SAMPLE_CAP_DELAYS = 5;
 
-  /// A table that has so small a part of that passes still: it was not what multiplied.
-  private static final int MODEST_PART = 8;
+  /// A table that has used less than this fraction (1/n) of the cap is exempt: it did not cause the
+  /// spike.
+  private static final int EXEMPT_DIVISOR = 8;
 
   private static final RarePath SHARE_EXCEEDED = new RarePath("admission.share-exceeded");
   private static final RarePath BURST_EXCEEDED = new RarePath("admission.burst-exceeded");
@@ -70,17 +72,17 @@ public final class Admission {
   private final RefusalCounters refused = new RefusalCounters();
   private long adjustedNanos;
 
-  /// Since the last sample, and how many may at the most.
+  /// The requests admitted and served since the last sample, and the cap on those admitted.
   private long passed;
 
   private long served;
-  private double most;
+  private double sampleCap;
 
-  /// Requests that wait.
+  /// The number of queued requests.
   private int held;
 
-  /// Requests that were let in and have no answer yet.
-  private int underWay;
+  /// The number of admitted requests that have no response yet.
+  private int inFlight;
 
   private boolean isReleasing;
 
@@ -89,106 +91,109 @@ public final class Admission {
 
   public Admission(AdmissionConfig config) {
     this.config = config;
-    most = mostAtOnce();
+    sampleCap = computeSampleCap();
   }
 
-  private double mostAtOnce() {
-    return throughput.requestsIn(DELAYS_AT_ONCE * config.delayNanosMax() / NANOS);
+  private double computeSampleCap() {
+    return throughput.requestsIn(SAMPLE_CAP_DELAYS * config.delayNanosMax() / NANOS);
   }
 
-  /// @param ofPartitions the table of each partition, by its number
-  public void apply(List<@Nullable TableId> ofPartitions) {
-    tables.apply(ofPartitions);
+  /// @param tablesByPartition the table of each partition, indexed by partition id
+  public void apply(List<@Nullable TableId> tablesByPartition) {
+    tables.apply(tablesByPartition);
   }
 
-  /// Null lets the request pass.
+  /// Returns the rejection of a request, or null if it is admitted.
   public Result.@Nullable Refused check(Envelope request) {
     Priority priority = request.priority();
     TableId table = tables.tableOf(request.partition());
     if (table == null || priority == Priority.CONTROL || isReleasing || !config.isOn()) {
       return null;
     }
-    TableRequests of = tables.of(table, priority);
+    TableRequests tableRequests = tables.of(table, priority);
     FairShares shares = shares(priority);
-    boolean isFair = shares.pass(of) && (passed < most || of.passed < most / MODEST_PART);
-    boolean isExempt = underWay < config.underWayMin() && priority == Priority.INTERACTIVE;
+    boolean isFair =
+        shares.tryAdmit(tableRequests)
+            && (passed < sampleCap || tableRequests.admitted < sampleCap / EXEMPT_DIVISOR);
+    boolean isExempt = inFlight < config.underWayMin() && priority == Priority.INTERACTIVE;
     if ((isFair || isExempt) && !SHARE_EXCEEDED.isTaken()) {
       passed++;
       return null;
     }
     refused.add(priority, shares.cause(), 1);
-    return of.refusal();
+    return tableRequests.refusal();
   }
 
-  /// Has a request wait that was refused, when its caller has the time.
+  /// Queues a rejected request if its deadline allows, and returns whether it did.
   ///
-  /// @param refusal what [#check] answered, or another stage
-  /// @param proceed is run when the request may pass; it then passes [#check]
+  /// @param refusal the rejection by [#check] or by another stage; only the former is queued
+  /// @param proceed runs when the request is released, and [#check] then admits it
   boolean hold(Envelope request, Result.Refused refusal, Runnable proceed) {
     TableId table = tables.tableOf(request.partition());
     if (table == null || request.remainingNanos() <= BURST_REMAINING_NANOS) {
       return false;
     }
-    TableRequests of = tables.of(table, request.priority());
-    if (!refusal.equals(of.refusal())) {
+    TableRequests tableRequests = tables.of(table, request.priority());
+    if (!refusal.equals(tableRequests.refusal())) {
       return false;
     }
     boolean isInteractive = request.priority() == Priority.INTERACTIVE;
     boolean isBurst =
         isInteractive && held < BURST_MAX && recoverySeconds == 0 && !BURST_EXCEEDED.isTaken();
-    if (!isBurst && !canWait(request, of)) {
+    if (!isBurst && !canWait(request, tableRequests)) {
       if (isInteractive) {
         recoverySeconds = BURST_RECOVERY_SECONDS;
       }
       return false;
     }
     refused.add(request.priority(), shares(request.priority()).cause(), -1);
-    of.hold(proceed);
+    tableRequests.hold(proceed);
     held++;
     return true;
   }
 
-  private boolean canWait(Envelope request, TableRequests of) {
-    double waitNanos = of.waitSeconds(throughput.requestsIn(1)) * NANOS;
-    return request.remainingNanos() >= Math.max(PATIENT_NANOS, waitNanos * PARTS_WAITED);
+  private boolean canWait(Envelope request, TableRequests tableRequests) {
+    double waitNanos = tableRequests.waitSeconds(throughput.requestsIn(1)) * NANOS;
+    return request.remainingNanos() >= Math.max(QUEUE_REMAINING_NANOS, waitNanos * WAIT_FACTOR);
   }
 
-  /// Requests that wait; [#release] must be called every few milliseconds while there are any.
+  /// Returns the number of queued requests. While there are any, [#release] must be called every
+  /// few milliseconds.
   public int held() {
     return held;
   }
 
   void release(double seconds) {
     isReleasing = true;
-    double most = throughput.requestsIn(1);
+    double capacity = throughput.requestsIn(1);
     int released =
-        interactive.release(seconds, most)
-            + batch.release(seconds, most)
-            + background.release(seconds, most);
+        interactive.release(seconds, capacity)
+            + batch.release(seconds, capacity)
+            + background.release(seconds, capacity);
     // As in check(): however low the rate is, requests do not wait for a loop that has few.
-    released += interactive.releaseNow(config.underWayMin() - underWay);
+    released += interactive.releaseNow(config.underWayMin() - inFlight);
     isReleasing = false;
     held -= released;
     passed += released;
   }
 
-  /// Whether so many requests are under way that the node can be late because of them.
-  boolean hasMany() {
-    return underWay >= config.underWayMin();
+  /// Returns whether enough requests are in flight to be the cause of a delay.
+  boolean hasManyInFlight() {
+    return inFlight >= config.underWayMin();
   }
 
-  /// A request that passed here was let in.
+  /// Counts a request that has passed all admission stages.
   public void admitted() {
-    underWay++;
+    inFlight++;
   }
 
-  /// A request that was let in has its answer.
+  /// Counts an admitted request that has completed.
   public void served() {
-    underWay--;
+    inFlight--;
     served++;
   }
 
-  /// Whether nobody asked for anything since the last sample.
+  /// Returns whether no request is queued, and no table has had requests recently.
   boolean isQuiet() {
     return held == 0 && interactive.isQuiet() && batch.isQuiet() && background.isQuiet();
   }
@@ -201,7 +206,7 @@ public final class Admission {
     };
   }
 
-  /// Says how busy the node is now: at every sample.
+  /// Adjusts the limits to the node's current load. Called at every sample.
   void adjust(long nowNanos, LoopLoad load) {
     double seconds = Math.max(1, nowNanos - adjustedNanos) / NANOS;
     adjustedNanos = nowNanos;
@@ -209,55 +214,59 @@ public final class Admission {
     interactive.measure(seconds);
     batch.measure(seconds);
     background.measure(seconds);
-    double asked = interactive.asked() + batch.asked() + background.asked();
+    double arrivalRate = interactive.arrivalRate() + batch.arrivalRate() + background.arrivalRate();
     throughput.add(seconds, served, load.working());
-    if ((passed >= most || held > 0) && load.queue() < 0.5) {
+    if ((passed >= sampleCap || held > 0) && load.queue() < 0.5) {
       throughput.overestimated();
     }
-    double wanted = held > 0 ? RateLimit.NONE : asked;
-    // Before a limit is found, what was served may have been all that was asked.
+    double demand = held > 0 ? RateLimit.NONE : arrivalRate;
+    // Before a limit exists, throughput may reflect the demand and not the capacity.
     boolean isFirst = allLimit.perSecond() == RateLimit.NONE;
     double possible = isFirst ? throughput.requestsIn(1) : 0;
-    allLimit.adjust(load.queue(), seconds, wanted, Math.max(possible, throughput.perSecond()));
-    batchLimit.adjust(load.busy() / config.batchBusyMax(), seconds, batch.asked(), batch.passed());
+    allLimit.adjust(load.queue(), seconds, demand, Math.max(possible, throughput.perSecond()));
+    batchLimit.adjust(
+        load.busy() / config.batchBusyMax(), seconds, batch.arrivalRate(), batch.admittedRate());
     backgroundLimit.adjust(
-        load.busy() / config.backgroundBusyMax(), seconds, background.asked(), background.passed());
+        load.busy() / config.backgroundBusyMax(),
+        seconds,
+        background.arrivalRate(),
+        background.admittedRate());
     served = 0;
     passed = 0;
-    most = mostAtOnce();
+    sampleCap = computeSampleCap();
     share(config.sampleNanos() / NANOS);
   }
 
   private void share(double sampleSeconds) {
     double left = allLimit.perSecond();
     interactive.limit(left, sampleSeconds);
-    left = Math.max(0, left - interactive.passed());
+    left = Math.max(0, left - interactive.admittedRate());
     batch.limit(Math.min(left, batchLimit.perSecond()), sampleSeconds);
-    left = Math.max(0, left - batch.passed());
+    left = Math.max(0, left - batch.admittedRate());
     background.limit(Math.min(left, backgroundLimit.perSecond()), sampleSeconds);
   }
 
-  /// Requests refused since the start, here and by others who count them here.
+  /// Returns the counts of rejections since the start, to which other stages add theirs.
   public RefusalCounters refused() {
     return refused;
   }
 
-  /// Null for the catalog, and for a partition that this node does not know.
+  /// Returns a partition's table, or null for the catalog and for an unknown partition.
   public @Nullable TableId tableOf(PartitionId partition) {
     return tables.tableOf(partition);
   }
 
-  /// Finds a request's table, and what that asks for, in two steps without hashing: every request
-  /// does.
+  /// Finds a request's table and its [TableRequests] in two indexed lookups. Every request needs
+  /// them, so they avoid hashing.
   private static final class TableLoads {
-    /// By the number of the partition; the catalog's own has none, and so is never refused.
+    /// Indexed by partition id. The catalog has no entry, so its requests are never rejected.
     private List<@Nullable TableId> tables = List.of();
 
-    /// By the number of the table, and of the class of priority.
+    /// Indexed by table id and then by priority.
     private final List<TableRequests @Nullable []> requests = new ArrayList<>();
 
-    void apply(List<@Nullable TableId> ofPartitions) {
-      tables = ofPartitions;
+    void apply(List<@Nullable TableId> tablesByPartition) {
+      tables = tablesByPartition;
     }
 
     @Nullable TableId tableOf(PartitionId partition) {
@@ -281,17 +290,17 @@ public final class Admission {
     }
   }
 
-  /// Measures the throughput of a loop: how many requests it serves a second, and how much work one
-  /// is.
+  /// Measures the throughput of a loop, and the working time that one request costs.
   private static final class Throughput {
-    /// Turns differ, and a long one serves nobody until it ends.
-    private static final double MEMORY_SECONDS = 0.1;
+    /// The smoothing period. Loop iterations vary, and a long one completes no request until it
+    /// ends.
+    private static final double SMOOTHING_SECONDS = 0.1;
 
-    /// The most that was served lately is nearer to what can be served than what is served now,
-    /// which may be less for want of requests that passed.
+    /// The decay period of the peak rate. A recent peak estimates the capacity better than the
+    /// current rate, which may be low because few requests were admitted.
     private static final double PEAK_SECONDS = 0.5;
 
-    /// A loop that works less does so for something else.
+    /// Below this utilization, background work dominates, so the cost of a request is not updated.
     private static final double WORKING_MIN = 0.25;
 
     private static final double SMOOTHING = 0.1;
@@ -301,10 +310,10 @@ public final class Admission {
     private double perSecond;
     private double workSeconds = FIRST_WORK_SECONDS;
 
-    /// @param working share of the time in which the loop worked
+    /// @param working the loop's utilization, from 0 to 1
     void add(double seconds, long served, double working) {
       double now = served / seconds;
-      smoothed += seconds / (seconds + MEMORY_SECONDS) * (now - smoothed);
+      smoothed += seconds / (seconds + SMOOTHING_SECONDS) * (now - smoothed);
       double fall = Math.min(1, seconds / PEAK_SECONDS) * (perSecond - smoothed);
       perSecond = Math.max(smoothed, perSecond - fall);
       if (served > 0 && working > WORKING_MIN) {
@@ -312,7 +321,7 @@ public final class Admission {
       }
     }
 
-    /// One request is less work than was thought.
+    /// Lowers the estimated cost of a request.
     void overestimated() {
       workSeconds *= 1 - SMOOTHING;
     }
@@ -321,7 +330,7 @@ public final class Admission {
       return perSecond;
     }
 
-    /// How many requests are so much work.
+    /// Returns how many requests the loop can serve in the given working time.
     double requestsIn(double seconds) {
       return seconds / workSeconds;
     }

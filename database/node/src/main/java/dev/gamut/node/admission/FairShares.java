@@ -3,80 +3,80 @@ package dev.gamut.node.admission;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The requests of one class of priority on one loop, by table. When not all can pass, tables get
-/// the same rate at the most (max-min fairness): who asks for less gets all of it, and what is left
-/// goes to the others.
+/// Divides the request rate of one priority class on one loop among the tables, by max-min
+/// fairness. If not all requests can be admitted, all tables have the same rate limit: a table
+/// below it is not throttled, and the others share the remainder.
 final class FairShares {
   private static final int ROUNDS_MAX = 20;
 
-  /// Requests come unevenly.
+  /// The headroom over the average rate between two samples, because requests arrive unevenly.
   private static final double BURST = 2;
 
-  /// A second; a table below that is forgotten.
+  /// A table with fewer requests per second is no longer tracked.
   private static final double RATE_MIN = 0.5;
 
   private final List<TableRequests> active = new ArrayList<>();
   private boolean limited;
 
-  /// Whether some table asks for less than its share.
-  private boolean hasModest;
+  /// Whether some table requests less than its share.
+  private boolean hasTableBelowShare;
 
-  private double asked;
-  private double passed;
+  private double arrivalRate;
+  private double admittedRate;
 
-  /// How many of a table pass until the next sample at the most.
-  private double most = RateLimit.NONE;
+  /// The maximum number of requests of one table that are admitted until the next sample.
+  private double sampleCap = RateLimit.NONE;
 
-  boolean pass(TableRequests of) {
-    if (of.asked == 0 && of.rate == 0) {
-      active.add(of);
-      of.limit(RateLimit.NONE, most);
+  boolean tryAdmit(TableRequests table) {
+    if (table.arrived == 0 && table.rate == 0) {
+      active.add(table);
+      table.limit(RateLimit.NONE, sampleCap);
     }
-    return of.pass();
+    return table.tryAdmit();
   }
 
-  /// Why requests that do not pass are refused.
+  /// Returns the cause under which rejections are counted.
   RefusalCounters.Cause cause() {
-    return hasModest ? RefusalCounters.Cause.TABLE_SHARE : RefusalCounters.Cause.BUSY;
+    return hasTableBelowShare ? RefusalCounters.Cause.TABLE_SHARE : RefusalCounters.Cause.BUSY;
   }
 
   boolean isQuiet() {
     return active.isEmpty();
   }
 
-  /// Begins to count anew.
+  /// Computes the rates since the last sample, and resets the counts.
   void measure(double seconds) {
-    double allAsked = 0;
-    double allPassed = 0;
-    for (TableRequests of : active) {
-      allPassed += of.passed;
-      of.measure(seconds);
-      allAsked += of.rate;
+    double totalRate = 0;
+    double totalAdmitted = 0;
+    for (TableRequests table : active) {
+      totalAdmitted += table.admitted;
+      table.measure(seconds);
+      totalRate += table.rate;
     }
-    asked = allAsked;
-    passed = allPassed / seconds;
-    active.removeIf(FairShares::isGone);
+    arrivalRate = totalRate;
+    admittedRate = totalAdmitted / seconds;
+    active.removeIf(FairShares::expireIfIdle);
   }
 
-  /// A second, smoothed.
-  double asked() {
-    return asked;
+  /// Returns the smoothed number of arriving requests per second.
+  double arrivalRate() {
+    return arrivalRate;
   }
 
-  /// A second, between the last two samples.
-  double passed() {
-    return passed;
+  /// Returns the admitted requests per second between the last two samples.
+  double admittedRate() {
+    return admittedRate;
   }
 
-  private static boolean isGone(TableRequests of) {
-    if (of.rate >= RATE_MIN || of.isHolding()) {
+  private static boolean expireIfIdle(TableRequests table) {
+    if (table.rate >= RATE_MIN || table.isHolding()) {
       return false;
     }
-    of.rate = 0;
+    table.rate = 0;
     return true;
   }
 
-  /// Returns how many passed of those that waited.
+  /// Releases the queued requests that the rate allows, and returns their number.
   int release(double seconds, double perSecondMax) {
     int released = 0;
     for (int i = 0; i < active.size(); i++) {
@@ -101,38 +101,38 @@ final class FairShares {
     return released;
   }
 
-  /// @param perSecond what may pass of all
-  /// @param sampleSeconds until the next time
+  /// @param perSecond the rate limit for all tables together
+  /// @param sampleSeconds the time until the next sample
   void limit(double perSecond, double sampleSeconds) {
     if (perSecond == RateLimit.NONE && !limited) {
       return;
     }
     limited = perSecond != RateLimit.NONE;
     double each = limited ? fairRate(perSecond) : RateLimit.NONE;
-    most = limited ? 1 + BURST * each * sampleSeconds : RateLimit.NONE;
-    for (TableRequests of : active) {
-      of.limit(each, most);
+    sampleCap = limited ? 1 + BURST * each * sampleSeconds : RateLimit.NONE;
+    for (TableRequests table : active) {
+      table.limit(each, sampleCap);
     }
   }
 
-  /// The rate c for which the sum of min(rate of a table, c) is what may pass.
+  /// Returns the rate c for which the sum of min(table's rate, c) over all tables is `perSecond`.
   private double fairRate(double perSecond) {
     double each = perSecond / Math.max(1, active.size());
     for (int round = 0; round < ROUNDS_MAX; round++) {
       double left = perSecond;
-      int greedy = 0;
-      for (TableRequests of : active) {
-        if (of.rate > each) {
-          greedy++;
+      int throttled = 0;
+      for (TableRequests table : active) {
+        if (table.rate > each) {
+          throttled++;
         } else {
-          left -= of.rate;
+          left -= table.rate;
         }
       }
-      hasModest = greedy < active.size();
-      if (greedy == 0) {
+      hasTableBelowShare = throttled < active.size();
+      if (throttled == 0) {
         return Math.max(each, left);
       }
-      double next = left / greedy;
+      double next = left / throttled;
       if (next <= each * 1.001) {
         return next;
       }

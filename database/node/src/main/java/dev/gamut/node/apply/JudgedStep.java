@@ -11,42 +11,47 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest.Step;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction makes of one of its keys. It is settled before the transaction is decided,
-/// and written as it is afterwards.
+/// The effect of a transaction on one key. It is computed before the transaction is decided, and
+/// written unchanged afterward.
 ///
-/// `encoded key bytes · flags u8 · end i64 · value`, the last two if flagged.
+/// The format is `encoded key bytes · flags u8 · end i64 · value`. The last two fields are present
+/// only if flagged.
 ///
 /// @param isWritten false for a key that was only read
-/// @param next what the key is to hold; null for nothing
-/// @param endMillis when an item is gone by itself: what was read, or what a change has left as
-///   long as it was; [Long#MAX_VALUE] for never, or if a time to live counts from when it is
-///   written
+/// @param next the new value, or null for none
+/// @param endMillis the expiration time of an item that was read, that an update leaves to expire
+///   as before, or that a put gives an absolute expiration time; [Long#MAX_VALUE] if the item does
+///   not expire, or if its TTL counts from the time of the write
 public record JudgedStep(
     Bytes encodedKey, boolean isWritten, @Nullable Value next, long endMillis) {
-  /// Of an item that does not go by itself.
+  /// The `endMillis` of an item without a fixed expiration time.
   public static final long ENDLESS = Long.MAX_VALUE;
 
   private static final int WRITTEN = 1;
-  private static final int HOLDS = 2;
-  private static final int ENDS = 4;
+  private static final int HAS_VALUE = 2;
+  private static final int EXPIRES = 4;
 
-  /// @param held what the key holds at the time of the entry; null for nothing
-  /// @param next what it is to hold; null for nothing
-  static JudgedStep of(Step step, @Nullable Item held, @Nullable Item next) {
+  /// @param current the key's item at the time of the log entry, or null
+  /// @param next the key's new item, or null
+  static JudgedStep of(Step step, @Nullable Item current, @Nullable Item next) {
     Operation.Write write = step.write();
-    boolean keepsEnd =
-        write == null || (write instanceof Operation.Update of && of.change().ttlMillis() == 0);
-    long endMillis = held == null || !keepsEnd ? ENDLESS : held.deadlineMillis();
+    long endMillis =
+        switch (write) {
+          case null -> endOf(current);
+          case Operation.Update update ->
+              update.change().ttlMillis() == 0 ? endOf(current) : ENDLESS;
+          case Operation.Put put -> put.expiresAtMillis() > 0 ? endOf(next) : ENDLESS;
+          case Operation.Delete _ -> ENDLESS;
+        };
     return new JudgedStep(
-        step.encodedKey(),
-        write != null,
-        next == null ? null : next.single().value(),
-        write instanceof Operation.Put put && put.expiresAtMillis() > 0 && next != null
-            ? next.deadlineMillis()
-            : endMillis);
+        step.encodedKey(), write != null, next == null ? null : next.single().value(), endMillis);
   }
 
-  /// What the key holds once it is written; null for nothing.
+  private static long endOf(@Nullable Item item) {
+    return item == null ? ENDLESS : item.deadlineMillis();
+  }
+
+  /// Returns the key's item after the write, or null if it has none.
   public @Nullable Item item(Version version) {
     if (next == null) {
       return null;
@@ -58,7 +63,9 @@ public record JudgedStep(
   public void writeTo(ByteWriter out) {
     out.bytes(encodedKey);
     out.u8(
-        (isWritten ? WRITTEN : 0) | (next == null ? 0 : HOLDS) | (endMillis == ENDLESS ? 0 : ENDS));
+        (isWritten ? WRITTEN : 0)
+            | (next == null ? 0 : HAS_VALUE)
+            | (endMillis == ENDLESS ? 0 : EXPIRES));
     if (endMillis != ENDLESS) {
       out.i64(endMillis);
     }
@@ -70,11 +77,11 @@ public record JudgedStep(
   public static JudgedStep read(ByteReader in) throws MalformedException {
     Bytes encodedKey = in.bytes();
     int flags = in.u8();
-    long endMillis = (flags & ENDS) == 0 ? ENDLESS : in.i64();
+    long endMillis = (flags & EXPIRES) == 0 ? ENDLESS : in.i64();
     return new JudgedStep(
         encodedKey,
         (flags & WRITTEN) != 0,
-        (flags & HOLDS) == 0 ? null : Value.read(in),
+        (flags & HAS_VALUE) == 0 ? null : Value.read(in),
         endMillis);
   }
 }

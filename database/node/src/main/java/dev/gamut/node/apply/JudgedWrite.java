@@ -11,30 +11,37 @@ import dev.gamut.wire.Operation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What comes of a write where writes are in one order: a function of it and of what its key holds.
+/// The result of evaluating a write in a partition with totally ordered writes. It depends only on
+/// the write and on the key's current item.
 ///
-/// @param isStored whether the key is to hold something else from now on
-/// @param next what that is; null for nothing
+/// @param isStored whether the key's stored item changes
+/// @param next the new item, or null if it is deleted
 public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next) {
-  /// Whether what comes of a write depends on what its key holds. If not, that need not be read.
+  /// Returns whether a write's result depends on the current item. If not, the item need not be
+  /// read.
   public static boolean dependsOnItem(Operation.Write write) {
-    return write instanceof Operation.Update
-        || !(write.condition().ofItem() instanceof Condition.Always);
+    return switch (write) {
+      case Operation.Update _ -> true;
+      case Operation.Put _, Operation.Delete _ ->
+          !(write.condition().ofItem() instanceof Condition.Always);
+    };
   }
 
-  /// @param held what the key holds; null for nothing
-  /// @param readMillis what had expired by then is not there
-  /// @param version of what is written
+  /// Evaluates a write.
+  ///
+  /// @param stored the key's stored item, or null
+  /// @param readMillis an item that has expired by this time counts as absent
+  /// @param version the version of the write
   /// @param comparesJson whether an expected document is compared as JSON, and not by its bytes
   public static JudgedWrite of(
       Operation.Write write,
-      @Nullable Item held,
+      @Nullable Item stored,
       long readMillis,
       Version version,
       boolean comparesJson) {
-    Item current = held == null || held.deadlineMillis() <= readMillis ? null : held;
-    boolean isExpired = held != null && current == null;
-    if (!holds(write.condition().ofItem(), current, comparesJson)) {
+    Item current = stored == null || stored.deadlineMillis() <= readMillis ? null : stored;
+    boolean isExpired = stored != null && current == null;
+    if (!isSatisfied(write.condition().ofItem(), current, comparesJson)) {
       return new JudgedWrite(new Outcome.Rejected(versionOf(current)), isExpired, null);
     }
     return switch (write) {
@@ -47,8 +54,8 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
           case DocumentChange.Changed(Value document, List<String> numbers) ->
               new JudgedWrite(
                   new Outcome.Changed(version, numbers), true, Item.of(version, document));
-          case DocumentChange.Impossible(String why) ->
-              new JudgedWrite(new Outcome.Impossible(versionOf(current), why), isExpired, null);
+          case DocumentChange.Impossible(String reason) ->
+              new JudgedWrite(new Outcome.Impossible(versionOf(current), reason), isExpired, null);
         };
       }
     };
@@ -62,8 +69,8 @@ public record JudgedWrite(Outcome outcome, boolean isStored, @Nullable Item next
     return current == null ? Version.NONE : current.single().version();
   }
 
-  /// Whether a condition holds of an item, null for none.
-  static boolean holds(Condition condition, @Nullable Item current, boolean comparesJson) {
+  /// Returns whether an item, which is null if absent, satisfies a condition.
+  static boolean isSatisfied(Condition condition, @Nullable Item current, boolean comparesJson) {
     return switch (condition) {
       case Condition.Always() -> true;
       case Condition.Seen(var context) ->

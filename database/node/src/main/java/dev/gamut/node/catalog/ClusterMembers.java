@@ -14,15 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Nodes that join a cluster and leave it, as the catalog sees them. An id is never given a second
-/// time: what a node that left still says must not be taken for another one's. A function of the
-/// catalog, so that every node makes the same of it.
+/// Validates and applies the catalog changes by which nodes join and leave the cluster. A node id
+/// is never reused, so that messages from a removed node cannot be attributed to another one. The
+/// results depend only on the catalog, so every node computes the same.
 final class ClusterMembers {
   private ClusterMembers() {}
 
-  /// Why a node cannot join; null when it can, or has.
-  static Result.@Nullable Refused refusal(Catalog catalog, CatalogChange.AddMember of) {
-    Member known = of.isMadeIn(catalog) ? catalog.member(of.node()) : null;
+  /// Returns why a node cannot join, or null if it can or already has.
+  static Result.@Nullable Refused validate(Catalog catalog, CatalogChange.AddMember change) {
+    Member known = change.isMadeIn(catalog) ? catalog.member(change.node()) : null;
     if (known != null) {
       return known.state() == Member.State.LOST
           ? Result.Refused.of(
@@ -40,31 +40,33 @@ final class ClusterMembers {
               "the cluster has reached the limit of %d nodes: remove a node first",
               Limits.NODE_COUNT_MAX));
     }
-    return of.node().equals(catalog.nextNode())
+    return change.node().equals(catalog.nextNode())
         ? null
         : Result.Refused.of(
             Result.Reason.ALREADY_EXISTS,
             Text.format(
                 "another node joined concurrently, so the next id is %s, not %s: add this"
                     + " node again",
-                catalog.nextNode(), of.node()));
+                catalog.nextNode(), change.node()));
   }
 
-  /// The catalog with a node more; the same when it has joined.
-  static Catalog add(Catalog catalog, long version, CatalogChange.AddMember of) {
-    if (of.isMadeIn(catalog)) {
+  /// Returns the catalog with a new member, or the same catalog if the node has already joined.
+  static Catalog add(Catalog catalog, long version, CatalogChange.AddMember change) {
+    if (change.isMadeIn(catalog)) {
       return catalog;
     }
-    NodeId id = of.node();
+    NodeId id = change.node();
     List<Member> members = new ArrayList<>(catalog.members());
-    members.add(new Member(id, of.address(), of.httpAddress(), of.site(), Member.State.JOINING));
+    members.add(
+        new Member(
+            id, change.address(), change.httpAddress(), change.site(), Member.State.JOINING));
     return catalog
         .withCounters(catalog.counters().withNode(id.value() + 1))
         .withMembers(version, members);
   }
 
-  /// Why a node cannot have this state; null when it can.
-  static Result.@Nullable Refused refusal(Catalog catalog, NodeId node, Member.State state) {
+  /// Returns why a node cannot enter a state, or null if it can.
+  static Result.@Nullable Refused validate(Catalog catalog, NodeId node, Member.State state) {
     Member member = catalog.member(node);
     if (member == null) {
       return unknown(catalog, node);
@@ -73,23 +75,23 @@ final class ClusterMembers {
       return null;
     }
     for (Table table : catalog.tables().values()) {
-      String wrong = wrong(catalog, table, member.with(state));
-      if (wrong != null) {
-        return Result.Refused.of(Result.Reason.BAD_REQUEST, wrong);
+      String error = dependencyError(catalog, table, member.with(state));
+      if (error != null) {
+        return Result.Refused.of(Result.Reason.BAD_REQUEST, error);
       }
     }
     return null;
   }
 
-  /// Why a table cannot do without a node; null when it can. Also one that has nothing of it yet
-  /// may be the last that could take over from others.
-  static @Nullable String wrong(Catalog catalog, Table table, Member member) {
-    boolean isThere =
+  /// Returns why a table cannot do without a node, or null if it can. Even a node that has no
+  /// replica of the table may be the last one that could receive replicas from others.
+  static @Nullable String dependencyError(Catalog catalog, Table table, Member member) {
+    boolean hasReplica =
         table.partitions().stream()
             .anyMatch(partition -> partition.replicas().contains(member.id()));
     boolean isAdaptable = ReplacedTables.isAdaptable(catalog, table);
     if (table.spec().strategy() == StrategyKind.LOCAL && !isAdaptable) {
-      return isThere
+      return hasReplica
           ? Text.format(
               "table '%s' uses the local strategy, and %s has the only replica of one of"
                   + " its partitions: change its strategy with `gamut table alter`, or drop the"
@@ -171,8 +173,8 @@ final class ClusterMembers {
             SystemReplicas.lower(catalog.withMembers(version, members), version), version);
   }
 
-  /// Why a node cannot leave; null when it can, or has left.
-  static Result.@Nullable Refused refusalToRemove(Catalog catalog, NodeId node) {
+  /// Returns why a node cannot be removed, or null if it can or already has been.
+  static Result.@Nullable Refused validateRemoval(Catalog catalog, NodeId node) {
     if (catalog.member(node) == null) {
       return node.value() < catalog.nextNode().value() && catalog.hasOtherMembers()
           ? null
@@ -195,7 +197,7 @@ final class ClusterMembers {
                 node, replicas, node));
   }
 
-  /// The counter of ids rises past the node, also where no node had joined before.
+  /// Removes a member. The id counter is raised past it, even in a cluster that no node has joined.
   static Catalog remove(Catalog catalog, long version, NodeId node) {
     List<Member> members = new ArrayList<>(catalog.members());
     return members.removeIf(member -> member.id().equals(node))

@@ -6,10 +6,11 @@ import dev.gamut.model.Catalog;
 import dev.gamut.model.Member;
 import dev.gamut.model.Move;
 import dev.gamut.model.PartitionDescriptor;
+import dev.gamut.model.SiteTolerance;
 import dev.gamut.model.StrategyKind;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -44,31 +45,31 @@ public final class Rebalancing {
   private final Catalog catalog;
   private final List<CatalogChange.OfNodes> changes = new ArrayList<>();
 
-  /// How many replicas each node has once all that is under way has arrived; by table as well.
+  /// The number of replicas on each node once all moves have completed, in total and by table.
   private final Map<NodeId, Integer> replicas = new TreeMap<>();
 
-  private final Map<TableId, Map<NodeId, Integer>> ofTables = new HashMap<>();
+  private final Map<TableId, Map<NodeId, Integer>> replicasByTable = new HashMap<>();
   private final Map<NodeId, Integer> leaders = new TreeMap<>();
 
-  /// To whom a replica is under way.
+  /// The nodes that cannot receive another replica of a kind at present.
   private final Set<Receiver> receiving = new HashSet<>();
 
   private final Set<PartitionId> moving = new HashSet<>();
 
-  /// A leaderless replica waits for the node that it comes from, which may be down. The others are
-  /// not to wait for that.
-  private record Receiver(NodeId node, boolean ofLeaderless) {}
+  /// A destination node and a kind of replica. The move of a leaderless replica waits for its
+  /// source, which may be down, and must not block the moves of other replicas.
+  private record Receiver(NodeId node, boolean isLeaderless) {}
 
   private final Silence silence;
 
-  /// Nodes of which nothing is heard.
+  /// The liveness information that the plan depends on, in addition to the catalog.
   ///
-  /// @param silent get nothing at present, because they may not run, or never have: a partition
-  ///   would count on them, and lose one replica less
-  /// @param away are not waited for any more where a replica is on its way to them
-  /// @param pinned partitions that an operator is moving, and that are not spread meanwhile
+  /// @param silent the nodes that receive no replicas, because they may not be running: a partition
+  ///   that relied on one would tolerate one failure fewer
+  /// @param away the nodes whose incoming moves are canceled
+  /// @param pinned the partitions that an operator is moving, which are not spread over the sites
   public record Silence(Set<NodeId> silent, Set<NodeId> away, Set<PartitionId> pinned) {
-    /// All run.
+    /// All nodes are running.
     public static final Silence NONE = new Silence(Set.of(), Set.of());
 
     public Silence(Set<NodeId> silent, Set<NodeId> away) {
@@ -85,7 +86,7 @@ public final class Rebalancing {
     }
   }
 
-  /// The changes that are due now; nothing while what was begun is still under way.
+  /// Returns the changes that are due if all nodes are running. Moves in progress may defer them.
   public static List<CatalogChange.OfNodes> next(Catalog catalog) {
     return next(catalog, Silence.NONE);
   }
@@ -93,20 +94,20 @@ public final class Rebalancing {
   public static List<CatalogChange.OfNodes> next(Catalog catalog, Silence silence) {
     boolean isSettled =
         catalog.members().stream().allMatch(member -> member.state() == Member.State.ACTIVE)
-            && catalog.tables().values().stream().allMatch(Rebalancing::hasItsSize)
+            && catalog.tables().values().stream().allMatch(Rebalancing::hasTargetReplicaCount)
             && silence.silent().isEmpty()
             && silence.away().isEmpty()
             && CrowdedPartition.find(catalog, silence).isEmpty();
     return isSettled ? List.of() : new Rebalancing(catalog, silence).find();
   }
 
-  private static boolean hasItsSize(Table table) {
+  private static boolean hasTargetReplicaCount(Table table) {
     return table.spec().strategy().isOfSites()
         || table.partitions().stream()
             .allMatch(partition -> missing(table, partition) == 0 && !isAdding(partition));
   }
 
-  /// How many replicas a partition has too few; negative when it has too many.
+  /// Returns how many replicas a partition is missing; negative if it has too many.
   private static int missing(Table table, PartitionDescriptor partition) {
     return table.spec().replicaCount() - partition.replicas().size();
   }
@@ -120,10 +121,10 @@ public final class Rebalancing {
     for (Table table : catalog.tables().values()) {
       table.partitions().forEach(partition -> count(table, partition));
     }
-    catalog.partitions().values().forEach(this::giveUpIfAway);
+    catalog.partitions().values().forEach(this::cancelIfUnreachable);
     for (Table table : catalog.tables().values()) {
       table.partitions().forEach(partition -> reconsiderRemoval(table, partition));
-      if (!hasItsSize(table)) {
+      if (!hasTargetReplicaCount(table)) {
         table.partitions().forEach(partition -> resize(table, partition));
       }
     }
@@ -162,7 +163,9 @@ public final class Rebalancing {
 
   private void add(Table table, NodeId node, int count) {
     replicas.merge(node, count, Integer::sum);
-    ofTables.computeIfAbsent(table.id(), _ -> new TreeMap<>()).merge(node, count, Integer::sum);
+    replicasByTable
+        .computeIfAbsent(table.id(), _ -> new TreeMap<>())
+        .merge(node, count, Integer::sum);
   }
 
   private int replicas(NodeId node) {
@@ -170,39 +173,39 @@ public final class Rebalancing {
   }
 
   private int replicas(Table table, NodeId node) {
-    return ofTables.getOrDefault(table.id(), Map.of()).getOrDefault(node, 0);
+    return replicasByTable.getOrDefault(table.id(), Map.of()).getOrDefault(node, 0);
   }
 
-  // Tables that get another number of replicas.
+  // Tables whose replica count has changed.
 
   private void resize(Table table, PartitionDescriptor partition) {
-    int more = missing(table, partition);
-    Move under = partition.peers().move();
-    if (under != null) {
-      // The table was altered again.
-      if (under.resizes() && under.isArriving() == more <= 0) {
-        giveUp(partition);
+    int shortfall = missing(table, partition);
+    Move current = partition.peers().move();
+    if (current != null) {
+      // The table was altered again, so the resize in progress goes in the wrong direction.
+      if (current.resizes() && current.isArriving() == shortfall <= 0) {
+        cancelMove(partition);
       }
       return;
     }
-    if (more == 0) {
+    if (shortfall == 0) {
       return;
     }
-    NodeId node = more > 0 ? newcomer(partition) : leaver(table, partition);
+    NodeId node = shortfall > 0 ? chooseNodeToAdd(partition) : chooseNodeToRemove(table, partition);
     if (node == null) {
       return;
     }
     moving.add(partition.id());
-    add(table, node, Integer.signum(more));
-    if (more > 0) {
+    add(table, node, Integer.signum(shortfall));
+    if (shortfall > 0) {
       receiving.add(new Receiver(node, partition.isLeaderless()));
     }
     changes.add(new CatalogChange.ResizePartition(partition.id(), node));
   }
 
-  /// Who gets one more; null while all that can are busy, or a node leaves that has one: that moves
-  /// first.
-  private @Nullable NodeId newcomer(PartitionDescriptor partition) {
+  /// Chooses the node for an additional replica. Returns null while the best candidates are busy,
+  /// or while a replica is on a leaving node, because that one moves first.
+  private @Nullable NodeId chooseNodeToAdd(PartitionDescriptor partition) {
     if (partition.replicas().stream().anyMatch(this::isLeaving)) {
       return null;
     }
@@ -212,9 +215,10 @@ public final class Rebalancing {
         to -> crowding(partition, null, to));
   }
 
-  /// A replica that is on its way to a node which went down goes to another one. What only a
-  /// handoff node had is not given up, and so that goes on when the node is back.
-  private void giveUpIfAway(PartitionDescriptor partition) {
+  /// Cancels a move whose destination is down, so that another node can be chosen. A move is not
+  /// canceled while a handoff node may have the only copy of a write; it resumes when the node
+  /// returns.
+  private void cancelIfUnreachable(PartitionDescriptor partition) {
     Move move = partition.peers().move();
     if (move != null
         && silence.away().contains(move.to())
@@ -222,7 +226,7 @@ public final class Rebalancing {
           case JOINING, ADDING -> true;
           case RETIRING, WITHDRAWING, LEAVING, REMOVING -> false;
         }) {
-      giveUp(partition);
+      cancelMove(partition);
     }
   }
 
@@ -237,7 +241,7 @@ public final class Rebalancing {
         && !silence.silent().contains(move.guest())
         && partition.replicas().stream().noneMatch(node -> isLost(catalog.member(node)))
         && partition.replicas().stream().anyMatch(node -> isDispensable(table, partition, node))) {
-      giveUp(partition);
+      cancelMove(partition);
     }
   }
 
@@ -254,13 +258,13 @@ public final class Rebalancing {
         && (!table.spec().acknowledgement().canLose() || 2 * down >= remaining);
   }
 
-  private void giveUp(PartitionDescriptor partition) {
+  private void cancelMove(PartitionDescriptor partition) {
     changes.add(new CatalogChange.AdvanceMove(partition.id(), partition.stage(), true));
   }
 
   /// Chooses the replica to remove: one on a node that is lost, down or being drained, or else one
   /// in a site that has many, and of those not the preferred leader.
-  private @Nullable NodeId leaver(Table table, PartitionDescriptor partition) {
+  private @Nullable NodeId chooseNodeToRemove(Table table, PartitionDescriptor partition) {
     NodeId first = partition.replicas().getFirst();
     return partition.replicas().stream()
         .min(
@@ -279,20 +283,20 @@ public final class Rebalancing {
     return member == null || !member.takesReplicas();
   }
 
-  // Nodes that leave.
+  // Nodes that are leaving.
 
   private void leave(Member member) {
     for (Table table : catalog.tables().values()) {
       for (PartitionDescriptor partition : table.partitions()) {
         Move move = partition.peers().move();
         if (move != null && isLost(member)) {
-          endWaiting(partition, move, member.id());
+          unblockMove(partition, move, member.id());
         }
         if (moving.contains(partition.id())) {
           continue;
         }
         if (partition.replicas().contains(member.id())) {
-          NodeId to = heir(table, partition, member);
+          NodeId to = chooseDestination(table, partition, member);
           if (to != null) {
             move(table, partition, member, to);
           }
@@ -303,32 +307,33 @@ public final class Rebalancing {
     }
   }
 
-  /// A move that began before the node was lost goes on without it, or is given up if that was
-  /// where the replica went. One between other nodes is not to wait for the lost replica either: it
-  /// is written off, and moves when the other has.
-  private void endWaiting(PartitionDescriptor partition, Move move, NodeId lost) {
+  /// Keeps a move from waiting for a lost node. The move continues without a lost source, and is
+  /// canceled if its destination is lost. A lost leaderless replica that is neither is discarded,
+  /// and moves after the current move.
+  private void unblockMove(PartitionDescriptor partition, Move move, NodeId lost) {
     if (move.resizes()) {
-      endResizing(partition, move, lost);
+      unblockResize(partition, move, lost);
     } else if (move.from().equals(lost)) {
       if (!move.lost()) {
         changes.add(new CatalogChange.MoveReplica(partition.id(), lost, move.to(), true));
       }
-    } else if (move.to().equals(lost) && isGivenUp(move)) {
-      giveUp(partition);
+    } else if (move.to().equals(lost) && isCancelable(move)) {
+      cancelMove(partition);
     } else if (isAwaited(partition, lost)) {
       changes.add(
           new CatalogChange.RebuildReplica(partition.id(), lost, partition.originOf(lost), true));
     }
   }
 
-  /// A replica that is to stay and is lost goes instead of the one that is being removed.
-  private void endResizing(PartitionDescriptor partition, Move move, NodeId lost) {
+  /// Keeps a resize from waiting for a lost node. A lost replica is removed instead of a running
+  /// one.
+  private void unblockResize(PartitionDescriptor partition, Move move, NodeId lost) {
     if (!move.guest().equals(lost)) {
       if (!move.isArriving() && partition.replicas().contains(lost)) {
-        giveUp(partition);
+        cancelMove(partition);
       }
     } else if (move.isArriving()) {
-      giveUp(partition);
+      cancelMove(partition);
     } else if (!move.lost()) {
       changes.add(new CatalogChange.ResizePartition(partition.id(), lost));
     }
@@ -340,15 +345,16 @@ public final class Rebalancing {
         && !partition.isRebuilding(lost);
   }
 
-  /// Withdrawn a second time it is not waited for any more.
-  private static boolean isGivenUp(Move move) {
+  /// Returns whether a move to a lost node is canceled. Canceling a withdrawal stops waiting for
+  /// it.
+  private static boolean isCancelable(Move move) {
     return switch (move.stage()) {
       case RETIRING, JOINING, WITHDRAWING, ADDING -> true;
       case LEAVING, REMOVING -> false;
     };
   }
 
-  /// It hands over to a replica what only it has, and stays away.
+  /// Removes a handoff node, which first hands the writes that only it has to a replica.
   private void retire(PartitionDescriptor partition, Member member) {
     moving.add(partition.id());
     changes.add(
@@ -356,11 +362,14 @@ public final class Rebalancing {
             partition.id(), member.id(), partition.replicas().getFirst(), isLost(member)));
   }
 
-  /// Who takes a replica over: of those that spread it best over the sites the one that has least.
-  /// Null while all of them are busy.
-  private @Nullable NodeId heir(Table table, PartitionDescriptor partition, Member from) {
+  /// Chooses the destination of a replica: the least loaded of the nodes that spread the partition
+  /// best over the sites. Returns null while all of those are busy.
+  private @Nullable NodeId chooseDestination(
+      Table table, PartitionDescriptor partition, Member from) {
     return best(
-        partition, to -> mayTake(table, partition, from, to), to -> crowding(partition, from, to));
+        partition,
+        to -> mayReceive(table, partition, from, to),
+        to -> crowding(partition, from, to));
   }
 
   /// Waits for a busy node in the best site instead of choosing a worse site.
@@ -378,19 +387,19 @@ public final class Rebalancing {
         .orElse(null);
   }
 
-  private static boolean mayTake(
+  private static boolean mayReceive(
       Table table, PartitionDescriptor partition, Member from, Member to) {
     return (table.spec().strategy() != StrategyKind.LOCAL
-            || (TableCopy.isReplaced(table.spec()) && !from.takesReplicas()))
+            || (TableState.of(table).isReplaced() && !from.takesReplicas()))
         && !partition.replicas().contains(to.id())
         && (!table.spec().strategy().isOfSites() || to.site().equals(from.site()));
   }
 
-  /// How unevenly the replicas would be spread over the sites: the sum of the squares of how many
-  /// each has.
+  /// Returns how unevenly the replicas would be spread over the sites, as the sum of the squares of
+  /// the counts per site.
   ///
-  /// @param from who would have none any more; null for nobody
-  /// @param to who would have one; null for nobody
+  /// @param from the node that would lose its replica, or null
+  /// @param to the node that would receive one, or null
   private int crowding(PartitionDescriptor partition, @Nullable Member from, @Nullable Member to) {
     Map<String, Integer> counts = new TreeMap<>();
     for (NodeId node : partition.replicas()) {
@@ -425,20 +434,23 @@ public final class Rebalancing {
     PartitionDescriptor partition = crowded.partition();
     Member from =
         Collections.max(crowded.replicas(), Comparator.comparingInt(each -> replicas(each.id())));
-    NodeId to = moving.contains(partition.id()) ? null : heir(crowded.table(), partition, from);
+    NodeId to =
+        moving.contains(partition.id())
+            ? null
+            : chooseDestination(crowded.table(), partition, from);
     if (to != null
         && crowding(partition, from, catalog.member(to)) < crowding(partition, from, from)) {
       move(crowded.table(), partition, from, to);
     }
   }
 
-  // Nodes that join.
+  // Nodes that are joining.
 
-  /// A replica that a node may take over, and from whom.
-  private record Offer(Table table, PartitionDescriptor partition, Member from) {}
+  /// A replica that could move to a joining node, and its current node.
+  private record Candidate(Table table, PartitionDescriptor partition, Member from) {}
 
   private void join(Member to) {
-    List<Offer> offers = new ArrayList<>();
+    List<Candidate> candidates = new ArrayList<>();
     boolean mustWait = false;
     for (Member from : catalog.replicaNodes()) {
       if (replicas(from.id()) - replicas(to.id()) < 2) {
@@ -448,40 +460,73 @@ public final class Rebalancing {
         for (PartitionDescriptor partition : table.partitions()) {
           boolean fits =
               partition.replicas().contains(from.id())
-                  && mayTake(table, partition, from, to)
-                  && !TableMigrations.beginsAnew(table)
+                  && mayReceive(table, partition, from, to)
+                  && !TableMigrations.restartsOnReplicaLoss(table)
                   && crowding(partition, from, to) <= crowding(partition, from, from);
           boolean isBusy = moving.contains(partition.id()) || isReceiving(to.id(), partition);
           mustWait |= fits && isBusy;
           if (fits && !isBusy) {
-            offers.add(new Offer(table, partition, from));
+            candidates.add(new Candidate(table, partition, from));
           }
         }
       }
     }
-    if (!offers.isEmpty()) {
-      Offer best = offers.stream().max(byNeed(to.id())).orElseThrow();
+    if (!candidates.isEmpty()) {
+      Candidate best = candidates.stream().max(byNeed(to.id())).orElseThrow();
       move(best.table(), best.partition(), best.from(), to.id());
     } else if (!mustWait) {
       changes.add(new CatalogChange.MemberJoined(to.id()));
     }
   }
 
-  /// From the node that has most, of the table of which it has most more, and so that both lead as
-  /// much as the other.
-  private Comparator<Offer> byNeed(NodeId to) {
-    return Comparator.comparingInt((Offer offer) -> replicas(offer.from().id()))
+  /// Ranks the candidates for a move: first by the source's replica count, then by its surplus in
+  /// the table, and then by whether the move balances the preferred leaders.
+  private Comparator<Candidate> byNeed(NodeId to) {
+    return Comparator.comparingInt((Candidate candidate) -> replicas(candidate.from().id()))
         .thenComparingInt(
-            offer -> replicas(offer.table(), offer.from().id()) - replicas(offer.table(), to))
-        .thenComparing(offer -> leads(offer) == hasMoreLeaders(offer.from().id(), to))
-        .thenComparing(offer -> offer.partition().id(), Comparator.reverseOrder());
+            candidate ->
+                replicas(candidate.table(), candidate.from().id())
+                    - replicas(candidate.table(), to))
+        .thenComparing(candidate -> leads(candidate) == hasMoreLeaders(candidate.from().id(), to))
+        .thenComparing(candidate -> candidate.partition().id(), Comparator.reverseOrder());
   }
 
-  private static boolean leads(Offer offer) {
-    return offer.partition().replicas().getFirst().equals(offer.from().id());
+  private static boolean leads(Candidate candidate) {
+    return candidate.partition().replicas().getFirst().equals(candidate.from().id());
   }
 
   private boolean hasMoreLeaders(NodeId from, NodeId to) {
     return leaders.getOrDefault(from, 0) - leaders.getOrDefault(to, 0) >= 2;
+  }
+
+  /// A partition that would lose its majority with one site, although the cluster has the nodes to
+  /// avoid that. This affects tables from before release 0.6.0, or before the third site joined.
+  ///
+  /// @param replicas the replicas in that site
+  private record CrowdedPartition(
+      Table table, PartitionDescriptor partition, List<Member> replicas) {
+    /// Returns the crowded partitions that can be repaired now.
+    static List<CrowdedPartition> find(Catalog catalog, Silence silence) {
+      List<CrowdedPartition> found = new ArrayList<>();
+      for (Table table : catalog.tables().values()) {
+        int count = table.spec().replicaCount();
+        if (table.spec().strategy().isOfSites()
+            || !SiteTolerance.isAchievable(catalog, count)
+            || TableMigrations.restartsOnReplicaLoss(table)) {
+          continue;
+        }
+        for (PartitionDescriptor partition : table.partitions()) {
+          List<Member> crowded = SiteTolerance.crowded(catalog, partition.replicas());
+          if (!crowded.isEmpty()
+              && partition.replicas().size() == count
+              && partition.peers().rebuilding().isEmpty()
+              && !silence.pinned().contains(partition.id())
+              && partition.participants().stream().noneMatch(silence.silent()::contains)) {
+            found.add(new CrowdedPartition(table, partition, crowded));
+          }
+        }
+      }
+      return found;
+    }
   }
 }

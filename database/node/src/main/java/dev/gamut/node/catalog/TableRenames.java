@@ -8,9 +8,9 @@ import dev.gamut.model.GlobalIndex;
 import dev.gamut.model.Limits;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableRestore;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.wire.Result.Reason;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class TableRenames {
     }
     String fault = fault(catalog, table, to);
     return fault == null
-        ? Alteration.made(renamed(catalog, entry, table, to))
+        ? Alteration.applied(renamed(catalog, entry, table, to))
         : Alteration.refused(Reason.BAD_REQUEST, fault);
   }
 
@@ -49,12 +49,12 @@ final class TableRenames {
     } catch (IllegalArgumentException e) {
       return e.getMessage();
     }
-    return conversionFault(table);
+    return migrationFault(table);
   }
 
-  /// Returns why a table has to keep its name for now, or null. A conversion finds it by that.
-  static @Nullable String conversionFault(Table table) {
-    return TableCopy.copy(table.spec()) == null ? null : CopyRules.isBeingCopied(table.name());
+  /// Returns why a table cannot be renamed yet, or null. A migration finds the table by its name.
+  static @Nullable String migrationFault(Table table) {
+    return TableState.of(table).isMigrating() ? CopyRules.isBeingCopied(table.name()) : null;
   }
 
   /// Returns the catalog in which a table has an unused name, and a new generation.
@@ -78,12 +78,13 @@ final class TableRenames {
   static Catalog moved(Catalog catalog, long version, Table table, TableSpec spec) {
     Catalog next = catalog.without(version, table.name());
     next = next.with(version, table.with(spec), next.counters());
-    for (Table rows : catalog.indexTables(table)) {
-      GlobalIndex index = GlobalIndex.of(rows.spec());
+    for (Table indexTable : catalog.indexTables(table)) {
+      GlobalIndex index = TableState.of(indexTable).globalIndex();
       if (index != null) {
         TableSpec named =
-            rows.spec().named(GlobalIndex.tableName(spec.name(), index.index().name()));
-        Table moved = rows.with(NameGeneration.with(named, NameGeneration.of(spec)));
+            indexTable.spec().named(GlobalIndex.tableName(spec.name(), index.index().name()));
+        Table moved =
+            indexTable.with(NameGeneration.with(named, TableState.of(spec).nameGeneration()));
         next = next.with(version, moved, next.counters());
       }
     }

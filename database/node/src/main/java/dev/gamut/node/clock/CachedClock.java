@@ -5,35 +5,35 @@ import dev.gamut.base.WallTime;
 import dev.gamut.io.Clock;
 import dev.gamut.io.Loop;
 
-/// The time, read once a turn: replicas ask for it at every event, and reading a clock some hundred
-/// thousand times a second costs more than any of them gains by it.
+/// Caches the time for one loop iteration. Replicas need it for every event, and reading the clock
+/// several hundred thousand times a second would cost more than the precision is worth.
 public final class CachedClock {
   private final Clock clock;
   private final Loop loop;
-  private final Runnable askTurnEnd;
+  private final Runnable requestTurnEnd;
   private final CorrectedTime corrected = new CorrectedTime();
   private boolean isRead;
   private boolean isVerified;
   private volatile long roundTripNanos;
   private Now now = new Now(0, 0);
 
-  /// @param askTurnEnd has [#turnEnds] called at the end of the turn
-  public CachedClock(Clock clock, Loop loop, Runnable askTurnEnd) {
+  /// @param requestTurnEnd requests a call of [#turnEnds] at the end of the loop iteration
+  public CachedClock(Clock clock, Loop loop, Runnable requestTurnEnd) {
     this.clock = clock;
     this.loop = loop;
-    this.askTurnEnd = askTurnEnd;
+    this.requestTurnEnd = requestTurnEnd;
   }
 
   public long monotonicNanos() {
     return now().monotonicNanos();
   }
 
-  /// The latest that the time of day may be.
+  /// Returns the upper bound of the wall-clock time.
   public long wallMillis() {
     return now().wallMillis();
   }
 
-  /// The time that the clock showed when this was the latest that the time of day might be.
+  /// Converts an upper bound from [#wallMillis] to the midpoint of the clock's error interval.
   public long timeOfDay(long latestMillis) {
     WallTime wall = clock.wall();
     return latestMillis - (wall.latestMillis() - ClockReading.middle(wall));
@@ -43,18 +43,18 @@ public final class CachedClock {
     if (!isRead) {
       long nanos = clock.monotonicNanos();
       now = new Now(nanos, corrected.latestMillis(clock.wall(), nanos));
-      // Who looks at a node that stands still, as a simulation does, is in no turn.
+      // A caller outside the loop, such as the simulator, is in no iteration, so nothing is cached.
       if (loop.isCurrent()) {
         isRead = true;
-        askTurnEnd.run();
+        requestTurnEnd.run();
       }
     }
     return now;
   }
 
-  /// Goes by what the cluster's clocks show from now on.
+  /// Corrects the wall-clock time to the cluster's agreed time.
   ///
-  /// @param isCertain whether most clocks show that time
+  /// @param isCertain whether a majority of the clocks show that time
   public void follow(ClockReading agreed, boolean isCertain) {
     corrected.follow(agreed, clock.wall(), clock.monotonicNanos());
     isRead = false;
@@ -79,37 +79,37 @@ public final class CachedClock {
     isRead = false;
   }
 
-  /// The time of day as one loop's replicas are told it: what this machine's clock shows, corrected
-  /// when most nodes show another time. Between two comparisons with them a clock that is set is
-  /// noticed because it has moved and monotonic time has not.
+  /// The wall-clock time that one loop's replicas use: this machine's clock, corrected if the
+  /// majority of nodes disagree. Between two comparisons, a clock step is detected against the
+  /// monotonic clock.
   static final class CorrectedTime {
     private static final long MILLI = 1_000_000;
 
-    /// Monotonic time is taken to be no more than an eighth too fast or too slow.
+    /// The monotonic clock is assumed to drift by at most one eighth.
     private static final int DRIFT = 8;
 
     private long correctionMillis;
     private long lastNanos;
     private long lastMillis;
-    private boolean began;
+    private boolean isInitialized;
 
-    /// The latest that the time of day may be.
+    /// Returns the upper bound of the corrected wall-clock time.
     long latestMillis(WallTime wall, long nowNanos) {
       long millis = ClockReading.middle(wall);
-      if (began) {
+      if (isInitialized) {
         long elapsed = (nowNanos - lastNanos) / MILLI;
-        long set = millis - lastMillis - elapsed;
-        if (Math.abs(set) > ClockReading.TOLERANCE_MILLIS + elapsed / DRIFT) {
-          correctionMillis -= set;
+        long stepMillis = millis - lastMillis - elapsed;
+        if (Math.abs(stepMillis) > ClockReading.TOLERANCE_MILLIS + elapsed / DRIFT) {
+          correctionMillis -= stepMillis;
         }
       }
-      began = true;
+      isInitialized = true;
       lastNanos = nowNanos;
       lastMillis = millis;
       return wall.latestMillis() + correctionMillis;
     }
 
-    /// Goes by what the cluster's clocks show from now on.
+    /// Sets the correction from the cluster's agreed time.
     void follow(ClockReading agreed, WallTime wall, long nowNanos) {
       latestMillis(wall, nowNanos);
       correctionMillis = -ClockReading.own(wall, nowNanos).aheadMillis(agreed);

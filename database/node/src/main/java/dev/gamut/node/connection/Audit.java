@@ -18,11 +18,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Says who signed in, what was refused to whom, and who changed tables and users. Where everybody
-/// may do everything there is nothing to say of who proves nothing, and what nodes do by themselves
-/// is in the log.
+/// Writes the audit events: sign-ins, denied requests and changes to the catalog. Anonymous callers
+/// of an open cluster are not audited, nor are the nodes' own requests, which appear in the log.
 ///
-/// The same refusal is told once a minute: a program that keeps trying must not fill the file.
+/// An identical denial is logged once a minute, so that a retrying client cannot fill the file.
 final class Audit {
   private static final String ADMINISTRATOR = "(administrator's certificate)";
 
@@ -38,50 +37,50 @@ final class Audit {
 
   void opened(Connection connection, Access access) {
     Caller caller = connection.caller();
-    String who = who(caller, "", access);
+    String name = callerName(caller, "", access);
     boolean isKnown = !(caller instanceof Caller.User(Bytes digest)) || access.user(digest) != null;
-    if (who == null || caller instanceof Caller.Anybody) {
+    if (name == null || caller instanceof Caller.Anybody) {
       return;
     }
     String host = connection.remote().replaceFirst(":[0-9]+$", "");
     if (isKnown) {
-      events.accept(LogLine.of("signed-in", "user", who, "from", connection.remote()));
-    } else if (isNews("sign-in " + host)) {
-      events.accept(LogLine.of("sign-in-refused", "user", who, "from", connection.remote()));
+      events.accept(LogLine.of("signed-in", "user", name, "from", connection.remote()));
+    } else if (shouldLog("sign-in " + host)) {
+      events.accept(LogLine.of("sign-in-refused", "user", name, "from", connection.remote()));
     }
   }
 
-  /// A request has been answered, or refused before anything was done for it.
-  void answered(Connection connection, Access access, Request request, Result result) {
+  /// Audits a request that has completed or was rejected.
+  void completed(Connection connection, Access access, Request request, Result result) {
     if (request.operation() instanceof CatalogChange.PrepareNameChange(var change, _)) {
       // A preparation that succeeds is followed by the change itself.
       if (result instanceof Result.Refused) {
-        answered(connection, access, request.with(change), result);
+        completed(connection, access, request.with(change), result);
       }
       return;
     }
     boolean isForbidden =
         result instanceof Result.Refused refused && refused.reason() == Result.Reason.FORBIDDEN;
     boolean isDone = !(result instanceof Result.Refused) && isAudited(request.operation());
-    String who =
+    String name =
         isForbidden || isDone
-            ? who(connection.caller(), request.envelope().principal(), access)
+            ? callerName(connection.caller(), request.envelope().principal(), access)
             : null;
-    if (who == null) {
+    if (name == null) {
       return;
     }
     String kind = request.operation().kind().name().toLowerCase(Locale.ROOT);
     String reason = result instanceof Result.Refused refused ? refused.message() : null;
-    if (reason != null && !isNews(who + ' ' + kind + ' ' + reason)) {
+    if (reason != null && !shouldLog(name + ' ' + kind + ' ' + reason)) {
       return;
     }
-    // Whom another node's gateway speaks for has signed in there.
+    // A user whose request comes through another node's gateway has signed in on that node.
     boolean isOwn = !(connection.caller() instanceof Caller.Node);
     events.accept(
         LogLine.of(
             reason == null ? "catalog-changed" : "forbidden",
             "user",
-            who,
+            name,
             isOwn ? "from" : "through",
             connection.remote(),
             "operation",
@@ -94,7 +93,7 @@ final class Audit {
             reason));
   }
 
-  /// Whether it is told who does it.
+  /// Returns whether an operation is audited when it succeeds.
   private static boolean isAudited(Operation operation) {
     return operation instanceof CatalogChange
         && !(operation instanceof CatalogChange.GrantClient
@@ -102,12 +101,12 @@ final class Audit {
             || operation instanceof CatalogChange.OfNodes);
   }
 
-  private boolean isNews(String refusal) {
+  private boolean shouldLog(String refusal) {
     return refusals.isNews(refusal, nanoTime.getAsLong());
   }
 
-  /// Null for who is not told of.
-  private static @Nullable String who(Caller caller, String principal, Access access) {
+  /// Returns the name under which a caller is audited, or null if it is not audited.
+  private static @Nullable String callerName(Caller caller, String principal, Access access) {
     return switch (caller) {
       case Caller.Anybody _ -> access.isOpen() ? null : "(nobody)";
       case Caller.Node _ ->
@@ -138,7 +137,7 @@ final class Audit {
     };
   }
 
-  /// What was changed; null for what has no name.
+  /// Returns the name of the object that a change affects, or null if it has none.
   private static @Nullable String nameOf(CatalogChange change) {
     return switch (change) {
       case CatalogChange.CreateTable(var spec) -> spec.name();

@@ -29,16 +29,17 @@ import dev.gamut.wire.SlowDetails;
 import dev.gamut.wire.SlowDetails.Wait;
 import org.jspecify.annotations.Nullable;
 
-/// A client's connection: requests come in frames, and the answers of a turn leave in one.
+/// Serves one client connection: decodes frames of requests, and sends the responses of each loop
+/// iteration in one frame.
 public final class ClientConnection {
-  /// Answers in one frame; a frame may be longer by one answer.
+  /// The size at which a frame of responses is sent. It can be exceeded by one response.
   private static final Limit FRAME_SIZE_MAX = new Limit("connection.frame-bytes", 1 << 20, 1, 500);
 
-  /// Less is not worth looking at.
+  /// A shorter delay in transit is ignored.
   private static final long LATE_NANOS_MIN = 1_000_000;
 
-  /// Beyond this a client reads its answers before it gets more: the connection would be closed
-  /// instead if they went on to gather. See [DeferredReads].
+  /// Beyond this many unsent bytes, reads wait for the client to receive its responses. If more
+  /// accumulated, the connection would be closed. See [DeferredReads].
   private static final long UNREAD_BYTES_MAX = 4 << 20;
 
   private static final Result.Refused UNREAD =
@@ -57,11 +58,11 @@ public final class ClientConnection {
   private final DeferredReads deferred;
   private boolean closed;
 
-  /// Whether the client knows of [SendTime], and uses it.
-  private boolean knowsTime;
+  /// Whether the client sends a [SendTime].
+  private boolean usesSendTime;
 
-  /// Whether more waited for the client than may, when that was last looked at.
-  private boolean behind;
+  /// Whether the unsent bytes exceeded [#UNREAD_BYTES_MAX] at the last check.
+  private boolean isBacklogged;
 
   ClientConnection(
       ConnectionHost host, Connection connection, Audit audit, ResponsesInTransit inTransit) {
@@ -75,13 +76,13 @@ public final class ClientConnection {
             connection,
             UNREAD_BYTES_MAX / 2,
             (read, arrivedNanos) -> admit(read, arrivedNanos, 0),
-            read -> refuse(read, UNREAD));
+            read -> reject(read, UNREAD));
   }
 
-  /// Takes a frame of requests. A frame that cannot be read ends the connection: whoever wrote it
-  /// does not speak our language, and nothing behind it can be trusted.
+  /// Handles a frame of requests. A malformed frame closes the connection, because the client does
+  /// not follow the protocol and no later data can be trusted.
   void receive(Bytes frame) {
-    behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
+    isBacklogged = connection.queuedBytes() > UNREAD_BYTES_MAX;
     host.load().wake();
     try {
       long lateNanos = lateNanos(SendTime.of(frame));
@@ -97,13 +98,13 @@ public final class ClientConnection {
     }
   }
 
-  /// How long a frame was on its way, in the buffers of this node and its machine too: a node that
-  /// was paused meets requests that nobody waits for any more.
+  /// Returns how long a frame was in transit, including the time in this machine's buffers. After a
+  /// pause, a node receives requests whose clients have already timed out.
   private long lateNanos(long sentAtNanos) {
     if (sentAtNanos == SendTime.UNKNOWN) {
       return 0;
     }
-    knowsTime = true;
+    usesSendTime = true;
     long late = host.monotonicNanos() - sentAtNanos;
     return Defect.TRUST_TIME_LEFT.isPlanted() ? 0 : Math.clamp(late, 0, NodeCall.TIME_NANOS_MAX);
   }
@@ -117,17 +118,17 @@ public final class ClientConnection {
   }
 
   private void admit(Request request, long arrivedNanos, long transitNanos) {
-    if (isUnread(request)) {
+    if (mustDefer(request)) {
       if (!deferred.add(request, arrivedNanos)) {
-        refuse(request, UNREAD);
+        reject(request, UNREAD);
       }
       return;
     }
     Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {
-      host.route(new SessionCall(request, arrivedNanos, deadlineNanos(request, arrivedNanos)));
+      host.route(new ConnectionCall(request, arrivedNanos, deadlineNanos(request, arrivedNanos)));
     } else if (!hold(request, refused, arrivedNanos, transitNanos)) {
-      refuse(request, refused);
+      reject(request, refused);
     }
   }
 
@@ -135,17 +136,17 @@ public final class ClientConnection {
     return arrivedNanos + Math.min(request.envelope().remainingNanos(), NodeCall.TIME_NANOS_MAX);
   }
 
-  private void refuse(Request request, Result.Refused refused) {
+  private void reject(Request request, Result.Refused refused) {
     RequestCounters requests = host.requests();
     requests.count(request.operation(), refused);
     requests
         .recent()
         .refused(host.chain().tableOf(request), request, refused, host.monotonicNanos());
-    audit.answered(connection, host.chain().access(), request, refused);
+    audit.completed(connection, host.chain().access(), request, refused);
     write(request.envelope().requestId(), refused, null);
   }
 
-  /// Whether the request waits here until the node is less busy.
+  /// Queues a rejected request until the node is less busy, if possible. Returns whether it did.
   private boolean hold(
       Request request, Result.Refused refused, long arrivedNanos, long transitNanos) {
     if (refused.reason() != Result.Reason.OVERLOADED || !host.chain().hasRoomToHold()) {
@@ -172,17 +173,18 @@ public final class ClientConnection {
             : held;
     Result.Refused refused = host.chain().admit(connection.caller(), request);
     if (refused == null) {
-      host.route(new SessionCall(request, arrivedNanos, deadlineNanos(held, arrivedNanos)));
+      host.route(new ConnectionCall(request, arrivedNanos, deadlineNanos(held, arrivedNanos)));
     } else {
-      refuse(request, refused);
+      reject(request, refused);
     }
   }
 
-  /// Whether a read must wait for those before it.
-  private boolean isUnread(Request request) {
-    if (behind && request.operation() instanceof Operation.Read) {
-      behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
-      return behind;
+  /// Returns whether a request is a read that must wait for the client to receive earlier
+  /// responses.
+  private boolean mustDefer(Request request) {
+    if (isBacklogged && request.operation() instanceof Operation.Read) {
+      isBacklogged = connection.queuedBytes() > UNREAD_BYTES_MAX;
+      return isBacklogged;
     }
     return TestMode.ENABLED
         && request.operation() instanceof Operation.Read
@@ -201,7 +203,7 @@ public final class ClientConnection {
     deferred.ended(requestId);
     if (out.isEmpty()) {
       host.flushAtTurnEnd(this);
-      if (knowsTime) {
+      if (usesSendTime) {
         SendTime.write(out, host.monotonicNanos());
       }
     }
@@ -209,7 +211,7 @@ public final class ClientConnection {
     out.end();
     if (FRAME_SIZE_MAX.isExceededBy(out.sizeBytes())) {
       connection.send(out.take());
-      behind = connection.queuedBytes() > UNREAD_BYTES_MAX;
+      isBacklogged = connection.queuedBytes() > UNREAD_BYTES_MAX;
     }
   }
 
@@ -219,33 +221,33 @@ public final class ClientConnection {
     }
   }
 
-  /// A request of this session. Answers may come from another loop.
-  private final class SessionCall implements NodeCall {
+  /// An admitted request of this connection. Its response may come from another loop.
+  private final class ConnectionCall implements NodeCall {
     /// The request as it arrived, before its principal was resolved.
     private final Request received;
 
     private final Request request;
-    private final long begunNanos;
+    private final long startNanos;
     private final long deadlineNanos;
     private final @Nullable TableId charged;
     private boolean isAnsweredElsewhere;
     private boolean answered;
 
-    /// What it waits for now; null before the first is told.
+    /// What the request is waiting for; null until the first wait is reported.
     private @Nullable Wait wait;
 
     private long waitsSinceNanos;
 
-    /// What it has waited for the longest.
+    /// The cause of the longest wait so far.
     private @Nullable Wait longestWait;
 
     private long longestWaitNanos;
 
-    SessionCall(Request received, long begunNanos, long deadlineNanos) {
+    ConnectionCall(Request received, long startNanos, long deadlineNanos) {
       this.received = received;
       this.request = host.chain().access().named(connection.caller(), received);
-      this.begunNanos = begunNanos;
-      this.waitsSinceNanos = begunNanos;
+      this.startNanos = startNanos;
+      this.waitsSinceNanos = startNanos;
       this.deadlineNanos = deadlineNanos;
       this.charged = host.chain().charged();
     }
@@ -281,15 +283,15 @@ public final class ClientConnection {
                   finish(result, receipt);
                 });
       } else {
-        host.loop().post(this::repeat);
+        host.loop().post(this::retryRead);
       }
     }
 
     /// Executes a read again whose result was discarded.
-    private void repeat() {
+    private void retryRead() {
       release();
-      if (!closed && !deferred.add(received, begunNanos)) {
-        ClientConnection.this.refuse(received, UNREAD);
+      if (!closed && !deferred.add(received, startNanos)) {
+        ClientConnection.this.reject(received, UNREAD);
       }
     }
 
@@ -317,7 +319,7 @@ public final class ClientConnection {
     private SlowDetails details(@Nullable Receipt receipt, long nowNanos) {
       if (isAnsweredElsewhere) {
         longestWait = Wait.NODE;
-        longestWaitNanos = nowNanos - begunNanos;
+        longestWaitNanos = nowNanos - startNanos;
       } else if (wait != null) {
         endWait(nowNanos);
       }
@@ -332,22 +334,22 @@ public final class ClientConnection {
       release();
       long now = host.monotonicNanos();
       TableId table = host.chain().tableOf(request);
-      host.requests().answered(table, request, result, now - begunNanos);
+      host.requests().answered(table, request, result, now - startNanos);
       host.requests().uses().answered(table, request, result, now);
-      if (now - begunNanos >= TableTimes.SLOW_NANOS_MIN) {
-        host.requests().times().slow(table, request, details(receipt, now), begunNanos, now);
+      if (now - startNanos >= TableTimes.SLOW_NANOS_MIN) {
+        host.requests().times().slow(table, request, details(receipt, now), startNanos, now);
       }
       if (!isAnsweredElsewhere) {
-        host.requests().recent().answered(table, request, result, now - begunNanos, now);
+        host.requests().recent().answered(table, request, result, now - startNanos, now);
       }
       Result.Refused revoked = revokedSinceAdmission(result);
-      audit.answered(
+      audit.completed(
           connection, host.chain().access(), request, revoked == null ? result : revoked);
       if (revoked != null) {
         write(request.envelope().requestId(), revoked, null);
-      } else if (!isUnread(request)) {
+      } else if (!mustDefer(request)) {
         write(request.envelope().requestId(), visible(result), receipt);
-      } else if (!closed && !deferred.add(received, begunNanos)) {
+      } else if (!closed && !deferred.add(received, startNanos)) {
         write(request.envelope().requestId(), UNREAD, null);
       }
     }
@@ -365,7 +367,8 @@ public final class ClientConnection {
           : null;
     }
 
-    /// A status names keys, and whoever may see how the nodes are need not be allowed to read all.
+    /// Adapts a result to its caller. A status contains keys, which a caller with the privilege to
+    /// see it may not be allowed to read.
     private Result visible(Result result) {
       if (!(result instanceof Result.StatusResult(NodeStatus status))) {
         return LongTtls.readable(result, request);

@@ -4,6 +4,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RestoreStep;
@@ -46,7 +47,7 @@ public final class PeerReleases {
     return null;
   }
 
-  /// Those that the log would have by their names.
+  /// Returns the names of the table options that a change writes to the log.
   private static Set<String> options(Operation change) {
     return switch (change) {
       case CatalogChange.AlterTable(_, var altered) -> altered.options().keySet();
@@ -56,9 +57,9 @@ public final class PeerReleases {
         yield names;
       }
       case CatalogChange.MigrateTable(var wanted) ->
-          TableCopy.forNew(wanted).settings().more().keySet();
+          TableState.of(wanted).declaredOptions().keySet();
       case CatalogChange.OfRestore(RestoreStep.Stage(var wanted, _, _)) ->
-          TableCopy.forNew(wanted).settings().more().keySet();
+          TableState.of(wanted).declaredOptions().keySet();
       default -> Set.of();
     };
   }
