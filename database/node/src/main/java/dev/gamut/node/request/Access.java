@@ -49,17 +49,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The access control of a node, which decides who may do what: the one place that decides it, for
-/// every operation and interface. As of one catalog, and immutable.
+/// Authorizes the requests of a node, for every operation and interface. An instance reflects one
+/// catalog version and is immutable.
 ///
-/// It is asked when a request comes in, never when a log is applied: replicas would differ by it. A
-/// request between nodes is checked only if it names a user. A forwarded request for a table does,
-/// because the forwarding node may have missed a revocation.
+/// Privileges are checked when a request arrives, never when a log entry is applied, because
+/// replicas could then diverge. A request between nodes is checked only if it specifies a user. A
+/// forwarded request for a table does, because the forwarding node may have missed a revocation.
 public final class Access {
-  /// The principal of a caller whom an interface does not know, and who may do nothing but connect.
+  /// The principal of a caller that an interface has not authenticated. It may only connect.
   public static final String NOBODY = "?";
 
-  /// The principal of an administrator, whom an interface knows by a certificate.
+  /// The principal of an administrator that an interface has authenticated by certificate.
   public static final String ADMINISTRATOR = "!";
 
   private static final Result.Refused UNPROVEN =
@@ -70,7 +70,7 @@ public final class Access {
           "this cluster requires authentication: connect with a user's token (`gamut user"
               + " create` issues one)");
 
-  /// Said for now only: a node that was away may hear of a new user a moment later.
+  /// Retryable, because a node that was unreachable may learn of a new user a moment later.
   private static final Result.Refused NO_USER =
       Result.Refused.forNow(Result.Reason.FORBIDDEN, User.INVALID_TOKEN);
 
@@ -87,8 +87,8 @@ public final class Access {
   private final Map<TableId, TableSpec> renamed = new HashMap<>();
   private final List<@Nullable TableId> ofPartitions;
 
-  /// @param isOpen whether who proves nothing may do everything
-  /// @param ofPartitions the table of each partition, by its number
+  /// @param isOpen whether unauthenticated callers have all privileges
+  /// @param ofPartitions the table of each partition, indexed by partition id
   public Access(boolean isOpen, Catalog catalog, List<@Nullable TableId> ofPartitions) {
     this(isOpen, catalog, ofPartitions, MigratedPartitions.NONE);
   }
@@ -117,22 +117,22 @@ public final class Access {
     }
   }
 
-  /// Whether who proves nothing may do everything.
+  /// Returns whether unauthenticated callers have all privileges.
   public boolean isOpen() {
     return isOpen;
   }
 
-  /// The user who has a token; null for nobody.
+  /// Returns the user that a token belongs to, or null.
   ///
-  /// @param digest of the token, SHA-256
+  /// @param digest the SHA-256 digest of the token
   public @Nullable User user(Bytes digest) {
     return byToken.get(digest);
   }
 
-  /// Whether a caller may know how a table is, which takes the right to read it.
+  /// Returns whether a principal may read a table, which is also required to see its status.
   ///
-  /// @param principal that an interface has proved; empty for whoever may do everything
-  /// @param table its name, or [User#ALL_TABLES]
+  /// @param principal authenticated by an interface; empty for a caller with all privileges
+  /// @param table a table name, or [User#ALL_TABLES]
   public boolean mayRead(String principal, String table) {
     return may(principal, Right.READ, GlobalIndex.ownerOf(table));
   }
@@ -145,13 +145,13 @@ public final class Access {
 
   /// Returns a node's status without the keys of tables that a caller may not read.
   ///
-  /// @param principal that its request names
+  /// @param principal the principal that the caller's request specifies
   public NodeStatus visibleTo(Caller caller, String principal, NodeStatus status) {
     Map<PartitionId, SlowTable> named = SlowTable.of(status);
     return status.withKeysOf(each -> mayRead(caller, principal, each, named.get(each)));
   }
 
-  /// @param table decides if the partition is unknown: a slow request outlives a conversion
+  /// @param table used if the partition is unknown, because a slow request outlives a migration
   private boolean mayRead(
       Caller caller, String principal, PartitionId partition, @Nullable SlowTable table) {
     Envelope envelope = Envelope.own(Priority.INTERACTIVE, 1, partition, 1).inNameOf(principal);
@@ -163,7 +163,7 @@ public final class Access {
     return mayRead(user, table.name());
   }
 
-  /// Whether a caller may change what belongs to no table.
+  /// Returns whether a principal may change cluster-wide state.
   public boolean mayAdministerCluster(String principal) {
     User user = users.get(principal);
     return isTrusted(principal) || (user != null && user.mayAdministerCluster());
@@ -179,7 +179,7 @@ public final class Access {
     return principal.isEmpty() || principal.equals(ADMINISTRATOR);
   }
 
-  /// Null when the caller may have it done.
+  /// Returns why a caller may not send a request, or null if it may.
   public Result.@Nullable Refused check(Caller caller, Request request) {
     String principal = request.envelope().principal();
     return switch (caller) {
@@ -197,7 +197,7 @@ public final class Access {
         if (!isOpen) {
           yield UNKNOWN;
         }
-        // While a cluster changes over, its nodes ask each other over plain connections too.
+        // While a cluster transitions to TLS, its nodes also use unauthenticated connections.
         yield principal.isEmpty()
             ? null
             : principal.equals(ADMINISTRATOR)
@@ -233,8 +233,8 @@ public final class Access {
     return isForAnyUser(request.operation()) ? null : UNKNOWN;
   }
 
-  /// The same request, which says whose it is if its answer depends on that: the node that answers
-  /// may be another one, and knows the caller by this name only.
+  /// Returns the request with the caller's user name as its principal, if the response depends on
+  /// the user. Another node may serve the request, and knows the caller only by that name.
   public Request named(Caller caller, Request request) {
     boolean dependsOnUser =
         request.envelope().mayBeForwardedToReplica()
@@ -258,8 +258,8 @@ public final class Access {
         || (operation instanceof Operation.NewestCatalog(_, boolean withUsers) && !withUsers);
   }
 
-  /// Every operation is named here, so that a new one does not compile until somebody has decided
-  /// who may do it.
+  /// Checks a user's privileges. The switch is exhaustive, so that a new operation does not compile
+  /// until its required privilege is specified.
   private Result.@Nullable Refused check(User user, Request request) {
     PartitionId partition = request.envelope().partition();
     return switch (request.operation()) {
@@ -291,7 +291,7 @@ public final class Access {
       case CatalogChange.ForceWriteQuorum(String table, _) -> of(user, Right.ADMINISTER, table);
       case CatalogChange.CreateIndex(String table, _) -> of(user, Right.ADMINISTER, table);
       case CatalogChange.DropIndex(String table, _) -> of(user, Right.ADMINISTER, table);
-      // Whoever writes to a table first has it split, and a reader asks whether somebody has.
+      // The first writer of a table requests the split. A reader only checks whether it is done.
       case CatalogChange.PreSplitTable(TableId table, var splitAt) ->
           of(user, splitAt == null ? Right.READ : Right.WRITE, table);
       case CatalogChange.SetFlag(Flag flag) -> recordsBackup(user, flag) ? null : ofCluster(user);
@@ -416,13 +416,14 @@ public final class Access {
     };
   }
 
-  /// Whoever takes the first lock makes the table of locks, and the first consumer its own.
+  /// Returns the privilege needed to create a table. The locks table and a consumer's table are
+  /// created on first use, so the write privilege suffices for them.
   private static Right toCreate(TableSpec spec) {
     boolean isMadeByUse = spec.name().equals(LocksTable.NAME) || FollowedTables.isOfConsumers(spec);
     return isMadeByUse ? Right.WRITE : Right.ADMINISTER;
   }
 
-  /// @param home where the transaction is decided
+  /// @param home the partition of the transaction coordinator
   private Result.@Nullable Refused ofSteps(User user, PartitionId home, List<Step> steps) {
     Result.Refused refused = of(user, Right.READ, home);
     for (Step step : steps) {
@@ -456,8 +457,8 @@ public final class Access {
     return name == null ? notKnown(table) : of(user, right, name);
   }
 
-  /// Nobody may have something done to a table whose name is not known here yet: other nodes would
-  /// take it from this one without a question.
+  /// Rejects a request for a table whose name this node does not know yet. It must not be
+  /// forwarded, because other nodes would trust this node to have authorized it.
   private static Result.Refused notKnown(Object what) {
     return Result.Refused.forNow(
         Result.Reason.STALE_EPOCH, what + " is not known to this node yet");

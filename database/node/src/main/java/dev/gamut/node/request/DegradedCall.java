@@ -15,12 +15,12 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.TableUse;
 import org.jspecify.annotations.Nullable;
 
-/// Applies what a table gives up under load, as it declared. A read that gets less than usual says
-/// so in its receipt: it names the level, as the second choice.
+/// Applies the degradations that a table has configured for overload. The receipt of a degraded
+/// read reports the weaker consistency level as a second choice.
 public final class DegradedCall {
   private DegradedCall() {}
 
-  /// Why a call is refused by what its table gives up; null when it is not.
+  /// Returns why the active degradation rejects a call, or null if it does not.
   public static Result.@Nullable Refused refusal(NodeCall call, Degradation given) {
     return given.scansAreOff() && isApplicationScan(call.request())
         ? Result.Refused.lasting(
@@ -46,7 +46,7 @@ public final class DegradedCall {
         || (use.intent() == Intent.INTERNAL && use.api() != ClientApi.REDIS);
   }
 
-  /// The same call, or one for less.
+  /// Returns the call, downgraded to an eventual read if the active degradation requires it.
   public static NodeCall of(NodeCall call, Degradation given, Replica replica) {
     Envelope envelope = call.request().envelope();
     boolean isLess =

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Notes the key of about every 64th request that one loop answers, and keeps it for ten seconds.
-/// Plain fields of that loop.
+/// Samples the key of about every 64th request that one event loop serves, and retains it for ten
+/// seconds. Confined to that loop.
 ///
-/// The other 63 requests cost a subtraction and allocate nothing, and idle partitions have no
-/// memory here. How many requests lie between two samples is drawn by lot: else a client that sends
-/// 64 requests in turn would always have the same one noted.
+/// The other requests cost a subtraction and allocate nothing, and idle partitions use no memory.
+/// The distance between samples is random; otherwise a client that cycles through 64 requests would
+/// always have the same one sampled.
 ///
-/// Of each partition and second a fair sample is kept, however many keys were noted (reservoir
-/// sampling, Vitter's algorithm R). So a burst does not push out what came before it.
+/// A uniform sample of bounded size is retained for each partition and second (reservoir sampling,
+/// Vitter's algorithm R), so a burst does not displace earlier samples.
 final class KeySampler {
   /// The mean number of requests from one sample to the next.
   static final int DISTANCE = 64;
@@ -27,7 +27,7 @@ final class KeySampler {
   static final int SECONDS = 10;
   static final int KEPT_A_SECOND = 16;
 
-  /// The least busy one gives way to the next.
+  /// Beyond this limit, a new partition replaces the least busy one.
   private static final Limit PARTITIONS_MAX = new Limit("request.sampled-partitions", 64, 1, 3);
 
   /// A partition keeps only [#LONG_KEYS_MAX] distinct keys above this size, which bounds the memory
@@ -45,12 +45,11 @@ final class KeySampler {
   /// @param encodedKey empty if the request has no key, or its key was not retained
   record Noted(Bytes encodedKey, boolean isWrite) {}
 
-  /// What was noted of a partition in one second.
+  /// The samples of one partition in one second.
   private static final class Second {
     private final long number;
 
-    /// Below it lie nine of ten keys that were written in the seconds before; empty if there are
-    /// none.
+    /// The 90th percentile of the keys written in the preceding seconds; empty if there are none.
     private final Bytes highest;
 
     private final List<Noted> kept = new ArrayList<>(KEPT_A_SECOND);
@@ -116,7 +115,7 @@ final class KeySampler {
     }
   }
 
-  /// Whether the key of this request is to be noted. To be asked once for each.
+  /// Returns whether to sample the current request. Call it once per request.
   boolean isNext() {
     left--;
     if (left > 0) {
@@ -126,8 +125,10 @@ final class KeySampler {
     return true;
   }
 
-  /// @param encodedKey empty for a request that has none
-  /// @param second of the monotonic clock
+  /// Records a sample.
+  ///
+  /// @param encodedKey empty if the request has no key
+  /// @param second the current second of the monotonic clock
   void note(PartitionId partition, Bytes encodedKey, boolean isWrite, long second) {
     Window known = windows.get(partition);
     Window window = known == null ? begin(partition, second) : known;
@@ -171,7 +172,7 @@ final class KeySampler {
     windows.values().removeIf(window -> window.seconds.isEmpty());
   }
 
-  /// What was noted in the last ten seconds, by partition.
+  /// Returns the samples of the last ten seconds, by partition.
   Map<PartitionId, KeySamples> samples(long second) {
     forget(second);
     Map<PartitionId, KeySamples> all = new TreeMap<>();

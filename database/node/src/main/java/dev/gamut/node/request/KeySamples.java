@@ -9,10 +9,9 @@ import dev.gamut.wire.LoadFigures.PartitionLoad;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The keys of one partition that were noted in the last seconds: by one loop, or by all of a node
-/// together.
+/// The recently sampled keys of one partition, from one event loop or from all loops of a node.
 final class KeySamples {
-  /// Of fewer writes nothing can be said.
+  /// The minimum number of sampled writes from which the share of appends is reported.
   private static final int WRITES_MIN = 20;
 
   private final Map<Bytes, Requests> byKey = new TreeMap<>();
@@ -21,7 +20,7 @@ final class KeySamples {
   private int written;
   private int appended;
 
-  /// The requests that samples stand for.
+  /// The estimated number of requests that some samples represent.
   private static final class Requests {
     private double reads;
     private double writes;
@@ -40,12 +39,12 @@ final class KeySamples {
     }
   }
 
-  /// @param seconds since the first of these keys was noted, the present one included
+  /// @param seconds the length of the sampling period, including the current second
   KeySamples(long seconds) {
     this.seconds = seconds;
   }
 
-  /// @param requests that this one stands for
+  /// @param requests the number of requests that the sample represents
   void add(Noted noted, double requests) {
     double writes = noted.isWrite() ? requests : 0;
     if (!noted.encodedKey().isEmpty()) {
@@ -54,8 +53,8 @@ final class KeySamples {
     all.add(requests - writes, writes);
   }
 
-  /// @param count of noted writes, each compared with the keys that were written before its second
-  /// @param behind how many of them went behind nearly all of these
+  /// @param count the number of sampled writes that were compared with the keys of earlier seconds
+  /// @param appends how many of them had a key above nearly all of those keys
   void addWrites(int count, int behind) {
     written += count;
     appended += behind;
@@ -74,9 +73,9 @@ final class KeySamples {
     addWrites(other.written, other.appended);
   }
 
-  /// Adds them to the figures of a node's status, see [KeyLoad].
+  /// Adds the samples to the metrics of a node's status, see [KeyLoad].
   ///
-  /// @param keysMax how many keys are told, about
+  /// @param keysMax the approximate maximum number of keys to report
   void putInto(PartitionId partition, int keysMax, Map<String, Long> figures) {
     long percent = written < WRITES_MIN ? 0 : 100L * appended / written;
     LoadFigures.put(

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What loops were asked for in the last seconds: of one, or of all of a node together.
+/// The recent request load of one event loop, or of all loops of a node.
 public final class LoadSummary {
-  /// About so many keys are told by a node: a status is asked for every second, by some.
+  /// The approximate number of keys that a node reports. Some clients poll its status every second.
   private static final int KEYS_MAX = 1_024;
 
   /// See [dev.gamut.wire.KeyLoad#GROUPED_PERCENT_MAX].
@@ -22,12 +22,12 @@ public final class LoadSummary {
   private final Map<TableId, TableSum> tables = new TreeMap<>();
   private final Map<PartitionId, KeySamples> keys = new TreeMap<>();
 
-  /// The sums of a table.
+  /// The totals of one table.
   ///
-  /// @param answered in a second
-  /// @param refused in the same one
-  /// @param refusedInAll since the start of the node
-  /// @param times null when nothing was answered
+  /// @param answered the requests served in the last complete second
+  /// @param refused the requests rejected in that second
+  /// @param refusedInAll the requests rejected since the node started
+  /// @param times the recent latencies; null if there are none
   record TableSum(long answered, long refused, long refusedInAll, @Nullable RecentTimes times) {
     private TableSum with(TableSum other) {
       return new TableSum(
@@ -63,7 +63,7 @@ public final class LoadSummary {
     other.keys.forEach(this::add);
   }
 
-  /// Adds it to the figures of a node's status.
+  /// Adds this summary to the metrics of a node's status.
   public void putInto(Map<String, Long> figures) {
     partitions.forEach((partition, answered) -> LoadFigures.put(partition, answered, figures));
     tables.forEach((table, sum) -> LoadFigures.put(table, sum.load(), figures));
@@ -71,7 +71,7 @@ public final class LoadSummary {
     keys.forEach((partition, samples) -> samples.putInto(partition, keysMax, figures));
   }
 
-  /// Since the start, of each table that was asked.
+  /// Returns the number of requests rejected since the node started, for each table in use.
   public Map<TableId, Long> refused() {
     Map<TableId, Long> refused = new TreeMap<>();
     tables.forEach((table, sum) -> refused.put(table, sum.refusedInAll));

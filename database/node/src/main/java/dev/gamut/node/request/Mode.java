@@ -1,14 +1,14 @@
 package dev.gamut.node.request;
 
-/// The state of a node's request chain. Degraded modes are states of the same chain, so that no
-/// stage of it can be lost on the way (etcd once rebuilt its chain for a full disk without the
-/// stage that checks who asks).
+/// The state of a node's request chain. Degraded modes are states of the same chain, so that a mode
+/// change cannot lose a stage. (etcd once rebuilt its chain for a full disk without the
+/// authorization stage.)
 public enum Mode {
-  /// Everything is served.
+  /// All requests are served.
   NORMAL("serving"),
-  /// Everything is served, for some of it by other nodes: replicas here recover what they lost.
+  /// All requests are served, some by other nodes, while local replicas recover lost data.
   CATCHING_UP("catching up"),
-  /// The disk is full: deletes and reads are served, writes that need room are not.
+  /// The disk is full. Reads and deletes are served, but writes that need disk space are rejected.
   FULL("read-only, disk full"),
   /// Like [#FULL], but the journal cannot create or write a file for another reason.
   UNWRITABLE("read-only, journal I/O error"),
@@ -22,9 +22,9 @@ public enum Mode {
   /// what it stores is discarded, so it serves nothing.
   LOST("declared lost"),
 
-  /// The node reads its state back and serves nothing yet.
+  /// The node is loading its state and does not serve tables yet.
   RECOVERING("recovering"),
-  /// The node is about to stop: nothing new is begun.
+  /// The node is shutting down and rejects new requests, except those that read its own state.
   DRAINING("draining");
 
   private final String label;

@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What one loop was asked for in the last seconds, by partition and by table. Plain fields of that
-/// loop. A request that was passed on counts at the node that has answered it.
+/// Measures the recent request load of one event loop, by partition and by table. Confined to that
+/// loop. A forwarded request is counted by the node that serves it.
 ///
-/// Requests count for the second in which they are answered; the figures are those of the second
-/// before it. There is no timer: the first request or look in a later second turns the counters.
-/// Tables and partitions are found by their numbers, because every request looks them up.
+/// A request counts for the second in which it completes, and a summary reports the last complete
+/// second. There is no timer: the first request or summary in a later second rotates the counters.
+/// Tables and partitions are indexed by id, because every request looks them up.
 public final class RecentLoad {
   private static final long SECOND = 1_000_000_000L;
 
-  /// Times are counted for so long before their histogram is the earlier one of two.
+  /// The period after which the current latency histogram replaces the previous one.
   private static final int TIMES_SECONDS = 5;
 
-  /// The present second of the monotonic clock.
+  /// The current second of the monotonic clock.
   private long second;
 
   private int[] answered = new int[0];
@@ -42,7 +42,7 @@ public final class RecentLoad {
     private int refusedBefore;
     private long refusedInAll;
 
-    /// Null while nothing was counted, since most tables are idle.
+    /// Null until a latency is recorded, because most tables are idle.
     private @Nullable RecentTimes times;
 
     private @Nullable RecentTimes timesBefore;
@@ -74,16 +74,16 @@ public final class RecentLoad {
     }
   }
 
-  /// Whether people and programs ask it of tables: nodes and commands ask other things of each
-  /// other.
+  /// Returns whether an operation counts as application load, rather than as internal or
+  /// administrative traffic.
   public static boolean isOfTable(OperationKind kind) {
     return kind == OperationKind.LOCK || TableTimes.COUNTED.contains(kind);
   }
 
-  /// A request has its answer.
+  /// Records a completed request.
   ///
-  /// @param table that it asked; null where it is not known, as that of the catalog
-  /// @param nanos that it took
+  /// @param table null if the table is unknown, or the request is for the catalog
+  /// @param nanos the latency of the request
   public void answered(
       @Nullable TableId table, Request request, Result result, long nanos, long nowNanos) {
     if (result instanceof Result.Refused refused) {
@@ -112,7 +112,7 @@ public final class RecentLoad {
   }
 
   private void count(PartitionId partition) {
-    // Its table is known, so that the catalog has it.
+    // The table is known, so the catalog assigned this id and the arrays remain small.
     int number = (int) partition.value();
     if (number >= answered.length) {
       answered = Arrays.copyOf(answered, number + number / 2 + 1);
@@ -121,9 +121,9 @@ public final class RecentLoad {
     answered[number]++;
   }
 
-  /// A request was refused, by whichever part of the node.
+  /// Records a request that any component of the node has rejected.
   ///
-  /// @param table that it asked; null where it is not known, as that of the catalog
+  /// @param table null if the table is unknown, or the request is for the catalog
   public void refused(
       @Nullable TableId table, Request request, Result.Refused refused, long nowNanos) {
     if (table == null
@@ -137,8 +137,8 @@ public final class RecentLoad {
     of.refusedInAll++;
   }
 
-  /// Whether the request was right, and might have been carried out at another time. Callers that
-  /// are only shown the way ask again there at once.
+  /// Returns whether a valid request was rejected that could have succeeded at another time. A
+  /// redirect is not a failure, because the client immediately retries elsewhere.
   private static boolean isFailure(Envelope asked, Result.Refused refused) {
     return switch (refused.reason()) {
       case STALE_EPOCH -> false;
@@ -199,7 +199,7 @@ public final class RecentLoad {
     }
   }
 
-  /// The figures as they are now.
+  /// Returns the current metrics.
   public LoadSummary summary(long nowNanos) {
     turn(nowNanos);
     LoadSummary summary = new LoadSummary();

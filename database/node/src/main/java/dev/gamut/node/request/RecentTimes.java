@@ -2,13 +2,13 @@ package dev.gamut.node.request;
 
 import org.jspecify.annotations.Nullable;
 
-/// How long the requests of a few seconds took, for percentiles that are right within an eighth: so
-/// finer than [dev.gamut.base.DurationHistogram], whose buckets are all in every scrape.
+/// A latency histogram for a few seconds, whose percentiles are accurate to one eighth. It is finer
+/// than [dev.gamut.base.DurationHistogram], all of whose buckets appear in every scrape.
 ///
-/// Each power of two is cut into four buckets, so that the highest three bits of a duration name
+/// Each power of two is divided into four buckets, so the highest three bits of a duration select
 /// its bucket.
 final class RecentTimes {
-  /// Below 8 µs and above 34 s nothing is told apart.
+  /// Durations are clamped to the range from 8 µs to 34 s.
   private static final int POWER_MIN = 13;
 
   private static final int POWER_MAX = 34;
@@ -23,7 +23,7 @@ final class RecentTimes {
     counts[(power - POWER_MIN) * 4 + (int) (bounded >>> (power - 2) & 3)]++;
   }
 
-  /// Both together; null when there is neither.
+  /// Returns the sum of two histograms, or null if both are null.
   static @Nullable RecentTimes sum(@Nullable RecentTimes one, @Nullable RecentTimes other) {
     if (one == null && other == null) {
       return null;
@@ -40,9 +40,7 @@ final class RecentTimes {
     }
   }
 
-  /// The middle of the bucket in which the duration lies; 0 when nothing was counted.
-  ///
-  /// @param percent of the requests that took no longer
+  /// Returns the midpoint of the bucket that contains a percentile, or 0 if the histogram is empty.
   long percentileMicros(int percent) {
     long total = 0;
     for (int count : counts) {

@@ -23,13 +23,13 @@ import dev.gamut.wire.TransactionRequest.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The request chain: authorize, check, admit. One ordered list of stages for every interface and
-/// every mode; what passes it all is routed to a replica. Refusals happen here, before anything is
-/// proposed, and say when to come back.
+/// Authorizes, validates and admits requests. Every interface and every mode uses the same ordered
+/// list of stages, and a request that passes all of them is routed to a replica. Requests are
+/// rejected here before anything is proposed; a retryable error specifies when to retry.
 ///
-/// The budget counts the bytes of requests that are under way in the whole node.
+/// Each event loop has one chain, whose budget limits the bytes of its requests in flight.
 public final class RequestChain {
-  /// Bytes a request weighs beside its key and value: what the node keeps while it is under way.
+  /// The memory that a request in flight uses in addition to its key and value, in bytes.
   private static final long REQUEST_OVERHEAD = 512;
 
   /// The least that a held request is charged, which limits their number.
@@ -59,29 +59,30 @@ public final class RequestChain {
   private long heldBytes;
   private int briefCount;
 
-  /// What tables have under way beyond the part of the budget that needs no bound.
+  /// The bytes in flight per table, for the requests admitted once an eighth of the budget was
+  /// used.
   private final SharedCapacity<TableId> tables;
 
-  /// Whose request was admitted last; null when nobody is charged for it.
+  /// The table that was charged for the last admitted request; null if none was.
   private @Nullable TableId charged;
 
   private long refusedCount;
 
-  /// A check that every request passes before anything is done for it.
+  /// A check that every request must pass before it is executed.
   private interface Stage {
-    /// Null lets the request pass.
+    /// Returns why a request is rejected, or null to let it pass.
     Result.@Nullable Refused check(Request request, Arrival arrival);
 
-    /// The circumstances of a request, which it does not say itself.
+    /// The context in which a request arrived.
     ///
-    /// @param caller who is at the other end of its connection
-    /// @param sizeBytes what it weighs in the node's budget
+    /// @param caller the peer of the request's connection
+    /// @param sizeBytes the request's charge against the budget
     record Arrival(Caller caller, Mode mode, long sizeBytes) {}
   }
 
-  /// @param budgetBytes of requests under way; the share of each priority class is cut from it
-  /// @param admission refuses what the node is too busy for
-  /// @param access before any catalog is known
+  /// @param budgetBytes the limit for requests in flight; each priority may use a fraction of it
+  /// @param admission rejects requests while the node is overloaded
+  /// @param access applies until the first catalog is applied
   public RequestChain(long budgetBytes, Admission admission, Access access) {
     this.budgetBytes = budgetBytes;
     this.access = access;
@@ -128,10 +129,10 @@ public final class RequestChain {
     return refusedCount;
   }
 
-  /// The weight of a request.
+  /// Returns the number of bytes that a request is charged against the budget.
   public static long weigh(Request request) {
     Operation operation = request.operation();
-    // All partitions are asked for as much as a query's page has, and most find little.
+    // A query requests a full page from every partition, but most of them return little.
     long size = operation instanceof Operation.Query ? 0 : operation.size();
     return REQUEST_OVERHEAD + size + expectedValueBytes(operation);
   }
@@ -158,9 +159,10 @@ public final class RequestChain {
     return REQUEST_OVERHEAD + encoded.size();
   }
 
-  /// Null when the request may pass; it then counts against the budget until [#release].
+  /// Returns why a request is rejected, or null if it is admitted. An admitted request counts
+  /// against the budget until [#release].
   ///
-  /// @param caller who is at the other end of its connection
+  /// @param caller the peer of the request's connection
   public Result.@Nullable Refused admit(Caller caller, Request request) {
     long size = weigh(request);
     Stage.Arrival arrival = new Stage.Arrival(caller, mode, size);
@@ -201,22 +203,24 @@ public final class RequestChain {
     heldBytes -= Math.max(HELD_SIZE_MIN, bytes);
   }
 
-  /// Whether one more request may wait until the node is less busy.
+  /// Returns whether another request may be held until the node is less busy.
   public boolean hasRoomToHold() {
     return usedBytes + heldBytes < budgetBytes / 2;
   }
 
-  /// The table that a request asks; null for the catalog, and one that is not known yet.
+  /// Returns the table that a request addresses; null for the catalog or an unknown table.
   public @Nullable TableId tableOf(Request request) {
     return admission.tableOf(request.envelope().partition());
   }
 
-  /// The table that the request admitted last is charged to, until it is released; null for none.
+  /// Returns the table that was charged for the last admitted request, or null if none was.
   public @Nullable TableId charged() {
     return charged;
   }
 
-  /// @param chargedTo what [#charged] said when it was admitted
+  /// Returns the charge of a completed request to the budget.
+  ///
+  /// @param chargedTo the result of [#charged] right after the request was admitted
   public void release(Request request, @Nullable TableId chargedTo) {
     long size = weigh(request);
     usedBytes -= size;
@@ -235,14 +239,14 @@ public final class RequestChain {
     if (arrival.mode() == Mode.LOST && !(arrival.caller() instanceof Caller.Anybody)) {
       return LOST;
     }
-    // A node that starts does not know its users yet, or not their newest rights.
+    // A recovering node may not know all users yet, or their latest privileges.
     boolean mayLackUsers = arrival.mode() == Mode.RECOVERING || isCatalogRecovering;
     return mayLackUsers && !(arrival.caller() instanceof Caller.Anybody)
         ? later(Result.Reason.RECOVERING, "the node is recovering; retry shortly")
         : access.response(request, refused);
   }
 
-  /// Before the request is looked at more closely: refusing must stay cheap.
+  /// Runs before validation, so that rejecting requests under overload remains cheap.
   private Result.@Nullable Refused checkLoad(Request request, Stage.Arrival arrival) {
     return admission.check(request.envelope());
   }
@@ -277,7 +281,7 @@ public final class RequestChain {
       return bad(fault);
     }
     if (request.envelope().operation().client() == 0) {
-      // Its partitions know it by that, even if it only reads.
+      // Participants identify a transaction by its operation id, even if it only reads.
       return NAMELESS;
     }
     for (Step step : transaction.steps()) {
@@ -317,7 +321,7 @@ public final class RequestChain {
         : checkKey(write.encodedKey().length());
   }
 
-  /// A place is a little longer than its key; the exact size is checked where the key is decoded.
+  /// An encoded key is longer than its key. The exact size is checked where the key is decoded.
   private static Result.@Nullable Refused checkKey(int length) {
     return length <= 2 * Limits.KEY_SIZE_MAX + Key.PLACE_OVERHEAD
         ? null
@@ -340,7 +344,7 @@ public final class RequestChain {
     return fault == null ? null : bad("the value is " + fault);
   }
 
-  /// @param fault what is wrong with a request; null when nothing is
+  /// Returns a `BAD_REQUEST` error with the given message, or null if the message is null.
   private static Result.@Nullable Refused bad(@Nullable String fault) {
     return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
@@ -372,7 +376,7 @@ public final class RequestChain {
     };
   }
 
-  /// A status names keys, so a node with outdated users shows it to none of them.
+  /// A status contains keys, so a node with outdated users does not show it to any of them.
   private static boolean isStatusForOperator(Request request, Caller caller) {
     return request.operation() instanceof Operation.GetStatus
         && !(caller instanceof Caller.User)
@@ -399,8 +403,8 @@ public final class RequestChain {
     return chargeTable(request, arrival.sizeBytes());
   }
 
-  /// One table whose requests hang must not take all the room. While most of it is free nobody is
-  /// charged, which costs nothing.
+  /// Prevents a table whose requests hang from using the whole budget. While most of the budget is
+  /// free, no table is charged, which avoids the cost of accounting.
   private Result.@Nullable Refused chargeTable(Request request, long sizeBytes) {
     charged = null;
     Priority priority = request.envelope().priority();

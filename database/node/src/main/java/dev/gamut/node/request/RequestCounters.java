@@ -9,9 +9,9 @@ import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
 import org.jspecify.annotations.Nullable;
 
-/// Counts the results of one loop's requests, and how long they took. Plain fields of that loop.
+/// Counts the results and latencies of one event loop's requests. Confined to that loop.
 public final class RequestCounters {
-  /// The answer to a request, beside the reasons of a refusal.
+  /// The result of a request that was not rejected with an error.
   public enum Answer {
     DONE,
     CONDITION_NOT_MET,
@@ -26,7 +26,7 @@ public final class RequestCounters {
     }
   }
 
-  /// The results of requests that were passed on to other nodes.
+  /// The result of a request that was forwarded to another node.
   public enum PassedOn {
     ANSWERED,
     REFUSED,
@@ -52,9 +52,9 @@ public final class RequestCounters {
     }
   }
 
-  /// A request that was let in, and answered so much later.
+  /// Records the result and latency of an admitted request.
   ///
-  /// @param table that it asked; null where nobody knows
+  /// @param table null if the table is unknown
   public void answered(@Nullable TableId table, Request request, Result result, long nanos) {
     int kind = request.operation().kind().ordinal();
     durations[kind].add(nanos);
@@ -62,22 +62,22 @@ public final class RequestCounters {
     count(kind, result);
   }
 
-  /// By table, of what was let in.
+  /// Returns the latencies of admitted requests, by table.
   public TableTimes times() {
     return times;
   }
 
-  /// What the loop was asked for in the last seconds; copies have nothing of it.
+  /// Returns the loop's recent load. It is empty in a [#copy].
   public RecentLoad recent() {
     return recent;
   }
 
-  /// What callers use of each table; copies have nothing of it.
+  /// Returns how callers use each table. It is empty in a [#copy].
   public TableUses uses() {
     return uses;
   }
 
-  /// An answer, of whichever request.
+  /// Counts the result of a request, whether or not it was admitted.
   public void count(Operation operation, Result result) {
     count(operation.kind().ordinal(), result);
   }
@@ -90,7 +90,7 @@ public final class RequestCounters {
     }
   }
 
-  /// A request that was passed on to another node, which counts it as well.
+  /// Counts a request that was forwarded to another node, which also counts it.
   public void forwarded(Result result) {
     boolean unknown = result instanceof Result.Written(Outcome.Unknown _);
     PassedOn came =
@@ -134,7 +134,7 @@ public final class RequestCounters {
     return refused[kind.ordinal()][reason.ordinal()];
   }
 
-  /// From being let in to the answer, of those that were let in.
+  /// Returns the latencies of admitted requests, from admission to response.
   public DurationHistogram durations(OperationKind kind) {
     return durations[kind.ordinal()];
   }

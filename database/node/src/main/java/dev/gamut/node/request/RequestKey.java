@@ -5,12 +5,13 @@ import dev.gamut.model.TableId;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 
-/// The key that a request is about, for people who look for what is slow or busy.
+/// Selects the key under which a request is reported as slow or as load on a hot key.
 final class RequestKey {
   private RequestKey() {}
 
-  /// The encoded key: where a scan begins, and of a transaction the first that it writes in the
-  /// table. Its other tables may be closed to those who may read this one. Empty if there is none.
+  /// Returns the encoded key of an operation, or no bytes if it has none. For a scan, this is the
+  /// start key. For a transaction, it is the first key written in `table`, because a reader of the
+  /// report may have no privilege on the other tables.
   static Bytes of(TableId table, Operation operation) {
     return switch (operation) {
       case Operation.Get get -> get.encodedKey();

@@ -104,7 +104,7 @@ public final class RestoreCheck {
   }
 
   /// Returns whether a request is one that a restore sends to a staged table. It comes from a user,
-  /// unlike the same request in a conversion, so replicas must not receive it unchecked.
+  /// unlike the same request in a migration, so replicas must not receive it unchecked.
   static boolean isLoad(MigrationRequest request) {
     return request instanceof MigrationRequest.ForTarget
         && !(request instanceof MigrationRequest.Announce);

@@ -20,13 +20,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How long the requests of each table took, and the slowest of the last ten minutes. Plain fields
-/// of one loop.
+/// Records the request latencies of each table, and the slowest requests of the last ten minutes.
+/// Confined to one event loop.
 public final class TableTimes {
-  /// Those that come later are counted together: each is a histogram in every scrape.
+  /// Further tables share [#OTHERS], because each histogram appears in every scrape.
   private static final Limit TABLES_MAX = new Limit("request.timed-tables", 50, 0, 2);
 
-  /// The others, together. No table has this number.
+  /// Stands for all tables beyond the limit. No table has this id.
   public static final TableId OTHERS = new TableId(Integer.MAX_VALUE);
 
   /// Slow requests retained per table, so that one table cannot hide the others.
@@ -34,7 +34,7 @@ public final class TableTimes {
 
   private static final int SLOW_MAX = 50;
 
-  /// What takes less is not slow.
+  /// The minimum latency of a slow request.
   public static final long SLOW_NANOS_MIN = 10_000_000;
 
   private static final Limit SLOW_KEPT_NANOS =
@@ -44,7 +44,7 @@ public final class TableTimes {
           Duration.ofSeconds(1),
           Duration.ofSeconds(10));
 
-  /// Others wait for something, or are about no item.
+  /// The operations that are timed. The others wait for an event, or do not access items.
   static final Set<OperationKind> COUNTED =
       EnumSet.of(
           OperationKind.GET,
@@ -57,7 +57,7 @@ public final class TableTimes {
 
   private final Map<TableId, DurationHistogram> times = new TreeMap<>();
 
-  /// Where each table counts, at the place of its number: every request looks it up.
+  /// The histogram of each table, indexed by table id because every request looks it up.
   private final List<@Nullable DurationHistogram> found = new ArrayList<>();
 
   private final List<Slow> slowest = new ArrayList<>(SLOW_MAX);
@@ -68,7 +68,9 @@ public final class TableTimes {
 
   private Map<TableId, TableSpec> specs = Map.of();
 
-  /// @param endedNanos when it was answered, by the monotonic clock
+  /// A slow request.
+  ///
+  /// @param endedNanos when it completed, on the monotonic clock
   public record Slow(
       TableId id,
       SlowTable table,
@@ -77,7 +79,7 @@ public final class TableTimes {
       long nanos,
       long endedNanos) {}
 
-  /// @param table null where it is not known, as that of the catalog
+  /// @param table null if the table is unknown, or the request is for the catalog
   void answered(@Nullable TableId table, Request request, long nanos) {
     if (table == null || !COUNTED.contains(request.operation().kind())) {
       return;
@@ -98,9 +100,9 @@ public final class TableTimes {
     return known;
   }
 
-  /// Notes a request that took [#SLOW_NANOS_MIN] or more.
+  /// Records a request that took at least [#SLOW_NANOS_MIN].
   ///
-  /// @param table null where it is not known, as that of the catalog
+  /// @param table null if the table is unknown, or the request is for the catalog
   public void slow(
       @Nullable TableId table,
       Request request,

@@ -45,7 +45,7 @@ public final class TableUses {
     }
   }
 
-  /// Records a request unless it was rejected: a conversion cannot break what fails already.
+  /// Records a request unless it was rejected: a migration cannot break what fails already.
   public void answered(@Nullable TableId table, Request request, Result result, long atNanos) {
     long code = table == null || result instanceof Result.Refused ? 0 : TableUse.codeOf(request);
     if (table == null || code == 0) {
@@ -65,7 +65,7 @@ public final class TableUses {
     return tables.computeIfAbsent(table, _ -> new LastUses());
   }
 
-  /// Moves the uses of each converted table to the table that replaced it.
+  /// Moves the uses of each migrated table to the table that replaced it.
   public void follow(Map<TableId, TableSpec> specs) {
     specs.forEach(
         (id, spec) -> {

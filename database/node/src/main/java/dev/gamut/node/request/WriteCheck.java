@@ -27,11 +27,11 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Finds what is wrong with a transaction, or with one write, before any partition is asked.
+/// Validates a transaction or a single write before it is sent to any partition.
 public final class WriteCheck {
   private WriteCheck() {}
 
-  /// What can be said without the catalog.
+  /// Returns why a transaction is invalid, or null. Makes only the checks that need no catalog.
   static @Nullable String fault(TransactionRequest request, long useCode) {
     if (!(request instanceof TransactionRequest.Submitted transaction)) {
       return null;
@@ -67,7 +67,7 @@ public final class WriteCheck {
     return null;
   }
 
-  /// What the state machine could not compare with an item.
+  /// Returns why the state machine could not evaluate a read condition, or null if it can.
   private static @Nullable String fault(Condition read) {
     if (read instanceof Condition.Fenced) {
       return "a fencing token applies only to writes, not to reads";
@@ -78,7 +78,7 @@ public final class WriteCheck {
 
   private record ItemKey(TableId table, Bytes encodedKey) {}
 
-  /// The fault of one step in its table.
+  /// Returns why a transaction step is invalid for its table, or null.
   public static Result.@Nullable Refused ofTable(Step step, TableSpec table) {
     String fault = TransactionTables.fault(table);
     return fault == null
@@ -142,21 +142,23 @@ public final class WriteCheck {
     return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
-  /// The fault of a write in its table, in words; null when nothing is.
+  /// Returns why a write is invalid for its table, or null.
   public static @Nullable String fault(Operation.Write write, TableSpec table) {
     return !GlobalIndex.isTable(table) || hasLock(write, table)
         ? sizeFault(write, table)
         : "'" + table.name() + "' is an index and cannot be written directly";
   }
 
-  /// Whoever writes the table of an index has its lock.
+  /// Only the holder of a global index's lock may write the index table.
   private static boolean hasLock(Operation.Write write, TableSpec table) {
     return write.condition() instanceof Condition.Fenced(String lock, _, _)
         && lock.equals(GlobalIndex.lockOf(table.name()));
   }
 
-  /// The same request where documents may get as large as their tables say now, whatever was known
-  /// of them where the request comes from.
+  /// Returns the operation with the current size limit of each table applied to its document
+  /// updates, regardless of the limit that the sender knew.
+  ///
+  /// @param home the table of the request's partition
   public static Operation within(
       Operation operation, Function<TableId, @Nullable TableSpec> tables, TableId home) {
     return switch (operation) {
@@ -184,7 +186,7 @@ public final class WriteCheck {
     return sizeMax == null ? Limits.VALUE_SIZE_MAX : sizeMax;
   }
 
-  /// Whether a put has more than the table takes, in words; null when it has not.
+  /// Returns an error message if a put exceeds the table's value size limit; otherwise null.
   private static @Nullable String sizeFault(Operation.Write write, TableSpec table) {
     Integer sizeMax = TableOptions.MAX_VALUE_SIZE.of(table);
     return switch (write) {
@@ -197,7 +199,7 @@ public final class WriteCheck {
     };
   }
 
-  /// The fault of a key, in words; null when nothing is.
+  /// Returns why an encoded key is invalid for a table, or null.
   public static @Nullable String keyFault(Bytes encodedKey, TableSpec table) {
     try {
       return Limit.fault(Key.fromEncodedKey(table.partitionBy(), encodedKey));

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The last catalog that a node has applied. On the first loop; what tables were created with is
-/// read on every loop.
+/// Holds the last catalog that a node has applied, and distributes it to the shards. Used on the
+/// first loop; each shard receives the table specifications for its own loop.
 public final class AppliedCatalog implements Supplier<Catalog> {
   private final boolean isOpen;
   private Access access;
@@ -28,25 +28,25 @@ public final class AppliedCatalog implements Supplier<Catalog> {
   private Consumer<Catalog> ofCatalog = _ -> {};
   private Catalog catalog;
 
-  /// Those of the catalog, once somebody asked for one.
+  /// Lookup tables for the current catalog, built on first use.
   private @Nullable Map<PartitionId, PartitionDescriptor> partitions;
 
   private @Nullable Map<TableId, Table> tables;
 
-  /// @param isOpen whether who proves nothing may do everything
+  /// @param isOpen whether unauthenticated callers have all privileges
   public AppliedCatalog(Catalog first, boolean isOpen) {
     this.catalog = first;
     this.isOpen = isOpen;
     access = new Access(isOpen, first, List.of());
   }
 
-  /// @param listener hears who may do what, now and whenever that changes; on the first loop
+  /// Passes the access rules to a listener immediately and after every change, on the first loop.
   public void tellAccess(Consumer<Access> listener) {
     this.listener = listener;
     listener.accept(access);
   }
 
-  /// @param listener hears each catalog, beginning with that of now; on the first loop
+  /// Passes the current catalog and every later one to a listener, on the first loop.
   public void tellCatalog(Consumer<Catalog> listener) {
     this.ofCatalog = listener;
     listener.accept(catalog);
@@ -62,7 +62,7 @@ public final class AppliedCatalog implements Supplier<Catalog> {
     return catalog;
   }
 
-  /// Null for one that is gone, or not known here yet.
+  /// Returns a partition, or null if it was deleted or this node does not know it yet.
   public @Nullable PartitionDescriptor partition(PartitionId id) {
     if (partitions == null) {
       partitions = catalog.partitionsWithReplicas();
@@ -70,7 +70,7 @@ public final class AppliedCatalog implements Supplier<Catalog> {
     return partitions.get(id);
   }
 
-  /// Null for one that is gone, or not known here yet.
+  /// Returns a table, or null if it was dropped or this node does not know it yet.
   @Nullable Table table(TableId id) {
     if (tables == null) {
       tables = new HashMap<>();
@@ -96,8 +96,8 @@ public final class AppliedCatalog implements Supplier<Catalog> {
     shards.forEach(shard -> shard.applyCatalog(next, specs, ofPartitions, granted));
   }
 
-  /// By the numbers of the partitions, which are given out one after the other. The catalog's own
-  /// has none.
+  /// Returns the table of each partition, indexed by partition id. Ids are assigned consecutively.
+  /// The element for the catalog's own partition is null.
   private static List<@Nullable TableId> tablesOfPartitions(Catalog catalog) {
     List<@Nullable TableId> tables = new ArrayList<>();
     for (Table table : catalog.tables().values()) {

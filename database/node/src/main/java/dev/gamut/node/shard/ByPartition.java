@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A map of partitions: walked in the order of their ids, and found in one step, since every
-/// message looks its replica up, mostly in cold memory.
+/// A map from partition ids to values that iterates in id order. A lookup is a single array access,
+/// because every message looks up its replica, usually in cold memory.
 public final class ByPartition<T> {
   private final TreeMap<PartitionId, T> all = new TreeMap<>();
 
-  /// At the place of its id each: the catalog gives them out one after the other.
+  /// The values, indexed by partition id. The catalog assigns ids consecutively.
   private final List<@Nullable T> found = new ArrayList<>();
 
-  /// Null for a partition that is not here, whatever its id.
+  /// Returns the value of a partition, or null if there is none. Accepts any id.
   public @Nullable T get(PartitionId partition) {
     long id = partition.value();
     return id < found.size() ? found.get((int) id) : null;
@@ -41,7 +41,7 @@ public final class ByPartition<T> {
     return all.size();
   }
 
-  /// In the order of the partitions' ids.
+  /// Returns the values in the order of their partition ids.
   public Collection<T> values() {
     return all.values();
   }

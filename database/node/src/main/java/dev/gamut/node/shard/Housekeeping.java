@@ -8,18 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Maintenance that is done now and then: logs are cut, the store is flushed so that the journal
-/// can let go of segments, and leaders return to the replicas that should lead.
+/// Runs the periodic maintenance of every shard: it compacts logs, flushes the store so that the
+/// journal can recycle segments, and returns leadership to the preferred replicas.
 public final class Housekeeping {
   private final NodeSettings settings;
   private final Journal journal;
   private final Shards shards;
   private final Runnable ofNode;
 
-  /// Of each shard one; only its own loop touches it.
+  /// One per shard, each used only on its shard's loop.
   private final List<Rounds> rounds = new ArrayList<>();
 
-  /// @param ofNode what is done for the whole node; on the first loop
+  /// @param ofNode the maintenance of the whole node, which runs on the first loop
   public Housekeeping(NodeSettings settings, Journal journal, Shards shards, Runnable ofNode) {
     this.settings = settings;
     this.journal = journal;
@@ -74,7 +74,7 @@ public final class Housekeeping {
     shard.views().expire();
     shard.pressure().dotLogs().measure(shard.replicas().values());
     for (Replica each : List.copyOf(shard.replicas().values())) {
-      // That of the catalog may end others meanwhile, and begin some.
+      // The maintenance of the catalog's replica may stop or start other replicas.
       Replica replica = shard.replicas().get(each.descriptor().id());
       if (replica != null) {
         replica.runMaintenance();

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Asks every shard for its figures and answers with all of them, on the first loop. Begins there
-/// too. Counting costs the loops a plain addition; only this looks at all of it.
+/// Collects the metrics of all shards. It starts and reports its result on the first loop. The
+/// loops only increment plain counters, which are read here.
 public final class MetricsCollector {
   private final Shards shards;
   private final Consumer<List<ShardMetrics>> answer;
@@ -47,7 +47,7 @@ public final class MetricsCollector {
     shards.first().run(() -> take(index, metrics));
   }
 
-  /// On the shard's loop.
+  /// Runs on the shard's loop.
   private static ShardMetrics metricsOf(Shard shard) {
     RequestChain chain = shard.chain();
     RequestCounters requests = shard.counters().requests();

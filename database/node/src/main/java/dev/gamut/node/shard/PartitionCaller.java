@@ -30,8 +30,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Takes requests of one partition's replica to the leaders of others, by way of the first loop:
-/// the catalog lives there, and so does what passes requests on.
+/// Sends the transaction requests of a replica to the leaders of other partitions. It goes through
+/// the first loop, which owns the catalog and forwards requests.
 final class PartitionCaller implements OtherPartitions {
   private static final RarePath PARTITION_UNKNOWN = new RarePath("shard.partition-unknown");
 

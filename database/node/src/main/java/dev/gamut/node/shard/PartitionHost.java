@@ -31,11 +31,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The interfaces of a node as one partition's replica sees them.
+/// Implements the node's services for the replica of one partition.
 public final class PartitionHost implements ReplicaHost {
-  /// What the logs of all replicas may keep in the journal for followers that were away briefly. It
-  /// lies well below [dev.gamut.storage.journal.segment.JournalConfig#copyForwardBytes]: beyond
-  /// that the journal would copy it, again and again.
+  /// The total log size that all replicas may retain for followers that are briefly unreachable. It
+  /// is well below [dev.gamut.storage.journal.segment.JournalConfig#copyForwardBytes], beyond which
+  /// the journal would rewrite these entries repeatedly.
   private static final long KEPT_BYTES_MAX = 64 << 20;
 
   private final NodeContext node;
@@ -50,21 +50,21 @@ public final class PartitionHost implements ReplicaHost {
   private Bytes lastState;
   private boolean touched;
 
-  /// About how long the latest entries were.
+  /// A moving average of the size of recent entries.
   private int entryBytes;
 
   /// The services that all replicas of a node share.
   ///
-  /// @param proposals takes changes of the catalog that replicas want; on the first loop
-  /// @param clusterIsNew called when the catalog's group begins
-  /// @param newest tells whether this node has the newest catalog; on the first loop
+  /// @param proposals receives the catalog changes that replicas request, on the first loop
+  /// @param clusterIsNew called when the catalog's group is first created
+  /// @param newest determines whether this node has the latest catalog, on the first loop
   public record Surroundings(
       NodeContext node,
       Consumer<CatalogChange.ReplicaChange> proposals,
       Runnable clusterIsNew,
       Consumer<Consumer<Boolean>> newest) {}
 
-  /// @param lastState what the journal holds beside the log
+  /// @param lastState the group state that the journal stores alongside the log
   public PartitionHost(
       Surroundings surroundings,
       Shard shard,
@@ -85,7 +85,7 @@ public final class PartitionHost implements ReplicaHost {
             id, shard::monotonicNanos, shard::event, shard.counters()::countTransferred);
   }
 
-  /// The services that a state machine on a shard may ask for.
+  /// Returns the services that a state machine on a shard may use.
   public static StateMachineHost ofStateMachine(
       NodeSettings settings, long catalogVersion, Shard shard) {
     return new StateMachineHost(
@@ -98,7 +98,7 @@ public final class PartitionHost implements ReplicaHost {
         () -> shard.counters().count(ReplicaEvent.VALUE_LOST));
   }
 
-  /// The record beside the log: it outlives a log that has to be built anew.
+  /// Returns the latest group state, which survives a rebuild of the log.
   public Bytes lastState() {
     return lastState;
   }
@@ -107,7 +107,7 @@ public final class PartitionHost implements ReplicaHost {
     return indexes;
   }
 
-  /// The replica asks for its turn's end through this host.
+  /// Sets the replica that is called at the end of each loop iteration in which it called [#touch].
   void serve(Replica replica) {
     this.replica = replica;
   }

@@ -7,10 +7,11 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// The shortage of room for which replicas must let go of data: at the cost of which partitions the
-/// journal asks for some, and what keys that others lack take of the memory. The journal asks once:
-/// that stands until the partition's log begins behind what it asked for, which may take the store
-/// another flush.
+/// Tracks the shortages that require replicas to discard data: which partitions must compact their
+/// logs to free journal segments, and how much memory the dot logs use.
+///
+/// The journal requests compaction only once. The request remains in effect until the partition's
+/// log starts after the pinned entries, which may need another flush of the store.
 public final class ResourcePressure {
   private final Map<PartitionId, Long> lasts = new TreeMap<>();
   private final DotLogBudget dotLogs;
@@ -39,7 +40,7 @@ public final class ResourcePressure {
     return lasts.size();
   }
 
-  /// A partition's log begins here from now on.
+  /// Records the new first index of a partition's log.
   public void logBegins(PartitionId partition, long firstIndex) {
     Long last = lasts.get(partition);
     if (last != null && last < firstIndex) {
@@ -47,9 +48,9 @@ public final class ResourcePressure {
     }
   }
 
-  /// How the leaderless replicas of a loop share the memory for keys that others lack. Replicas may
-  /// forget: as long as all is within the bound each has what it needs, and beyond it at least an
-  /// equal share.
+  /// Divides the memory for dot logs, which list the keys that other replicas are missing, among
+  /// the leaderless replicas of a loop. A replica may use whatever the others leave free, and at
+  /// least an equal share. Beyond that, it must discard entries.
   static final class DotLogBudget {
     private final long bytesMax;
     private long bytes;
@@ -59,7 +60,7 @@ public final class ResourcePressure {
       this.bytesMax = bytesMax;
     }
 
-    /// Looks again what they take.
+    /// Measures the memory that the replicas currently use.
     void measure(Collection<Replica> replicas) {
       bytes = 0;
       homes = 0;
@@ -69,7 +70,9 @@ public final class ResourcePressure {
       }
     }
 
-    /// @param own what each replica takes
+    /// Returns the limit for one replica.
+    ///
+    /// @param own the memory that this replica uses
     long bytesMax(long own) {
       long share = bytesMax / Math.max(1, homes);
       return Math.max(share, bytesMax - (bytes - own));

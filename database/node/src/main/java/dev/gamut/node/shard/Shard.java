@@ -50,9 +50,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// An event loop with its replicas and connections. During a turn everything gathers; at its end
-/// replicas propose, then the journal, peers and clients get a batch each: followers work while it
-/// syncs.
+/// An event loop with its replicas and client connections.
+///
+/// Output accumulates during a turn (one iteration of the loop). At its end, the replicas propose,
+/// and then the journal, the peers and the clients each receive one batch. Followers therefore work
+/// while the journal syncs.
 public final class Shard implements ConnectionHost {
   private final int index;
   private final ShardOwner owner;
@@ -86,21 +88,23 @@ public final class Shard implements ConnectionHost {
   private long flushedAtBytes;
   private boolean turnEndAsked;
 
-  /// The services of the node that a shard needs; from its own loop.
+  /// The services of the node that a shard needs. They are called on the shard's loop.
   public interface ShardOwner {
-    /// How busy a shard's loop is, which its others must know.
+    /// Reports the load of a shard's loop, which the node's other loops need to know.
     void loadChanged(Shard shard, LoopLoad load);
 
     void route(NodeCall call, Shard from);
 
-    /// Records of a replica were lost in the journal.
+    /// Rebuilds a replica whose journal records were lost.
     void rebuild(Shard shard, PartitionId partition);
 
-    /// @param why which of the shard's files has no room; empty when all have
+    /// Reports a change in the disk space available to a shard.
+    ///
+    /// @param why which files are out of space; empty if none are
     /// @param isFault whether the cause is an I/O error other than a full disk
     void diskSpaceChanged(Shard shard, String why, boolean isFault);
 
-    /// Whether replicas of the shard take over what they lost.
+    /// Reports whether any replica of the shard is recovering lost data.
     void recoveringChanged(Shard shard, boolean recovering);
   }
 
@@ -161,7 +165,7 @@ public final class Shard implements ConnectionHost {
     return loop;
   }
 
-  /// Runs a task on this shard's loop: at once when that is the present one.
+  /// Runs a task on this shard's loop, immediately if called on that loop.
   public void run(Runnable task) {
     if (loop.isCurrent()) {
       task.run();
@@ -170,12 +174,13 @@ public final class Shard implements ConnectionHost {
     }
   }
 
-  /// How much the journal had written when the store was flushed last.
+  /// Returns the number of bytes that the journal had written at the last [#flushStore].
   long flushedAtBytes() {
     return flushedAtBytes;
   }
 
-  /// The store lags behind what is applied by one round of housekeeping at the most.
+  /// Writes the buffered changes, so that the store lags the applied state by at most one
+  /// housekeeping interval.
   void flushStoreBuffer() {
     gathering.flushBuffer();
     if (!pressure.isEmpty()) {
@@ -243,7 +248,7 @@ public final class Shard implements ConnectionHost {
     return replicas;
   }
 
-  /// @param ofPartitions the table of each partition, by its number
+  /// @param ofPartitions the table of each partition, indexed by partition id
   void applyCatalog(
       Catalog catalog,
       Map<TableId, TableSpec> changed,
@@ -272,12 +277,12 @@ public final class Shard implements ConnectionHost {
     return tracked.contains(table) ? trackingMillis : 0;
   }
 
-  /// Null for a table that is gone, or that this node does not know yet.
+  /// Returns a table's specification, or null if it was dropped or this node does not know it yet.
   public @Nullable TableSpec specOf(TableId table) {
     return tables.get(table);
   }
 
-  /// A replica begins here.
+  /// Registers a replica that starts on this shard.
   public void add(Replica replica, PartitionHost host) {
     PartitionId partition = replica.descriptor().id();
     recovery.begins(replica);
@@ -298,7 +303,7 @@ public final class Shard implements ConnectionHost {
     return time;
   }
 
-  /// When its node began to run.
+  /// Returns when the node started, on the monotonic clock.
   long startedNanos() {
     return startedNanos;
   }
@@ -313,7 +318,7 @@ public final class Shard implements ConnectionHost {
     world.events().accept(what);
   }
 
-  /// The handler for the connections of clients that this loop owns.
+  /// Returns the handler of the client connections that this loop owns.
   public ClientConnections clients() {
     return clients;
   }
@@ -323,7 +328,7 @@ public final class Shard implements ConnectionHost {
     owner.route(call, this);
   }
 
-  /// Takes the message of a peer's replica. A message never creates a replica.
+  /// Delivers a message from a peer's replica. A message never creates a replica.
   public void receive(NodeId from, PartitionId partition, long epoch, Bytes message) {
     Replica replica = replicas.get(partition);
     if (replica == null || replica.epoch() != epoch || journal.isStuck()) {
@@ -389,7 +394,7 @@ public final class Shard implements ConnectionHost {
     }
   }
 
-  /// The listener to which the journal tells this loop's events.
+  /// Receives the journal's events for this loop.
   private final class Listener implements JournalListener {
     @Override
     public void diskSpaceChanged(DiskSpace room) {
@@ -427,17 +432,16 @@ public final class Shard implements ConnectionHost {
     return pressure;
   }
 
-  /// Whether a shard can take what needs room: both the journal and the store must. On the shard's
-  /// loop.
+  /// Reports whether both the journal and the store have free space. Runs on the shard's loop.
   private static final class DiskSpaceMonitor {
     private final Appender appender;
     private final Consumer<String> changed;
     private final Consumer<Throwable> fatal;
 
-    /// Why the store has no room; empty when it has.
+    /// Why the store is full; empty if it is not.
     private String storeFull = "";
 
-    /// @param changed hears which files have no room; an empty text when all have
+    /// @param changed receives which files are out of space, or an empty string if none are
     DiskSpaceMonitor(Appender appender, Consumer<String> changed, Consumer<Throwable> fatal) {
       this.appender = appender;
       this.changed = changed;
@@ -456,7 +460,7 @@ public final class Shard implements ConnectionHost {
       notifyNode();
     }
 
-    /// Tells the node how it is now.
+    /// Reports the current state to the node.
     void notifyNode() {
       DiskSpace room = appender.room();
       String why = room == DiskSpace.OPEN ? storeFull : "journal: " + room;
@@ -464,7 +468,8 @@ public final class Shard implements ConnectionHost {
     }
   }
 
-  /// Tells the node whether any replica of a shard takes over what it lost: it says so as long.
+  /// Notifies the node when the first replica of a shard starts recovering lost data, and when the
+  /// last one has finished.
   static final class RecoveryMonitor {
     private final ByPartition<Replica> replicas;
     private final Consumer<Boolean> changed;
@@ -475,7 +480,7 @@ public final class Shard implements ConnectionHost {
       this.changed = changed;
     }
 
-    /// A replica begins here.
+    /// Accounts for a replica that starts on the shard.
     void begins(Replica replica) {
       update(recovering || replica.isRecovering());
     }

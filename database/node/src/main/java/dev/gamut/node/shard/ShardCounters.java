@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The counters of one shard. Plain fields of its loop. Nothing falls when a replica leaves: those
-/// who watch take a counter that falls for a node that has restarted.
+/// The counters of one shard, confined to its loop. They do not decrease when a replica leaves,
+/// because monitoring systems interpret a decrease as a restart.
 final class ShardCounters {
   private final RequestCounters requests = new RequestCounters();
   private final Map<ReplicaEvent, Long> events = none();

@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// A shard's way into the journal: what replicas append during a turn leaves as one batch at its
-/// end, and whoever waits for it hears when it is durable.
+/// Batches a shard's journal writes. The records that replicas append during one loop iteration are
+/// submitted together at its end, and waiting tasks run when they are durable.
 public final class ShardJournal {
-  /// What waits for a journal that takes nothing; peers send again what is dropped beyond.
+  /// The backlog of a full journal above which peer messages are dropped. Peers resend them.
   private static final long STUCK_BYTES_MAX = 16 << 20;
 
   private static final RarePath STUCK = new RarePath("shard.stuck-journal");
@@ -25,15 +25,15 @@ public final class ShardJournal {
   private final DiskDelay delay;
   private final Runnable askTurnEnd;
 
-  /// Where entries are put together, one after the other, before the journal copies them.
+  /// A reused buffer in which each entry is encoded before the journal copies it.
   private final ByteWriter entry = new ByteWriter(1024);
 
   private List<Runnable> onceDurable = new ArrayList<>();
   private List<Runnable> beforeNextSync = new ArrayList<>();
   private boolean appended;
 
-  /// @param delay learns how long batches wait for the disk
-  /// @param askTurnEnd has [#commit] called at the end of the turn
+  /// @param delay measures how long batches wait for the disk
+  /// @param askTurnEnd schedules a call of [#commit] at the end of the loop iteration
   ShardJournal(Appender appender, Clock clock, DiskDelay delay, Runnable askTurnEnd) {
     this.appender = appender;
     this.clock = clock;
@@ -71,7 +71,7 @@ public final class ShardJournal {
     return true;
   }
 
-  /// Returns how long the entry is.
+  /// Appends a log entry and returns its size in bytes.
   int append(PartitionId partition, long index, Consumer<ByteWriter> record) {
     entry.clear();
     record.accept(entry);
@@ -80,7 +80,7 @@ public final class ShardJournal {
     return entry.size();
   }
 
-  /// Something was appended for the journal: it leaves at the end of the turn.
+  /// Signals that a record was appended, which is submitted at the end of the loop iteration.
   public void appended() {
     appended = true;
     askTurnEnd.run();

@@ -11,8 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The node's store as one shard uses it: answers come on the shard's loop, whichever loop the
-/// store itself answers on.
+/// Wraps a store so that its callbacks run on one shard's loop, whichever loop the store uses.
 final class ShardStore implements Store {
   private static final RarePath SHORT_PAGE = new RarePath("shard.short-page");
 
@@ -160,7 +159,7 @@ final class ShardStore implements Store {
     };
   }
 
-  /// The store behind belongs to the world, which closes it after this.
+  /// Stops using the underlying store. It belongs to the environment, which closes it afterward.
   @Override
   public void close() {
     isClosed = true;

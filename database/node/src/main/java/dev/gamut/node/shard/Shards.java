@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// The shards of a node, one for each loop. Each partition belongs to one of them for its life.
+/// The shards of a node, one per event loop. A partition always belongs to the same shard.
 public final class Shards {
   private final List<Shard> all = new ArrayList<>();
   private final SnapshotSlots snapshotSlots = new SnapshotSlots();
@@ -26,7 +26,7 @@ public final class Shards {
     return all;
   }
 
-  /// The shard of the catalog, whose loop decides for the whole node.
+  /// Returns the catalog's shard, whose loop also makes the decisions for the whole node.
   public Shard first() {
     return all.getFirst();
   }
@@ -48,7 +48,7 @@ public final class Shards {
     return all.get((int) (partition.value() % all.size()));
   }
 
-  /// Does something with every shard, on its own loop.
+  /// Runs a task for every shard, on that shard's loop.
   public void forEach(Consumer<Shard> task) {
     for (Shard shard : all) {
       shard.run(() -> task.accept(shard));

@@ -12,15 +12,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads items as the applied entries have left them: from the changes that are not in the store
-/// yet, or else from the store.
+/// Reads items as of the last applied entry: from the pending batch, or else from the store.
 final class AppliedItems {
   private final Store store;
   private final TableId table;
 
-  /// The last change of each key in a batch that is not in the store yet. Only looked up, never
-  /// iterated. What was added to the batch since the last time is looked through when somebody
-  /// asks.
+  /// The last change to each key in the pending batch. Never iterated. Each lookup first indexes
+  /// the changes that were added since the previous one.
   private final Map<Bytes, Batch.Change> last = new HashMap<>();
 
   private int known;
@@ -30,7 +28,7 @@ final class AppliedItems {
     this.table = table;
   }
 
-  /// Answers with what a key holds, at once or later; null for nothing.
+  /// Passes the item of a key, or null, to `done`, either immediately or later.
   void read(Batch batch, Bytes encodedKey, Consumer<@Nullable Item> done) {
     Bytes key = StoreKeys.item(table, encodedKey);
     Batch.Change pending = find(batch, key);
@@ -45,21 +43,20 @@ final class AppliedItems {
     return encodedKeys.stream().map(encodedKey -> StoreKeys.item(table, encodedKey)).toList();
   }
 
-  /// Takes items one after the other.
+  /// Receives items one at a time.
   interface Visitor {
-    /// @param place of its key among those that were asked for
+    /// @param position the index of the item's key in the requested list
     void visit(int place, @Nullable Item item);
   }
 
-  /// Reads what several keys hold, one after the other: together they may be more than fits into
-  /// memory.
+  /// Reads the items of several keys one at a time, because together they may not fit in memory.
   ///
-  /// @param encodedKeys null for one whose item does not matter, and is taken for nothing
+  /// @param encodedKeys a null element is not read, and is visited as a missing item
   void visitAll(Batch batch, List<@Nullable Bytes> encodedKeys, Visitor visitor, Runnable done) {
     new Visit(batch, encodedKeys, visitor, done).goOn();
   }
 
-  /// Does not go deeper with each item, where the store answers at once.
+  /// Loops instead of recursing while the store responds immediately.
   private final class Visit {
     private final Batch batch;
     private final List<@Nullable Bytes> encodedKeys;
@@ -125,7 +122,7 @@ final class AppliedItems {
     return last.get(key);
   }
 
-  /// The batch is in the store, and the next one begins.
+  /// Called when the pending batch is in the store.
   void written() {
     if (known > 0) {
       last.clear();

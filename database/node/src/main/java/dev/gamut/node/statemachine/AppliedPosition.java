@@ -6,9 +6,9 @@ import dev.gamut.base.Bytes;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 
-/// How far a partition's log is applied: written in the same batch as what the entries changed, so
-/// that an entry is applied exactly once whatever is lost (etcd once kept them apart, and skipped
-/// entries after a crash).
+/// The last applied entry of a partition's log. It is written in the same batch as the entries'
+/// changes, so that each entry is applied exactly once even after a crash. (etcd once stored them
+/// separately, and skipped entries.)
 public record AppliedPosition(long index, long term, HybridTime time) {
   public static final AppliedPosition START = new AppliedPosition(0, 0, HybridTime.ZERO);
   private static final int FORMAT = 1;

@@ -43,7 +43,7 @@ public final class ChangeFeed {
   /// Records without values may take this fraction of the size limit, as a power of two.
   private static final int KEYS_PARTS_BITS = 3;
 
-  /// A record has up to this part of the bytes that are kept, as a power of two: 1 MiB.
+  /// Limits a record to this fraction of the size limit, as a power of two: 1 MiB by default.
   private static final int RECORD_PARTS_BITS = 10;
 
   /// Expired changes are left to the next write for this long, before an entry is logged for them.
@@ -61,17 +61,17 @@ public final class ChangeFeed {
   private final long bytesMax;
   private final ArrayDeque<Stretch> stretches = new ArrayDeque<>();
 
-  /// Of the entry that is being applied.
+  /// The changes of the entry that is being applied.
   private final List<ItemChange> pending = new ArrayList<>();
 
-  /// The entry behind which the changes of callers begin: a table that was filled from another one
-  /// has that before.
+  /// The index after which client changes start. In a table that was filled from another one, the
+  /// copied items precede it.
   private LongSupplier begin = () -> 0;
 
   private long keptMillis;
 
-  /// When a replica began that may have less than others, by the time of its log; 0 once it has as
-  /// much. During the backfill, when it first [#collected] a key.
+  /// The log time at which this feed started, if other replicas may have older changes; otherwise
+  /// 0. During the backfill, when it first [#collected] a key.
   private long sinceMillis;
 
   private boolean isKeysOnly;
@@ -92,13 +92,13 @@ public final class ChangeFeed {
   private long bytes;
   private boolean changed;
 
-  /// For how long changes are to be kept, as the catalog says. Not part of the state.
+  /// The retention period that the catalog specifies. Not part of the state.
   private long wantedMillis;
 
   /// How long backups need changes to be tracked. Not part of the state.
   private long trackingMillis;
 
-  /// @param bytesMax of records, beyond which the oldest go earlier
+  /// @param bytesMax the total size of records above which the oldest are deleted early
   public ChangeFeed(Store store, PartitionDescriptor descriptor, long bytesMax) {
     this.store = store;
     this.descriptor = descriptor;
@@ -110,7 +110,7 @@ public final class ChangeFeed {
     return descriptor;
   }
 
-  /// The catalog says for how long changes are to be kept.
+  /// Sets the retention period that the catalog specifies.
   public void want(long millis) {
     wantedMillis = millis;
   }
@@ -144,17 +144,17 @@ public final class ChangeFeed {
         : wantedMillis() < keptMillis || (isKept() && wantsKeysOnly());
   }
 
-  /// For how long changes are kept; 0 for not at all.
+  /// Returns the retention period in effect; 0 if changes are not recorded.
   public long keptMillis() {
     return keptMillis;
   }
 
-  /// The index behind which every change is here with its values.
+  /// Returns the index after which every change is retained with its values.
   public long from() {
     return Math.max(from, valuesFrom);
   }
 
-  /// Returns the index after which the key of every change is here.
+  /// Returns the index after which the key of every change is retained.
   public long keysFrom() {
     return from;
   }
@@ -169,17 +169,17 @@ public final class ChangeFeed {
     return trackedMillis;
   }
 
-  /// Has readers from the start begin behind an entry.
+  /// Sets the source of [#begin].
   public void beginBehind(LongSupplier index) {
     begin = index;
   }
 
-  /// The index behind which the changes of callers begin, whether the first are kept or not.
+  /// Returns the index after which client changes start, even if the first ones have expired.
   public long begin() {
     return begin.getAsLong();
   }
 
-  /// The index behind which a reader begins who wants all changes.
+  /// Returns the index after which a consumer starts if it requests all changes.
   public long start() {
     return Math.max(from(), begin());
   }
@@ -255,7 +255,7 @@ public final class ChangeFeed {
     return valuesFrom <= from && !stretches.isEmpty() && stretches.getFirst().last() <= from;
   }
 
-  /// The index of the last change that is here; 0 for none.
+  /// Returns the index of the last retained change, or 0 if there is none.
   public long last() {
     return stretches.isEmpty() ? 0 : stretches.getLast().last();
   }
@@ -279,19 +279,19 @@ public final class ChangeFeed {
         && nowMillis - oldest.lastMillis() - TRIM_DELAY_MILLIS > keptMillis;
   }
 
-  /// Whether other replicas may keep older changes, because this one began later.
+  /// Returns whether other replicas may retain older changes, because this feed started later.
   public boolean isYoung() {
     return sinceMillis > 0;
   }
 
-  /// An entry of the log says for how long changes are kept from now on.
+  /// Applies a log entry that sets the retention period.
   void keep(long millis, boolean keysOnly, LogEntry entry, Store.Batch batch) {
     keep(millis, keysOnly, Frontier.EMPTY, entry, batch);
   }
 
-  /// The same of a replica with a log of its own.
+  /// Applies a log entry that sets the retention period, on a replica that may have its own log.
   ///
-  /// @param seen by it before
+  /// @param seen the writes that the replica had seen before the entry
   public void keep(
       long millis, boolean keysOnly, Frontier seen, LogEntry entry, Store.Batch batch) {
     boolean omitsValues = keysOnly && millis > 0;
@@ -319,7 +319,7 @@ public final class ChangeFeed {
     changed = true;
   }
 
-  /// The entry that is being applied changes an item.
+  /// Records a change that the current entry makes to an item.
   public void changed(Bytes encodedKey, @Nullable Item before, @Nullable Item after) {
     if ((isKept() || isBackfilling()) && (before != null || after != null)) {
       pending.add(new ItemChange(encodedKey, before, after));
@@ -364,7 +364,8 @@ public final class ChangeFeed {
     return isKeysOnly ? bytesMax >> KEYS_PARTS_BITS : bytesMax;
   }
 
-  /// In records that travel in one piece, unless one change is larger; returns their size.
+  /// Writes the pending changes as records that each fit in a message, unless a single change is
+  /// larger. Returns their total size.
   private long write(LogEntry entry, @Nullable Frontier seen, Store.Batch batch) {
     long size = 0;
     int number = 0;
@@ -461,12 +462,12 @@ public final class ChangeFeed {
     changed = false;
   }
 
-  /// The records behind a position in this replica's log.
+  /// Returns the key range of the records after a position in this replica's log.
   public Store.Range after(PartitionPosition position, int countMax, int sizeMax) {
     return range(position.index() + 1, position.records(), countMax, sizeMax);
   }
 
-  /// The first record from an entry on.
+  /// Returns a key range that selects the first record at or after a log index.
   public Store.Range firstFrom(long index) {
     return range(index, 0, 1, Integer.MAX_VALUE);
   }
@@ -479,13 +480,13 @@ public final class ChangeFeed {
         sizeMax);
   }
 
-  /// All records of a partition.
+  /// Returns the key range of all records of a partition.
   public static Store.Range all(PartitionDescriptor partition) {
     Bytes all = StoreKeys.changes(partition);
     return new Store.Range(all, StoreKeys.behind(all), Integer.MAX_VALUE, Integer.MAX_VALUE);
   }
 
-  /// Where it all lies, for a snapshot.
+  /// Returns the key ranges that a snapshot must contain.
   List<Store.Range> ranges() {
     Bytes state = StoreKeys.state(descriptor, STATE);
     Store.Range stateRange =

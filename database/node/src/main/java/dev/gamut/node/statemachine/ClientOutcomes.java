@@ -19,24 +19,26 @@ import java.util.function.LongToIntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The outcomes of one client's writes, and what is known of the client: two arrays in the order of
-/// the client's numbers, because nearly all come in that order at one end and go at the other.
+/// The outcomes of one client's writes, and the client's deduplication state. The outcomes are in
+/// two arrays sorted by sequence number, because nearly all are added at one end and removed at the
+/// other.
 ///
-/// The newest [#NEWEST_MAX] lie in one record, the older ones in records of [#CHUNK] numbers each.
+/// The newest [#NEWEST_MAX] are stored in one record. The older ones are stored in chunks of
+/// [#CHUNK] sequence numbers each.
 final class ClientOutcomes {
-  /// Outcomes in the newest record.
+  /// The maximum number of outcomes in the newest record.
   static final Limit NEWEST_MAX = new Limit("state.newest-outcomes", 64, 1, 4);
 
-  /// Numbers in a record of older ones.
+  /// The number of consecutive sequence numbers that one chunk covers.
   static final int CHUNK = 64;
 
-  /// The period of log time in which expired clients are removed once.
+  /// The interval of log time at which expired clients are removed.
   static final Limit EXPIRY_MILLIS = new Limit("state.client-expiry-millis", 60_000, 100, 5_000);
 
   final long id;
 
-  /// Whether [DeduplicationTable] has yet to save the newest record, and the client of which that
-  /// was so before.
+  /// Whether [DeduplicationTable] has yet to save the newest record. Such clients form a linked
+  /// list through `changedBefore`.
   boolean isChanged;
 
   @Nullable ClientOutcomes changedBefore;
@@ -49,12 +51,12 @@ final class ClientOutcomes {
   private long[] numbers = new long[4];
   private @Nullable Outcome[] outcomes = new @Nullable Outcome[4];
 
-  /// Where the remembered ones begin and end.
+  /// The used part of the arrays, from `from` up to but excluding `to`.
   private int from;
 
   private int to;
 
-  /// A record of older outcomes: its place in the store.
+  /// Identifies a record of outcomes in the store.
   record Chunk(long client, long number) implements Comparable<Chunk> {
     @Override
     public int compareTo(Chunk other) {
@@ -103,7 +105,8 @@ final class ClientOutcomes {
     return new HybridTime(expires);
   }
 
-  /// The ids of the first releases do not say when they were granted: the log's time decides.
+  /// Returns whether a client id has expired. The ids of the first releases do not contain their
+  /// grant time, so they expire by log time.
   static boolean isExpired(HybridTime expires, HybridTime now, long grantedMillis) {
     return OperationId.grantedMillis(expires) == 0
         ? expires.compareTo(now) <= 0
@@ -121,14 +124,14 @@ final class ClientOutcomes {
     return place < 0 ? null : outcomes[place];
   }
 
-  /// Where a number is; where it would be, as by [Arrays#binarySearch], if it is not there.
+  /// Returns the index of a sequence number, or its insertion point as [Arrays#binarySearch] does.
   private int place(long number) {
     return from == to || number > numbers[to - 1]
         ? -(to + 1)
         : Arrays.binarySearch(numbers, from, to, number);
   }
 
-  /// @param older hears a number for each record of older outcomes that changes
+  /// @param older receives a sequence number in each chunk that changes
   void put(long number, Outcome outcome, LongConsumer older) {
     int place = place(number);
     if (place < 0) {
@@ -146,7 +149,7 @@ final class ClientOutcomes {
     }
   }
 
-  /// @param older receives a number for each record of older outcomes that changes
+  /// @param older receives a sequence number in each chunk that changes
   void remove(long number, LongConsumer older) {
     int place = place(number);
     if (place < 0) {
@@ -174,7 +177,7 @@ final class ClientOutcomes {
     return at;
   }
 
-  /// Room for one more at the end. Returns by how much everything moved towards the beginning.
+  /// Makes space at the end of the arrays. Returns how far the elements moved toward the start.
   private int makeRoom() {
     int moved = from;
     int length = 2 * count() <= numbers.length ? numbers.length : 2 * numbers.length;
@@ -191,9 +194,9 @@ final class ClientOutcomes {
     return moved;
   }
 
-  /// Adds outcomes all at once: one by one, each would move all that are newer.
+  /// Adds many outcomes in one pass, because each single insertion would move all newer ones.
   ///
-  /// @param older hears a number for each record of older outcomes that may change
+  /// @param older receives a sequence number in each chunk that may change
   void merge(ClientOutcomes added, LongConsumer older) {
     eachOlder(older);
     long[] mergedNumbers = new long[count() + added.count() + 4];
@@ -215,17 +218,17 @@ final class ClientOutcomes {
     eachOlder(older);
   }
 
-  /// The number from which on the client has so many outcomes; 0 if it has no more.
+  /// Returns the lowest sequence number of the newest `count` outcomes, or 0 if none are older.
   long lowestOfNewest(int count) {
     return count() > count ? numbers[to - count] : 0;
   }
 
-  /// The first place of the newest record.
+  /// Returns the index of the first outcome in the newest record.
   private int newest() {
     return Math.max(from, to - NEWEST_MAX.getInt());
   }
 
-  /// The client will not ask for anything below this any more.
+  /// Drops the outcomes below a sequence number, which the client will not retry.
   void forgetBelow(long lowest, LongConsumer older) {
     if (lowest <= lowestUnfinished) {
       return;
@@ -240,7 +243,7 @@ final class ClientOutcomes {
     }
   }
 
-  /// Whether [#forgetBelow] would forget an outcome.
+  /// Returns whether [#forgetBelow] would drop an outcome.
   boolean isAnyBelow(long lowest) {
     return from < to && numbers[from] < lowest;
   }
@@ -258,11 +261,11 @@ final class ClientOutcomes {
     return out.take();
   }
 
-  /// `expires i64 · lowest unfinished LEB128 · count LEB128 · (number · fingerprint i32 ·
-  /// outcome)…`, for another partition.
+  /// Encodes outcomes for another partition, as `expires i64 · lowest unfinished LEB128 · count
+  /// LEB128 · (number · fingerprint i32 · outcome)…`.
   ///
-  /// @param first the least number
-  /// @return the number behind those that were written; 0 when there is none
+  /// @param first the lowest sequence number to write
+  /// @return the sequence number at which to continue; 0 if no outcomes remain
   long write(
       ByteWriter out,
       long first,
@@ -288,7 +291,7 @@ final class ClientOutcomes {
     return end < to ? numbers[end] : 0;
   }
 
-  /// The record of older ones that begins with this number; null when it has none.
+  /// Encodes the chunk that starts at a sequence number. Returns null if it is empty.
   @Nullable Bytes encodeOlder(long first) {
     int begin = place(first);
     begin = begin < 0 ? -(begin + 1) : begin;

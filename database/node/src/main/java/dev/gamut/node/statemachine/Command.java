@@ -11,32 +11,17 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 
-/// A command in a partition's log, which its machine carries out.
+/// A command in a partition's log, which its state machine executes.
 ///
-/// `format u8 · epoch varint · operation id · operation`, the last two as on the wire. Replicas
-/// that apply an old log again must come to what they came to before: hence a format for each rule
-/// that was changed.
+/// The encoding is `format u8 · epoch varint · operation id · operation`, with the last two as on
+/// the wire. Replaying an old log must give the same result as before, so every change to the rules
+/// adds a format. The format constants and `docs/internals/formats/journal.md` list what each one
+/// added. Formats 4 and 5 are not commands, see [LogEntry].
 ///
-/// | format | holds |
-/// |---|---|
-/// | 1 | anything; an expected document is compared by its bytes |
-/// | 2 | a write whose condition expects a document, which is compared as JSON |
-/// | 3 | as 1, of a write to a single-leader table that an earlier leader may have had, too |
-/// | 4, 5 | no command, see [LogEntry] |
-/// | 6 | a change of a document, a step of a transaction, or the end of a table |
-/// | 7 | the start of a conversion whose copy records the table's identity |
-/// | 8 | as 6, of a prepare whose outcome is stored without a timestamp |
-/// | 9 | as 6 and 7, of a catalog change, when all nodes accept pending replicas |
-/// | 10 | as 6, of a finish whose TTLs count from the prepare, or a restartable decision |
-/// | 11 | the point at which every replica opens a view for a snapshot |
+/// A command of any format may contain a fencing token, which release 0.1.0 cannot read.
 ///
-/// In format 6 a repeated change is known whatever its table has become since, and a transaction is
-/// judged by the log and the items alone. [Format1Transactions] judges those in format 1. A dropped
-/// table is forgotten only when its transactions are finished, and not at once.
-///
-/// All may hold a fence, which release 0.1.0 cannot read.
-///
-/// @param epoch of the partition that the proposer served under; checked again when applied
+/// @param epoch the partition's epoch when the command was proposed; checked again when it is
+///     applied
 /// @param retainsFences see [#retainingFences]; adds 64 to the format
 public record Command(
     long epoch, OperationId id, Operation operation, int format, boolean retainsFences) {
@@ -45,22 +30,31 @@ public record Command(
   private static final int FORMAT_COMPARING_JSON = 2;
   private static final int FORMAT_REPEATED = 3;
 
-  /// The last format that release 0.4.0 knows.
+  /// Revises three rules, and is the last format that release 0.4.0 supports.
+  ///
+  /// - The fingerprint of a document update omits what was added from the table's settings, so a
+  ///   retry is recognized after the table is altered.
+  /// - A transaction step is evaluated only against the log and the items. [Format1Transactions]
+  ///   evaluates those in format 1.
+  /// - A dropped table retains its partitions until their transactions finish.
   public static final int FORMAT_REVISED_RULES = 6;
 
-  /// See [dev.gamut.model.TableIdentity].
+  /// Starts an online migration in which the target table records the
+  /// [dev.gamut.model.TableIdentity], and the source table records the cutover state.
   public static final int FORMAT_IDENTITY = 7;
 
-  /// See [InheritedOutcome].
+  /// Like format 6, but the stored outcome of a prepare has timestamp 0. It therefore never
+  /// replaces the coordinator's outcome when a migration merges partitions, see [InheritedOutcome].
   public static final int FORMAT_UNTIMED_PREPARE = 8;
 
-  /// See [dev.gamut.model.PendingReplicas].
+  /// Like formats 6 and 7, for any catalog change. From the first such command on, the catalog
+  /// tracks [dev.gamut.model.PendingReplicas].
   public static final int FORMAT_PENDING_REPLICAS = 9;
 
   private static final int FORMAT_REVISED_STEP = 10;
   private static final int FORMAT_VIEW = 11;
 
-  /// The last format that this release knows.
+  /// The last format that this release supports.
   public static final int LAST_FORMAT = FORMAT_VIEW;
 
   public Command(long epoch, OperationId id, Operation operation) {
@@ -96,7 +90,7 @@ public record Command(
         : FORMAT;
   }
 
-  /// The same, of a write without a condition that an earlier leader may have had, too.
+  /// Returns this unconditional write, marked as a retry that an earlier leader may have received.
   public Command repeated() {
     return new Command(epoch, id, operation, FORMAT_REPEATED);
   }
@@ -151,33 +145,34 @@ public record Command(
     return format == FORMAT_PENDING_REPLICAS;
   }
 
-  /// Whether an expected document is compared as JSON, and not by its bytes.
+  /// Returns whether an expected document is compared as JSON, rather than byte for byte.
   public boolean comparesJson() {
     return format == FORMAT_COMPARING_JSON || hasRevisedRules();
   }
 
-  /// Whether an earlier leader may have had the write, too.
+  /// Returns whether an earlier leader may also have received this write.
   public boolean isRepeated() {
     return format == FORMAT_REPEATED;
   }
 
-  /// Returns whether an entry holds a repeated write, without decoding it.
+  /// Returns whether an entry contains a write that is marked as a retry, without decoding it.
   static boolean isRepeated(LogEntry entry) {
     return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_REPEATED;
   }
 
-  /// Whether earlier releases do not know the format.
+  /// Returns whether the rules of [#FORMAT_REVISED_RULES] apply to this command.
   public boolean hasRevisedRules() {
     return format == FORMAT_REVISED_RULES || format >= FORMAT_UNTIMED_PREPARE;
   }
 
-  /// Returns whether an entry starts a conversion whose copy records the table's identity.
+  /// Returns whether an entry's format makes a migration that it starts record the table's
+  /// identity.
   public static boolean recordsIdentity(LogEntry entry) {
     int format = entry.payload().isEmpty() ? 0 : entry.payload().get(0);
     return format == FORMAT_IDENTITY || format == FORMAT_PENDING_REPLICAS;
   }
 
-  /// Returns whether a payload is an unconditional put or delete that is not marked as repeated.
+  /// Returns whether a payload is an unconditional put or delete that is not marked as a retry.
   public static boolean isPlainWrite(Bytes payload) {
     try {
       return !payload.isEmpty()
@@ -189,7 +184,8 @@ public record Command(
     }
   }
 
-  /// Whether it is of a transaction that is judged by the log and the items alone.
+  /// Returns whether this is a transaction step that is evaluated only against the log and the
+  /// items.
   boolean isJudgedAlike() {
     return hasRevisedRules() && operation instanceof Operation.OfTransaction;
   }
@@ -208,8 +204,8 @@ public record Command(
     return out.take();
   }
 
-  /// The command in an entry of the log. The checksums held, so one that cannot be read was
-  /// proposed as nonsense, and no replica may go on.
+  /// Decodes the command of a log entry. The checksums were valid, so an undecodable command was
+  /// malformed when it was proposed, and no replica may continue.
   public static Command of(LogEntry entry) {
     try {
       return decode(entry.payload());

@@ -9,11 +9,12 @@ import dev.gamut.base.Version;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.List;
 
-/// The home's record of a committed transaction, kept until all participants have finished it.
+/// The coordinator's record of a committed transaction, retained until all participants have
+/// finished it.
 ///
 /// `1 u8 · transaction id · version · count LEB128 · partition LEB128…`
 ///
-/// @param others that have yet to finish, as far as is known here
+/// @param others the participants that are not yet known to have finished
 public record CommitRecord(TransactionId id, Version version, List<PartitionId> others) {
   private static final int FORMAT = 1;
 

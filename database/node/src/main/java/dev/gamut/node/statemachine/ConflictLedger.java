@@ -25,17 +25,19 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The values that one replica of a last-writer-wins partition dropped because a concurrent one was
-/// stamped later, until a window is over. They are written in the batch that drops them, so they
-/// survive exactly when that does, and what is applied again writes them again and not twice.
+/// The conflict log of a replica: the values that last-writer-wins dropped because a concurrent
+/// write had a later timestamp, or the lost writes of a single-leader partition. A value is
+/// retained for a time window. It is written in the batch that drops it, so both are durable
+/// together, and replaying the log does not duplicate it.
 ///
-/// Values are numbered as they are lost, newest first in the store. Only stretches of them are
-/// known in memory, and go as a whole: when the last of a stretch is older than the window. Only
-/// disk space limits their number. Nothing is done for a write that loses nothing.
+/// Values are numbered in the order of their loss, and stored newest first. Memory contains only
+/// *stretches* of consecutive values. A stretch is deleted as a whole when its last value is older
+/// than the window. Only disk space limits the number of values. A write that loses nothing costs
+/// nothing.
 ///
-/// The window begins when this replica applies the loss, by its own clock, which no other replica
-/// has to come to: the stamp of the winner may be older than the window when a split has lasted.
-/// What is applied again after a crash begins its window again, and so is kept a little longer.
+/// The window starts when this replica applies the loss, by its own clock, on which replicas need
+/// not agree. The winner's timestamp is unsuitable, because after a long network partition it may
+/// be older than the window. Replaying a loss after a crash restarts its window.
 ///
 /// That clock may be wrong, for example before the node has compared it with others. So a stretch
 /// is deleted only once this process has also held it for a window of monotonic time, and its
@@ -43,10 +45,10 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A value, format 1: `format u8 = 1 · lost at millis varint · value` as [LostValue].
 ///
-/// The rest, format 1: `format u8 = 1 · next number varint · dropped varint · dropped last at
-/// millis varint · stretches varint · (values varint · bytes varint · first at millis varint · last
-/// at millis varint)*`, the oldest stretch first and the last value before the next number. Only
-/// releases up to 0.5.0 dropped values early.
+/// The state record, format 1: `format u8 = 1 · next number varint · dropped varint · dropped last
+/// at millis varint · stretches varint · (values varint · bytes varint · first at millis varint ·
+/// last at millis varint)*`. The oldest stretch is first, and the last value precedes the next
+/// number. Only releases up to 0.5.0 dropped values early.
 public final class ConflictLedger {
   private static final int FORMAT = 1;
   private static final Limit STRETCHES = new Limit("state.conflict-stretches", 64, 20_000, 500_000);
@@ -56,7 +58,7 @@ public final class ConflictLedger {
   /// alone then decides.
   private static final int WINDOWS_MAX = 4;
 
-  /// Values looked at for one page, so that a key with few of them cannot hold the loop.
+  /// The values examined for one page, so that a search for one key cannot block the loop.
   private static final Limit EXAMINED_MAX = new Limit("state.conflicts-examined", 2_000, 2, 10);
 
   private final Store store;
@@ -73,9 +75,9 @@ public final class ConflictLedger {
   private long droppedMillis;
   private boolean changed;
 
-  /// How much is kept.
+  /// The retention limits of a conflict log.
   ///
-  /// @param windowMillis after which a value may go
+  /// @param windowMillis the age after which a value may be deleted
   /// @param filterBytes the size of each filter of [ConflictWatches]
   public record Bounds(long windowMillis, long filterBytes) {
     public static final Bounds DEFAULT = new Bounds(24 * 3_600_000L, 32 << 10);
@@ -86,7 +88,7 @@ public final class ConflictLedger {
     }
   }
 
-  /// The clock of the ledger, and the counter of what it loses.
+  /// The clocks of the ledger, and a callback that counts lost values.
   ///
   /// @param monotonicNanos null if the ledger is replicated state, which only the log's time may
   ///   change
@@ -97,9 +99,9 @@ public final class ConflictLedger {
     }
   }
 
-  /// Values one after the other.
+  /// Consecutive values that expire together.
   ///
-  /// @param sinceNanos when this process began or loaded it; not stored
+  /// @param sinceNanos when this process created or loaded it; not stored
   private record Stretch(
       long first, long count, long bytes, long firstMillis, long lastMillis, long sinceNanos) {
     Stretch with(long size, long millis) {
@@ -125,9 +127,9 @@ public final class ConflictLedger {
     return witness.monotonicNanos() == null;
   }
 
-  /// Adds what an entry of the log lost to its batch.
+  /// Adds the values that a log entry has lost to its batch.
   ///
-  /// @param isNew whether it was lost here, and is not another ledger's
+  /// @param isNew whether they were lost on this replica, rather than copied from another ledger
   public void add(List<LostValue> lost, boolean isNew, Store.Batch batch) {
     if (lost.isEmpty()) {
       return;
@@ -223,17 +225,17 @@ public final class ConflictLedger {
     return stretches.stream().filter(this::isRecent).mapToLong(Stretch::first).min().orElse(next);
   }
 
-  /// The oldest stretch goes.
+  /// Deletes the oldest stretch.
   private void drop(Store.Batch batch) {
     Stretch oldest = stretches.removeFirst();
-    // The newest of them lies first.
+    // The newest value has the lowest key.
     batch.deleteRange(
         StoreKeys.conflict(descriptor, oldest.first() + oldest.count() - 1),
         StoreKeys.conflict(descriptor, oldest.first() - 1));
     changed = true;
   }
 
-  /// Lets go of what the window has passed, and adds what is known in memory if it has changed.
+  /// Deletes the expired stretches, and adds the state record to a batch if it has changed.
   public void save(Store.Batch batch) {
     if (!stretches.isEmpty()) {
       long now = witness.wallMillis().getAsLong();
@@ -333,7 +335,7 @@ public final class ConflictLedger {
     }
   }
 
-  /// Where a replica's store has what is known in memory.
+  /// Returns the store key of the state record.
   private static Bytes stateKey(PartitionDescriptor partition) {
     return StoreKeys.state(partition, STATE);
   }
@@ -344,7 +346,7 @@ public final class ConflictLedger {
     return out.take();
   }
 
-  /// A value as the store has it.
+  /// Decodes a stored value.
   public static Result.ConflictEntry decode(Store.Entry entry) {
     try {
       ByteReader in = new ByteReader(entry.value());
@@ -363,7 +365,7 @@ public final class ConflictLedger {
     }
   }
 
-  /// Where it all lies, for a snapshot.
+  /// Returns the key ranges that a snapshot must contain.
   List<Store.Range> ranges() {
     return ranges(descriptor);
   }
@@ -381,7 +383,8 @@ public final class ConflictLedger {
             Integer.MAX_VALUE));
   }
 
-  /// Answers with a page of values, the newest first; one that is filtered may be empty and go on.
+  /// Responds with a page of values, newest first. A page that is filtered by key may be empty
+  /// although more pages follow.
   public void read(Operation.GetConflicts asked, Consumer<Result> answer) {
     boolean ofAll = asked.encodedKey() == null;
     store.scan(

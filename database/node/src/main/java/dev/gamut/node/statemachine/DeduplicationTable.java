@@ -27,96 +27,95 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The outcomes of writes that may still be asked for again: what makes a retry take effect once.
-/// It is replicated state, changed by applied entries only, kept in the store with them, and part
-/// of every snapshot.
+/// Stores the outcomes of writes that may still be retried, so that each write is applied exactly
+/// once. This is replicated state: only applied entries change it, it is stored in their batch, and
+/// every snapshot contains it.
 ///
-/// A client numbers its writes and says with each which is its lowest unfinished one; outcomes
-/// below that are dropped, and a write below it is never applied any more. A client whose id has
-/// expired is forgotten whole.
+/// A client numbers its writes, and sends its lowest unfinished number with each. Outcomes below
+/// that number are dropped, and a write below it is never applied. All state of a client is dropped
+/// when its id expires.
 ///
-/// What is compared to find that out comes from one clock, the catalog's log: when an id expires,
-/// and when the latest of those that wrote here was granted. So a partition whose own log has got
-/// ahead of that time, because a leader's clock was wrong, goes on to take writes.
+/// Expiry compares two times from the same clock, the catalog's log: when an id expires, and when
+/// the latest id that has written here was granted. A partition therefore continues to accept
+/// writes even if a leader's wrong clock has moved its own log time ahead.
 ///
-/// In the store, the newest 64 outcomes of a client lie in one record with what is known of the
-/// client itself. It is rewritten with each batch of applied entries, and a client that does not
-/// leave writes unfinished has no other: nothing is deleted while it goes on. Older outcomes,
-/// behind a number that stays unfinished, lie in records of 64 numbers each. A record is a function
-/// of what was applied, and not of which entries happened to be saved together, so that replicas
-/// hold the same bytes.
+/// One record stores the state of a client and its newest 64 outcomes, and is rewritten with each
+/// batch of applied entries. A client that leaves no writes unfinished has no other record, so its
+/// writes cause no deletes. Older outcomes, which follow a number that remains unfinished, are
+/// stored in chunks of 64 numbers. Records depend only on the applied entries, not on how they were
+/// batched, so all replicas store the same bytes.
 ///
-/// Beside an outcome lies a fingerprint of what was asked for ([RequestFingerprints]), so that
-/// another write with a used id is not taken for a repetition.
+/// Each outcome has a fingerprint of its request ([RequestFingerprints]), so that a different write
+/// with a reused id is not mistaken for a retry.
 public final class DeduplicationTable {
-  /// Unfinished writes of one client that a partition remembers.
+  /// The maximum number of outcomes that a partition retains for one client.
   public static final int PER_CLIENT_MAX = 65_536;
 
-  /// So many of them, or a quarter if that is less, only of writes that let earlier ones be
-  /// forgotten: see [#refusal].
+  /// The part of a client's capacity, at most a quarter, that is reserved for writes that release
+  /// earlier outcomes. See [#refusal].
   private static final int RESERVED_MAX = 64;
 
   static final int FORMAT = 2;
 
-  /// About what an outcome takes on its way to another partition.
+  /// The approximate size of an outcome that is encoded for another partition.
   private static final int WRITTEN_SIZE = 40;
 
-  /// What stands in the key of a newest record for the number of a chunk.
+  /// The chunk number in the key of a client's newest record.
   private static final long NEWEST = -1;
 
-  /// No client has this id. Its record says by its expiry how late an id was granted, at the
-  /// latest, that wrote here.
+  /// An id that no client has. The expiry field of its record stores [#grantedMillis].
   private static final long NOBODY = 0;
 
   private final Bytes prefix;
   private final int perClientMax;
   private final TreeMap<Long, ClientOutcomes> clients = new TreeMap<>();
 
-  /// The client whose write came last: often it is the next one's too.
+  /// Caches the last client that was looked up, because the next write often has the same one.
   private @Nullable ClientOutcomes lastUsed;
 
-  /// The log's time.
+  /// The log time of the last applied entry.
   private long logMillis;
 
-  /// When the latest id that wrote here was granted.
+  /// The latest grant time of any client id that has written to this partition.
   private long grantedMillis;
 
-  /// The last one whose newest record has changed, perhaps for being gone; each such client knows
-  /// the one before it. Mostly there is one.
+  /// The head of the linked list of clients whose newest record must be saved or deleted. The list
+  /// usually has one element.
   private @Nullable ClientOutcomes changed;
 
   private Set<Chunk> changedOlder = Set.of();
 
-  /// The effect of entries that are in the log and not applied yet, for whoever has to know ahead
-  /// of them what a later one will come to.
+  /// Summarizes the entries that are in the log but not yet applied, to predict the outcome of a
+  /// later entry.
   ///
-  /// @param grantedMillis when the latest id among theirs was granted
-  /// @param lowestUnfinished the greatest that the client names in them
-  /// @param count of the client's writes
+  /// @param grantedMillis the latest grant time of their client ids
+  /// @param lowestUnfinished the highest such number that the client has sent in them
+  /// @param count the number of the client's writes among them
   public record Ahead(long grantedMillis, long lowestUnfinished, int count) {
     static final Ahead NOTHING = new Ahead(0, 0, 0);
   }
 
-  /// @param prefix where the records lie: [StoreKeys#protocol]
+  /// @param prefix the key prefix of the records, see [StoreKeys#protocol]
   public DeduplicationTable(Bytes prefix) {
     this(prefix, PER_CLIENT_MAX);
   }
 
-  /// @param perClientMax unfinished writes of one client that are remembered: the same on every
-  ///   replica, at all times
+  /// @param perClientMax the maximum number of outcomes for one client, which must always be the
+  ///     same on all replicas
   DeduplicationTable(Bytes prefix, int perClientMax) {
     this.prefix = prefix;
     this.perClientMax = perClientMax;
   }
 
-  /// The known outcome of a write that is about to be applied at a log's time: null when it is to
-  /// be applied now.
+  /// Returns the outcome to report instead of applying a write at a given log time, or null if the
+  /// write must be applied.
   public @Nullable Outcome find(OperationId id, HybridTime now) {
     return find(id, now, Ahead.NOTHING);
   }
 
-  /// The same of a command. A transaction that is repeated has left a fingerprint: an outcome
-  /// without one is that of an earlier release's write, whose id was used twice.
+  /// Returns the outcome to report instead of applying a command, or null. A retried transaction
+  /// always finds a fingerprint. An outcome without one belongs to a write of an earlier release
+  /// whose id was reused, and is ignored.
   @Nullable Outcome find(Command command, HybridTime now) {
     Outcome known = find(command.id(), now);
     boolean isOfWrite =
@@ -128,7 +127,7 @@ public final class DeduplicationTable {
     return isOfWrite ? null : known;
   }
 
-  /// The same of a write behind some that are not applied yet.
+  /// Predicts the outcome of a write that follows entries which are not yet applied.
   @Nullable Outcome find(OperationId id, HybridTime now, Ahead ahead) {
     if (id.client() == 0 || Defect.IGNORE_OUTCOMES.isPlanted()) {
       return null;
@@ -152,14 +151,14 @@ public final class DeduplicationTable {
     return known;
   }
 
-  /// What a write is answered with instead of getting into the log; null if it may.
+  /// Returns the outcome to report instead of appending a write to the log, or null to append it.
   ///
-  /// A client that has used up its room is told so by every write that is applied, even by one that
-  /// says that all others are finished: releases must apply a log alike, and the first ones do so.
-  /// Hence whoever orders the writes keeps the last of the room for those that make some.
+  /// Once a client has used up its capacity, every applied write of it fails, even one that reports
+  /// all others as finished. That cannot change, because all releases must apply a log identically.
+  /// The leader therefore reserves the last of the capacity for writes that release some.
   ///
   /// @param unappliedMax an upper bound of `unapplied`
-  /// @param unapplied how many of the client's writes are in the log and not applied; asked rarely
+  /// @param unapplied counts the client's unapplied writes in the log; rarely called
   @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
     ClientOutcomes client = clientOrNull(id.client());
     int free = perClientMax - (client == null ? 0 : client.count());
@@ -210,7 +209,7 @@ public final class DeduplicationTable {
     return client;
   }
 
-  /// Remembers what became of a write, and what that was.
+  /// Stores the outcome of a write, and the fingerprint of its request.
   void remember(OperationId id, Outcome outcome, int fingerprint) {
     remember(id, outcome);
     if (RequestFingerprints.areKept(id.client())) {
@@ -227,7 +226,7 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Remembers what became of a write.
+  /// Stores the outcome of a write.
   public void remember(OperationId id, Outcome outcome) {
     if (id.client() != 0) {
       remember(client(id.client()), id, outcome);
@@ -250,8 +249,8 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Nothing that a caller made up counts for later than the log's time, or it would have everybody
-  /// else forgotten.
+  /// Advances the latest grant time, but not beyond the log time. Otherwise an id that a caller has
+  /// made up could expire all other clients.
   private void granted(long millis) {
     long credible = Math.min(millis, logMillis);
     if (credible > grantedMillis) {
@@ -277,13 +276,13 @@ public final class DeduplicationTable {
     changedOlder.add(new Chunk(client.id, number / ClientOutcomes.CHUNK));
   }
 
-  /// Writes what is known of clients, for [#adopt] in another partition.
+  /// Encodes a page of outcomes, for [#adopt] in another partition.
   ///
-  /// @param first where the page begins; none for the first
+  /// @param first the start of the page; [WriteName#NONE] for the first page
   /// @param wanted selects the outcomes to write
-  /// @return where the next one does; none when that was all
+  /// @return the start of the next page; [WriteName#NONE] after the last page
   WriteName writeFrom(WriteName first, int sizeMax, Predicate<Outcome> wanted, ByteWriter out) {
-    // Fingerprints lie under negative numbers, and say nothing elsewhere.
+    // Skips the negative ids, which store fingerprints. Those are written with their outcomes.
     for (ClientOutcomes client : clients.tailMap(Math.max(1, first.client()), true).values()) {
       long from = client.id == first.client() ? first.sequence() : 0;
       int countMax = Math.max(1, (sizeMax - out.size()) / WRITTEN_SIZE);
@@ -303,7 +302,7 @@ public final class DeduplicationTable {
     return WriteName.NONE;
   }
 
-  /// Takes over what a leaderless replica remembers of a caller.
+  /// Imports the writes of a client that a leaderless replica has recorded.
   void adopt(
       CallerWrites caller,
       Function<CallerWrites.Write, InheritedOutcome> outcome,
@@ -317,11 +316,11 @@ public final class DeduplicationTable {
     merge(requests, expires);
   }
 
-  /// Takes over what another partition knows.
+  /// Imports a page of outcomes from another partition.
   ///
-  /// Several partitions may know more of a client than one has room for. Then the oldest are
-  /// forgotten, and half of the room is left: to repeat such a write ends as unknown, and new ones
-  /// go on.
+  /// Several partitions together may have more outcomes of a client than one can retain. The oldest
+  /// are then dropped until half of the capacity is free. A retry of such a write has an unknown
+  /// outcome, and new writes succeed.
   void adopt(ByteReader in, InheritedWrites.Rule rule) throws MalformedException {
     for (long id = in.varint(); id != 0; id = in.varint()) {
       HybridTime expires = new HybridTime(in.i64());
@@ -354,7 +353,7 @@ public final class DeduplicationTable {
     }
   }
 
-  /// What was taken over of a write; null if that says nothing of it.
+  /// Returns the imported outcome of a write, or null if nothing is known about it.
   public @Nullable Outcome adopted(WriteName name) {
     ClientOutcomes client = name.isOfCaller() ? clientOrNull(name.client()) : null;
     if (client == null) {
@@ -365,7 +364,7 @@ public final class DeduplicationTable {
         : client.find(name.sequence());
   }
 
-  /// Adds an outcome and its fingerprint to those that are taken over.
+  /// Adds an outcome and its fingerprint to those that are being imported.
   private void adopt(
       ClientOutcomes adoptedOutcomes, ClientOutcomes requests, long number, InheritedOutcome next) {
     adoptedOutcomes.put(number, next.outcome(), _ -> {});
@@ -388,8 +387,8 @@ public final class DeduplicationTable {
     client.forgetBelow(lowest, number -> changedOlder(client, number));
   }
 
-  /// The time of the entry that is about to be applied. The first of every minute lets clients
-  /// expire: a point that is the same on every replica.
+  /// Sets the time of the entry that is about to be applied. The first entry of each minute removes
+  /// the expired clients, which is the same log position on every replica.
   public void timeIs(HybridTime now) {
     long period = ClientOutcomes.EXPIRY_MILLIS.get();
     boolean isNextPeriod = now.millis() / period != logMillis / period;
@@ -399,12 +398,12 @@ public final class DeduplicationTable {
     }
   }
 
-  /// The time of the last entry that was applied.
+  /// Restores the time of the last applied entry.
   public void timeWas(HybridTime last) {
     logMillis = last.millis();
   }
 
-  /// Forgets the clients whose ids have expired at a log's time.
+  /// Removes the clients whose ids have expired at a given log time.
   public void expire(HybridTime now) {
     Iterator<ClientOutcomes> all = clients.values().iterator();
     while (all.hasNext()) {
@@ -461,13 +460,13 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Where all records lie.
+  /// Returns the key range of all records.
   public Store.Range range() {
     Bytes clientsEnd = new ByteWriter(24).raw(prefix).u8(0xff).take();
     return new Store.Range(prefix, clientsEnd, Integer.MAX_VALUE, 1 << 20);
   }
 
-  /// Forgets everything in memory, before [#load].
+  /// Discards the state in memory, before [#load].
   public void clear() {
     clients.clear();
     grantedMillis = 0;
@@ -476,7 +475,7 @@ public final class DeduplicationTable {
     changedOlder = Set.of();
   }
 
-  /// Takes records read from the store.
+  /// Loads a page of records from the store.
   public void load(List<Store.Entry> records) throws MalformedException {
     for (Store.Entry record : records) {
       ByteReader in = new ByteReader(record.value());

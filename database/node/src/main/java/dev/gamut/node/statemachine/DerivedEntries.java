@@ -17,17 +17,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A kind of entries that a replica derives from the items of its partition: those of an index, or
-/// the notes of when items expire.
+/// One kind of entries that a replica derives from the items of its partition: those of an index,
+/// or the *notes* of when items expire.
 ///
-/// An entry of an index changes in the same batch as its item, so that the two always agree. A note
-/// is only a hint to look at an item when a time has come: it stays when the item is written again,
-/// which so need not be read first. Its time is rounded to an eighth of the time to live, so that
-/// an item that is renewed at every touch has few of them. It is rounded up unless that could delay
-/// reclamation by more than [#NOTE_DELAY_MILLIS_MAX]. Otherwise it is rounded down, and the note is
-/// replaced by a precise one when it is due.
+/// An index entry changes in the same batch as its item, so the two always agree. A note is only a
+/// hint to check an item at a certain time. It remains when the item is overwritten, so a write
+/// need not read the old item. Its time is rounded to an eighth of the time to live, so that a
+/// frequently renewed item has few notes. It is rounded up unless that could delay reclamation by
+/// more than [#NOTE_DELAY_MILLIS_MAX]. Otherwise it is rounded down, and the note is replaced by a
+/// precise one when it is due.
 public final class DerivedEntries {
-  /// The number of the notes among the indexes, whose ids are greater.
+  /// The index id under which expiry notes are stored. Real indexes have higher ids.
   static final long EXPIRY = 0;
 
   private static final int NOTES_PER_TTL = 8;
@@ -35,12 +35,12 @@ public final class DerivedEntries {
       new Limit("state.expiry-delay-millis", 1 << 15, 1, 100);
   private static final int FORMAT = 1;
 
-  /// How far one is built of which there are no entries yet.
+  /// The progress record of a build that has not started.
   static final Bytes NOTHING_BUILT = new ByteWriter(3).u8(FORMAT).bool(false).varint(0).take();
 
   private final @Nullable IndexSpec spec;
 
-  /// Items before this place have their entries; null when all have.
+  /// The items before this encoded key have their entries; null if all items do.
   private @Nullable Bytes builtTo;
 
   private long itemCount;
@@ -64,12 +64,12 @@ public final class DerivedEntries {
     this.builtTo = builtTo;
   }
 
-  /// An index that has no entries yet.
+  /// Creates an index that has no entries yet.
   public static DerivedEntries of(IndexSpec spec) {
     return new DerivedEntries(spec, Bytes.EMPTY);
   }
 
-  /// Notes of when items expire.
+  /// Creates the expiry notes.
   static DerivedEntries ofExpiry() {
     return new DerivedEntries(null, null);
   }
@@ -98,7 +98,7 @@ public final class DerivedEntries {
     hasUnwrittenPage = isUnwritten;
   }
 
-  /// Items that were looked at to build it.
+  /// Returns the number of items that the build has read.
   public long itemCount() {
     return itemCount;
   }
@@ -107,7 +107,9 @@ public final class DerivedEntries {
     return builtTo;
   }
 
-  /// @param place where there are more items; null for the end
+  /// Sets the progress of the build.
+  ///
+  /// @param encodedKey the key at which the build continues; null if it is complete
   void builtTo(@Nullable Bytes encodedKey, long items) {
     builtTo = encodedKey;
     itemCount = items;
@@ -154,11 +156,11 @@ public final class DerivedEntries {
     return StoreKeys.derivedEntry(partition, id(), Bytes.concat(entry, encodedKey));
   }
 
-  /// Puts the entries that an item has, but for those that are there already.
+  /// Writes the entries of an item, except those that are already stored.
   ///
-  /// With an entry is stored the one before it of the same item: a query that had that one too has
-  /// returned the item, and need not read it again. Of several values one may expire before the
-  /// others, so nothing is said there.
+  /// The value of an entry is the item's preceding entry. A query that also covers that one has
+  /// already returned the item, and need not read it again. The value is empty for an item with
+  /// siblings, because one of them may expire before the others.
   void put(
       PartitionDescriptor partition,
       Entries next,
@@ -173,9 +175,9 @@ public final class DerivedEntries {
     }
   }
 
-  /// The entries of an item in their order.
+  /// The entries of an item, in order.
   ///
-  /// @param earlier what is stored with each
+  /// @param earlier maps each entry to its stored value: the item's preceding entry, or no bytes
   public record Entries(Map<Bytes, Bytes> earlier) {
     static final Entries NONE = new Entries(Map.of());
 
@@ -220,7 +222,7 @@ public final class DerivedEntries {
     }
   }
 
-  /// Whether the entries of an item here are kept up.
+  /// Returns whether the build has passed a key, so that writes must maintain its entries.
   boolean covers(Bytes encodedKey) {
     return builtTo == null || encodedKey.compareTo(builtTo) < 0;
   }
@@ -275,7 +277,7 @@ public final class DerivedEntries {
     return millis;
   }
 
-  /// The note of a time; earlier ones are before it.
+  /// Encodes a time as a note. Notes sort by time.
   static Bytes noteAt(long millis) {
     return new ByteWriter(Long.BYTES).i64(Long.reverseBytes(millis)).take();
   }

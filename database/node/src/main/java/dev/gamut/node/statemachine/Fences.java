@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The highest fencing token that a partition has seen of each lock, which rejects the writes of a
+/// The highest fencing token that a partition has seen of each lock, used to reject the writes of a
 /// holder that was paused while its lock passed to another. This is replicated state.
 ///
 /// A partition retains the token of every lock in the store ([FenceRecords]), and caches some. An
@@ -58,7 +58,7 @@ public final class Fences {
 
   private Header header = Header.NONE;
 
-  /// Of the entry that is being applied.
+  /// The position of the entry that is being applied.
   private Position position = Position.START;
 
   /// The cache has every token that has changed after this entry; null before the first entry.

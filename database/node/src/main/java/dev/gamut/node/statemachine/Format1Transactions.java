@@ -16,12 +16,12 @@ import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Transactions as the first release that had them applies them: logs and records of its time, and
-/// those written while one of its nodes may be there. Can go once no such release is supported.
+/// Applies transactions in command format 1, which the first release with transactions wrote. It is
+/// needed as long as logs or records in that format are supported.
 ///
-/// It judges a transaction when it is prepared, keeps what was asked for, and judges that again
-/// when it is finished. What an unconditional write replaces counts only if the replica reads it,
-/// for its indexes or for changes that are kept. So replicas may come to different results when
+/// Such a transaction is evaluated when it is prepared. Its request is stored, and evaluated again
+/// when it is finished. The item that an unconditional write replaces counts toward the size limit
+/// only if the replica reads it, for an index or a change feed. Replicas may therefore diverge if
 /// more than 16 MiB are replaced.
 final class Format1Transactions {
   static final int FORMAT = 1;
@@ -29,22 +29,22 @@ final class Format1Transactions {
       new TransactionJudgement.Bounds(
           Limits.TRANSACTION_SIZE_MAX, 8L * Limits.TRANSACTION_SIZE_MAX);
 
-  /// It was within the limits when it was prepared. That must not end a replica which has begun to
-  /// read more since.
+  /// Used when finishing. The transaction was within the limits when it was prepared, and must not
+  /// stop a replica that has since started to read more items.
   private static final TransactionJudgement.Bounds BOUNDLESS =
       new TransactionJudgement.Bounds(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final ItemWriter writer;
   private final TreeMap<TransactionId, Unjudged> prepared = new TreeMap<>();
 
-  /// @param time of the entry that prepared it: what had not expired then has not for it
+  /// @param time the time of the prepare entry, at which the expiry of items is evaluated
   private record Unjudged(HybridTime time, List<Step> steps) {}
 
   Format1Transactions(ItemWriter writer) {
     this.writer = writer;
   }
 
-  /// Whether the item of a step is read, so that it counts.
+  /// Returns whether the item of a step is read, and so counts toward the limit.
   boolean reads(Step step) {
     return TransactionJudgement.dependsOnItem(step) || (step.write() != null && writer.needsOld());
   }
@@ -53,7 +53,7 @@ final class Format1Transactions {
     return new TransactionJudgement(steps, version.time().millis(), version, BOUNDS);
   }
 
-  /// Returns the record of a transaction that is prepared.
+  /// Registers a prepared transaction, and returns its record.
   Bytes prepare(OperationId operation, HybridTime time, TransactionRequest.Prepare request) {
     prepared.put(
         TransactionId.of(operation, request.request()), new Unjudged(time, request.steps()));
@@ -72,7 +72,7 @@ final class Format1Transactions {
     return known == null ? List.of() : known.steps();
   }
 
-  /// Judges a transaction again that is to be finished.
+  /// Removes a prepared transaction, and starts its second evaluation.
   TransactionJudgement finish(TransactionId id, Version version) {
     Unjudged known = prepared.remove(id);
     if (known == null) {
@@ -89,7 +89,7 @@ final class Format1Transactions {
     prepared.clear();
   }
 
-  /// Takes a record behind its format.
+  /// Loads a record whose format byte has already been read.
   Prepared load(ByteReader in) throws MalformedException {
     OperationId operation = OperationId.read(in);
     HybridTime time = new HybridTime(in.i64());
@@ -100,8 +100,8 @@ final class Format1Transactions {
     return locking(operation, time, request);
   }
 
-  /// What others need to know of it. Nobody noted when items expire that were read, so each may
-  /// have.
+  /// Returns the prepared transaction with only what locking needs. Format 1 does not record when
+  /// the items that were read expire, so each is assumed to have expired.
   static Prepared locking(
       OperationId operation, HybridTime time, TransactionRequest.Prepare request) {
     return new Prepared(

@@ -15,23 +15,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// Leaders that were replaced and have not told yet what they had acknowledged beyond the log of
-/// the next one: since when that can be, and of which the disk is lost, so that nobody will ever
-/// know. Replicated state, changed by applied entries only.
+/// Tracks the former leaders that have not yet reported the writes they acknowledged beyond their
+/// successor's log. It records the period in which each may have done so, and those that have lost
+/// their disk and can never report. This is replicated state, changed only by applied entries.
 final class FormerLeaders {
   private static final int NODES_MAX = 1_000;
   private static final int GONE_MAX = 100;
   static final long GONE_KEPT_MILLIS = 30 * 24 * 3_600_000L;
 
-  /// Under this number is who leads.
+  /// The record number under which the current leader is stored.
   private static final long LEADER = 0;
 
   private final PartitionDescriptor descriptor;
 
-  /// Since when a former leader's writes are in doubt, by its node.
+  /// The period in which a former leader's writes are in doubt, by node id.
   private final LatestRecords open;
 
-  /// The same of those whose disks are lost, by the index of the entry that said so.
+  /// The periods of former leaders that have lost their disk, by the index of the reporting entry.
   private final LatestRecords gone;
 
   FormerLeaders(PartitionDescriptor descriptor) {
@@ -40,7 +40,9 @@ final class FormerLeaders {
     this.gone = new LatestRecords(descriptor, "gone", GONE_MAX);
   }
 
-  /// @param before the last entry before this one
+  /// Applies an entry in which a replica joins the leader's term.
+  ///
+  /// @param before the position of the preceding entry
   void joined(LogEntry.Joined joined, LogEntry entry, AppliedPosition before, Store.Batch batch) {
     if (entry.term() != before.term()) {
       lead(joined, entry, before, batch);
@@ -51,8 +53,8 @@ final class FormerLeaders {
     }
   }
 
-  /// In a term that the log does not have, anybody may have led. A former leader may also know what
-  /// those before it have lost, if they have told it and nobody else.
+  /// Records a change of leader. Any voter may have led in a term that is missing from the log. A
+  /// former leader may also be the only one to know the losses that its predecessors reported.
   private void lead(
       LogEntry.Joined next, LogEntry entry, AppliedPosition before, Store.Batch batch) {
     Bytes leader = open.remove(LEADER, batch);
@@ -107,13 +109,13 @@ final class FormerLeaders {
     return ranges;
   }
 
-  /// Whether one of them has not told yet.
+  /// Returns whether any former leader has yet to report.
   boolean areAway() {
     return open.all().size() > (open.all().containsKey(LEADER) ? 1 : 0);
   }
 
-  /// Whether one that is not back may have acknowledged something then. One that left the group may
-  /// still tell.
+  /// Returns whether a former leader that has not reported may have acknowledged a write at a given
+  /// time. One that has left the group may still report.
   boolean mayHaveWritten(HybridTime time) {
     return Stream.concat(
             open.all().entrySet().stream().filter(record -> record.getKey() != LEADER),
@@ -121,7 +123,7 @@ final class FormerLeaders {
         .anyMatch(record -> range(record.getValue()).afterMillis() <= time.millis());
   }
 
-  /// All that it keeps.
+  /// Returns all records of this state.
   List<LatestRecords> records() {
     return List.of(open, gone);
   }

@@ -3,7 +3,7 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.Version;
 import dev.gamut.model.Outcome;
 
-/// An outcome and its fingerprint, on their way from a table to its copy.
+/// An outcome and its fingerprint, which a migration transfers to the target table.
 record InheritedOutcome(Outcome outcome, int fingerprint) {
   /// Stands for different requests that used one operation id in different partitions. Only one
   /// fingerprint fits under the id, and "reused, nothing was done" would be false for the other.

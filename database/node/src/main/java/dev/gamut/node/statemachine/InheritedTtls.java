@@ -9,8 +9,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Lists the forms that an earlier attempt at a request may have had, if a conversion has changed a
-/// table's time to live: a client adds that to every put without one. Each list begins with the
+/// Lists the forms that an earlier attempt at a request may have had, if a migration has changed a
+/// table's time to live: a client adds that to every put without one. Each list starts with the
 /// request as it is. See [TableIdentity#ttls].
 final class InheritedTtls {
   /// Bounds the work for a transaction over many such tables.

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// What a partition tells the copy of its table of earlier writes, so that none takes effect twice:
-/// pages of `fences bytes · outcomes`. The fences are empty but on the first page of a partition
-/// that has some, and outcomes are as [DeduplicationTable#writeFrom] has them.
+/// Transfers the outcomes of earlier writes to the target table of a migration, so that no write is
+/// applied twice.
+///
+/// A page is `fences bytes · outcomes`. Only the first page of a partition can contain fencing
+/// tokens. Outcomes are encoded by [DeduplicationTable#writeFrom].
 public final class InheritedWrites {
-  /// Longer than a client id is good: leaderless replicas do not know when one expires.
+  /// Exceeds the lifetime of a client id, because leaderless replicas do not know when one expires.
   private static final long KEPT_MILLIS = 2 * 86_400_000L;
 
   /// The client whose write numbers are the expiry times of the IDs that a table may have evicted.
@@ -41,7 +43,7 @@ public final class InheritedWrites {
   }
 
   /// Adds the IDs that an ordered partition treats as expired to a page, as a client without
-  /// outcomes. A leaderless copy would otherwise accept their retries as new writes.
+  /// outcomes. A leaderless target table would otherwise accept their retries as new writes.
   static void writeEvictions(DeduplicationTable outcomes, HybridTime now, ByteWriter out) {
     if (outcomes.grantedMillis() > 0) {
       ClientOutcomes evicted = new ClientOutcomes(EVICTED_IDS);
@@ -51,13 +53,13 @@ public final class InheritedWrites {
     }
   }
 
-  /// How a copy combines a page with what it already knows.
+  /// How a target table combines a page with the outcomes that it already has.
   public enum Rule {
-    /// For a copy with a recorded [dev.gamut.model.TableIdentity].
+    /// For a target table with a recorded [dev.gamut.model.TableIdentity].
     MERGE,
-    /// For a copy that release 0.4.0 began: the last page wins, except over an abort.
+    /// For a migration that release 0.4.0 started: the last page wins, except over an abort.
     OVERWRITE,
-    /// The same, where fingerprints do not apply to the copy.
+    /// Like [#OVERWRITE], but the fingerprints are not valid in the target table.
     OVERWRITE_WITHOUT_FINGERPRINTS;
 
     /// Returns what to store, or null to leave `known` as it is.
@@ -83,7 +85,7 @@ public final class InheritedWrites {
     }
   }
 
-  /// Adds a page to the outcomes of a copy.
+  /// Adds a page to the outcomes of a target table.
   public static void adopt(
       Bytes page, Rule rule, DeduplicationTable outcomes, Consumer<FencingTokens> fences) {
     try {
@@ -96,11 +98,11 @@ public final class InheritedWrites {
     }
   }
 
-  /// The pages of a leaderless replica.
+  /// Returns the pages of a leaderless replica.
   ///
-  /// @param inherited what it was told itself, if its table has replaced another one
+  /// @param inherited the outcomes that it has inherited, if its table has replaced another one
   /// @param fences the fencing tokens that it has inherited
-  /// @param table that the replica belongs to
+  /// @param table the replica's table
   public static List<Bytes> pages(
       DeduplicationTable inherited,
       Bytes fences,
@@ -124,10 +126,10 @@ public final class InheritedWrites {
   }
 
   private static InheritedOutcome outcome(CallerWrites.Write write, TableSpec table) {
-    // A copy that release 0.4.0 began would not recognize these fingerprints.
+    // A migration that release 0.4.0 started would not recognize these fingerprints.
     boolean isCompared = Cutover.of(table) != null;
     boolean isValueKnown = write.valueHash() != CallerWrites.UNKNOWN_VALUE;
-    // The sum that a counter's caller was told is not kept.
+    // The total that was returned for a counter update is not retained.
     boolean isUnknown =
         table.quorums().conflict() == ConflictPolicy.COUNTER || (isCompared && !isValueKnown);
     return new InheritedOutcome(
@@ -139,6 +141,6 @@ public final class InheritedWrites {
             : RequestFingerprints.NONE);
   }
 
-  /// @param sizeMax of a page, about
+  /// @param sizeMax the approximate maximum size of a page, in bytes
   public record Paging(int sizeMax, long nowMillis) {}
 }

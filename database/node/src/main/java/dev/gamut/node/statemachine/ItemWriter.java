@@ -7,15 +7,14 @@ import dev.gamut.model.TableId;
 import dev.gamut.storage.Store;
 import org.jspecify.annotations.Nullable;
 
-/// The way to put or delete an item under every strategy: what is derived from it changes in the
-/// same batch.
+/// Puts and deletes items for every strategy, and updates the derived data in the same batch.
 public final class ItemWriter {
   private final TableId table;
   private final LocalIndexes indexes;
   private final @Nullable ChangeFeed changes;
   private final MigrationWatch watch;
 
-  /// @param changes null where nobody follows them
+  /// @param changes null if this writer does not record changes
   public ItemWriter(
       TableId table, LocalIndexes indexes, @Nullable ChangeFeed changes, MigrationWatch watch) {
     this.table = table;
@@ -32,13 +31,13 @@ public final class ItemWriter {
     return indexes;
   }
 
-  /// Whether [#write] must be told what a key held. Replicas differ in that, so nothing that they
-  /// must come to alike may depend on it.
+  /// Returns whether [#write] needs the old item. This can differ between replicas, so replicated
+  /// state must not depend on it.
   boolean needsOld() {
     return indexes.needOld() || keepsChanges();
   }
 
-  /// As the log says, and hence alike on all replicas.
+  /// Returns whether the change feed records values. The log determines this, so replicas agree.
   boolean keepsChanges() {
     return changes != null && changes.isKept();
   }
@@ -50,11 +49,11 @@ public final class ItemWriter {
     }
   }
 
-  /// Writes what was judged at some time. An item whose time was up by then was gone before the
-  /// write, and is a change of its own.
+  /// Writes an item and records the change. If the old item had expired when the write was
+  /// evaluated, its expiry is recorded as a separate change.
   ///
-  /// @param before what the key held; null for nothing
-  /// @param after what it holds from now on; null for nothing
+  /// @param before the old item; null if there was none
+  /// @param after the new item; null to delete it
   void write(
       Bytes encodedKey,
       @Nullable Item before,
@@ -71,7 +70,7 @@ public final class ItemWriter {
     }
   }
 
-  /// The same where nobody follows the changes, or they are noted elsewhere.
+  /// Writes an item and its derived entries, without recording the change in the change feed.
   public void store(
       Bytes encodedKey, @Nullable Item before, @Nullable Item after, Store.Batch batch) {
     Bytes key = StoreKeys.item(table, encodedKey);
@@ -83,7 +82,7 @@ public final class ItemWriter {
     indexes.changed(encodedKey, before, after, batch);
   }
 
-  /// Decodes an item from the store, whose checksums held.
+  /// Decodes an item from the store, whose checksums were valid.
   public static Item decode(Bytes bytes) {
     try {
       return Item.decode(bytes);
