@@ -151,8 +151,9 @@ public final class CausalRequests {
     return !registry.isEmpty();
   }
 
-  /// A transaction reaches its other partitions in requests, which can overtake peer frames. So can
-  /// their responses. The own mark of such a request lists the transaction's attempts as origins.
+  /// Relays the dependencies of a prepare. A transaction's requests to its other partitions can
+  /// overtake peer frames, and so can their responses. The own mark of such a request lists the
+  /// transaction's attempts as origins.
   private void prepare(NodeCall call) {
     SessionMark attempts = SessionMark.NONE;
     // A dot of the transaction that is not pending is active for every key that it writes.

@@ -245,7 +245,7 @@ final class Confirmations {
     }
   }
 
-  /// An outdated catalog would omit partitions.
+  /// Starts a sweep if this node has the latest catalog. An outdated one would omit partitions.
   private void startSweep(long seconds) {
     if (sweep != null || isCheckingCatalog) {
       return;

@@ -154,7 +154,7 @@ final class DependencyRegistry {
   private void merge(List<Dependency> received) {
     for (Dependency each : received) {
       if (each.state() == State.WITHDRAWN) {
-        // It is passed on only if it cancels something here, so that it cannot circulate.
+        // It is forwarded only if it cancels something here, so that it cannot circulate.
         recordWithdrawal(each.write(), each.attempt());
       } else if (!confirmations.isConfirmed(each.dot())) {
         add(each);

@@ -13,10 +13,11 @@ import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Small records of a partition under rising numbers, of which the latest are kept: replicated
-/// state, changed by applied entries only and part of every snapshot.
+/// A bounded set of small numbered records of a partition, which retains those with the highest
+/// numbers. This is replicated state: only applied entries change it, and every snapshot contains
+/// it.
 final class LatestRecords {
-  /// Hexadecimal digits of a number in a key.
+  /// The number of hexadecimal digits that a record number has in a key.
   private static final int DIGITS = 16;
 
   private final PartitionDescriptor descriptor;
@@ -27,8 +28,8 @@ final class LatestRecords {
   /// The number of records with each value. Never iterated.
   private final Map<Bytes, Integer> values = new HashMap<>();
 
-  /// @param name whose records these are; `name/x`, with a first digit, for a part of them. Nodes
-  ///   of the first releases refuse a snapshot with a name that they do not know
+  /// @param name the key prefix of the records, or `name/x` to use only the keys of that name whose
+  ///     first digit is `x`. The first releases reject a snapshot that contains an unknown name
   LatestRecords(PartitionDescriptor descriptor, String name, int countMax) {
     this.descriptor = descriptor;
     this.prefix = name.contains("/") ? name : name + "/";
@@ -68,7 +69,7 @@ final class LatestRecords {
     }
   }
 
-  /// Forgets a record and returns it; null if there is none.
+  /// Removes a record and returns its value, or null if it does not exist.
   @Nullable Bytes remove(long number, Store.Batch batch) {
     Bytes value = records.remove(number);
     if (value != null) {
@@ -82,7 +83,7 @@ final class LatestRecords {
     values.computeIfPresent(value, (_, count) -> count == 1 ? null : count - 1);
   }
 
-  /// All of them, by their numbers.
+  /// Returns all records, by number.
   Map<Long, Bytes> all() {
     return Collections.unmodifiableMap(records);
   }
@@ -91,7 +92,7 @@ final class LatestRecords {
     return values.containsKey(value);
   }
 
-  /// The value with the greatest number up to this one.
+  /// Returns the value with the highest number up to and including the given one, or null.
   @Nullable Bytes upTo(long number) {
     Map.Entry<Long, Bytes> found = records.floorEntry(number);
     return found == null ? null : found.getValue();
@@ -102,12 +103,12 @@ final class LatestRecords {
     return records.firstKey();
   }
 
-  /// The greatest number; 0 for none.
+  /// Returns the highest number, or 0 if there are no records.
   long last() {
     return records.isEmpty() ? 0 : records.lastKey();
   }
 
-  /// Whether there is room only in the place of records from this number on.
+  /// Returns whether adding a record would evict one whose number is at least the given one.
   boolean isFullFrom(long number) {
     return records.size() >= countMax && records.firstKey() >= number;
   }
@@ -117,7 +118,7 @@ final class LatestRecords {
     return new Store.Range(from, StoreKeys.behind(from), Integer.MAX_VALUE, 1 << 20);
   }
 
-  /// The same of several, one after the other.
+  /// Loads several sets of records in turn.
   static void load(Store store, List<LatestRecords> all, Runnable done) {
     if (all.isEmpty()) {
       done.run();
@@ -126,7 +127,7 @@ final class LatestRecords {
     }
   }
 
-  /// Forgets what is in memory, and reads it back from the store.
+  /// Discards the records in memory, and reads them from the store.
   void load(Store store, Runnable done) {
     records.clear();
     values.clear();

@@ -12,26 +12,26 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a replica derives from the items of its partition, and how far each index is
-/// built. On the replica's loop.
+/// Maintains the local indexes and expiry notes of a replica, and the build progress of each. Runs
+/// on the replica's loop.
 ///
-/// Replicas hear of an index at different times, and each builds its own: from what it has when it
-/// hears of it, and then with every change.
+/// Replicas learn of an index at different times, so each builds its own: first from the items that
+/// it has at that time, and then with every change.
 public final class LocalIndexes {
   private final PartitionDescriptor partition;
   private final DerivedEntries expiry = DerivedEntries.ofExpiry();
   private List<DerivedEntries> indexes = List.of();
 
-  /// Ids of indexes that are no more, whose entries are still there.
+  /// The ids of dropped indexes whose entries have yet to be deleted.
   private final List<Long> dropped = new ArrayList<>();
 
-  /// Up to which id it is known which indexes there are.
+  /// The id up to which all indexes were known when the replica started.
   private final long knownId;
 
-  /// Of the latest index that was heard of here since.
+  /// The highest index id that [#define] has received.
   private long latestId;
 
-  /// That for which items are being read; it may be dropped meanwhile.
+  /// The index for which items are being read. It may be dropped concurrently.
   private @Nullable DerivedEntries building;
 
   /// No item expires before this.
@@ -46,20 +46,20 @@ public final class LocalIndexes {
 
   private Runnable onWork = () -> {};
 
-  /// @param catalogVersion of the catalog that has these indexes: their ids are such versions, so
-  ///   that it had heard of all up to there
+  /// @param catalogVersion the version of the catalog that `specs` come from. Index ids are catalog
+  ///     versions, so that catalog reflects every index with an id up to this one
   public LocalIndexes(PartitionDescriptor partition, List<IndexSpec> specs, long catalogVersion) {
     this.partition = partition;
     this.knownId = catalogVersion;
     define(specs);
   }
 
-  /// Calls when there is something to build or to delete.
+  /// Sets the listener that is called when an index must be built or deleted.
   public void onWork(Runnable listener) {
     onWork = listener;
   }
 
-  /// The table has these indexes from now on.
+  /// Sets the table's current indexes.
   public void define(List<IndexSpec> specs) {
     List<DerivedEntries> next = new ArrayList<>();
     for (IndexSpec spec : specs) {
@@ -82,7 +82,7 @@ public final class LocalIndexes {
     return indexes;
   }
 
-  /// Whether there was an index with this id.
+  /// Returns whether an id is known not to belong to a current or future index.
   public boolean isDropped(long id) {
     return id <= Math.max(knownId, latestId) && find(id) == null;
   }
@@ -96,15 +96,16 @@ public final class LocalIndexes {
     return null;
   }
 
-  /// Whether an item must be read before it is written blindly.
+  /// Returns whether even an unconditional write must read the old item.
   boolean needOld() {
     return !indexes.isEmpty();
   }
 
-  /// An item is changed in this batch. What is left of a dropped index would not say so: it goes
-  /// with the same batch, or a process that begins with another catalog would take it for whole.
+  /// Updates the derived entries in the batch that changes an item. The same batch deletes the
+  /// entries of dropped indexes, which miss this change. Otherwise a process that starts with an
+  /// older catalog would consider such an index complete.
   ///
-  /// @param before what the key held; null for nothing, or when nobody had to know
+  /// @param before the old item; null if there was none, or it was not needed
   void changed(Bytes encodedKey, @Nullable Item before, @Nullable Item after, Store.Batch batch) {
     deleteDropped(batch);
     putNotes(encodedKey, expiry.entriesOf(after), batch);
@@ -156,14 +157,14 @@ public final class LocalIndexes {
     isReadingFirstNote = false;
   }
 
-  /// When it is worth looking for items whose time is up.
+  /// Returns the earliest time at which an item may expire.
   public long nextExpiryMillis() {
     return nextExpiryMillis;
   }
 
-  /// The notes of which items expire when, the earliest first.
+  /// Returns the key range of a page of expiry notes, earliest first.
   ///
-  /// @param from behind those that were looked at; null for the first
+  /// @param from the key at which to continue; null for the first page
   public Store.Range expiryNotes(@Nullable Bytes from, int countMax) {
     Bytes all = StoreKeys.index(partition, DerivedEntries.EXPIRY);
     Bytes first = Bytes.concat(all, DerivedEntries.noteAt(firstNoteMillis));
@@ -172,12 +173,12 @@ public final class LocalIndexes {
         from == null ? first : from, StoreKeys.behind(all), countMax, Integer.MAX_VALUE);
   }
 
-  /// Some notes were passed over because their items cannot go yet.
+  /// Requests another scan, after notes were skipped because their items cannot be deleted yet.
   public void lookAgain() {
     nextExpiryMillis = 0;
   }
 
-  /// Of a page of the notes, those whose time has come.
+  /// Returns the notes of a page that are due at a given time.
   public List<Store.Entry> notesUntil(long millis, Store.Page page) {
     if (isReadingFirstNote && !page.entries().isEmpty()) {
       firstNoteMillis = millisOf(page.entries().getFirst());
@@ -201,7 +202,7 @@ public final class LocalIndexes {
     return DerivedEntries.millisOf(StoreKeys.positionOf(note.key()));
   }
 
-  /// Whose time a note says.
+  /// Returns the encoded key of the item that a note refers to.
   public static Bytes encodedKeyOfNote(Bytes note) {
     Bytes position = StoreKeys.positionOf(note);
     return position.slice(Long.BYTES, position.length());
@@ -223,7 +224,7 @@ public final class LocalIndexes {
     return indexes.stream().filter(index -> index.unmarkedFrom() != null).findFirst().orElse(null);
   }
 
-  /// Deletes what is left of indexes that are no more.
+  /// Deletes the remaining entries of dropped indexes.
   public void deleteDropped(Store.Batch batch) {
     for (long id : dropped) {
       Bytes from = StoreKeys.index(partition, id);
@@ -232,7 +233,8 @@ public final class LocalIndexes {
     dropped.clear();
   }
 
-  /// Where the next items are that an index lacks; null when none lacks any.
+  /// Returns the store key from which to read items for [#build], or null if all indexes are
+  /// complete.
   public @Nullable Bytes nextToBuild() {
     building = unbuilt();
     if (building == null) {
@@ -247,7 +249,7 @@ public final class LocalIndexes {
     return key.compareTo(from) > 0 ? key : from;
   }
 
-  /// Takes items that were read from [#nextToBuild] on into the index that lacked them.
+  /// Adds the items that were read from [#nextToBuild] on to the index that is being built.
   ///
   /// @param next the key of the next item; null at the end
   public void build(List<Store.Entry> items, @Nullable Bytes next, Store.Batch batch) {
@@ -279,7 +281,7 @@ public final class LocalIndexes {
     }
   }
 
-  /// Reads how far each is built, at the start and after a snapshot.
+  /// Loads the build progress of each index, at startup and after a snapshot is installed.
   public void load(Store store, Runnable done) {
     Bytes from = StoreKeys.progress(partition, -1);
     expiry.builtTo(null, 0);
@@ -305,9 +307,9 @@ public final class LocalIndexes {
     }
   }
 
-  /// The keys of an index's entries from a position on.
+  /// Returns the key range of an index's entries from a position on.
   ///
-  /// @param to the entry behind the last; null for all that there are
+  /// @param to the exclusive upper bound; null for the end of the index
   public Store.Range entries(long index, Bytes from, @Nullable Bytes to, int countMax) {
     Store.Range all = entries(partition, index, from, to);
     return new Store.Range(all.from(), all.to(), countMax, all.bytesMax());
@@ -324,29 +326,29 @@ public final class LocalIndexes {
         Integer.MAX_VALUE);
   }
 
-  /// Whether a replica has built an index.
+  /// Returns whether a replica has built an index.
   ///
-  /// @param store what it has at a key
+  /// @param store returns the replica's stored value for a key, or null
   public static boolean isBuilt(
       PartitionDescriptor partition, IndexSpec index, Function<Bytes, @Nullable Bytes> store) {
     Bytes record = store.apply(StoreKeys.progress(partition, index.id()));
     return record != null && record.get(1) != 0;
   }
 
-  /// Everything derived was lost, or may be wrong: it is made again from the items.
+  /// Deletes all derived data, which may be incomplete or wrong, so that it is rebuilt from the
+  /// items.
   public static void deleteAll(PartitionDescriptor partition, Store.Batch batch) {
     Bytes all = StoreKeys.derived(partition);
     batch.deleteRange(all, StoreKeys.behind(all));
     batch.put(StoreKeys.progress(partition, DerivedEntries.EXPIRY), DerivedEntries.NOTHING_BUILT);
   }
 
-  /// For a snapshot that is installed: the indexes that there are when it begins are built with it.
+  /// Returns a builder that derives the current indexes from a snapshot while it is installed.
   public SnapshotInstaller.Derived installing() {
     return new DerivedFromSnapshot(partition, indexes);
   }
 
-  /// Makes the entries of indexes, and the notes of when items expire, while a snapshot is
-  /// installed.
+  /// Derives index entries and expiry notes while a snapshot is installed.
   private static final class DerivedFromSnapshot implements SnapshotInstaller.Derived {
     private final PartitionDescriptor partition;
     private final List<DerivedEntries> all = new ArrayList<>();

@@ -9,23 +9,25 @@ import dev.gamut.base.NodeId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An entry as a machine sees it, whichever strategy ordered it.
+/// A log entry as a state machine receives it, independent of the replication strategy.
 ///
-/// @param payload a [Command], or empty for an entry that asks for nothing
+/// @param payload a [Command], a [Joined] record, a lost entry ([#asLost]), or empty for a no-op
 public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
   private static final int FORMAT = 1;
 
-  /// What begins a payload that is no [Command].
+  /// The first bytes of the payloads that are not a [Command].
   private static final int LOST = 4;
 
   private static final int JOINED = 5;
 
-  /// A replica has the log of the leader of this term, and has given up whatever it had beyond it.
+  /// Records that a replica has adopted the log of this term's leader, and has given up any entries
+  /// that it had beyond it.
   ///
-  /// @param hasLostLog it cannot say any more what that was
-  /// @param known of a new leader: it has everything that was acknowledged before
-  /// @param voters of a new leader: who may have led before; empty for those of the catalog
-  /// @param isUpgraded of a new leader: whether the cluster version is at least 0.6.0
+  /// @param hasLostLog whether the replica can no longer report those entries
+  /// @param known for a new leader: the time before which it has every acknowledged write
+  /// @param voters for a new leader: the nodes that may have led before; empty for those in the
+  ///     catalog
+  /// @param isUpgraded for a new leader: whether the cluster version is at least 0.6.0
   public record Joined(
       NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters, boolean isUpgraded) {
     public Joined(NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters) {
@@ -39,8 +41,8 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
     }
   }
 
-  /// The form in which a strategy without a log format of its own keeps entries in the journal:
-  /// `format u8 = 1 · term varint · time i64 · payload`. The index is the journal's.
+  /// Encodes this entry for the journal, for strategies that have no log format of their own:
+  /// `format u8 = 1 · term varint · time i64 · payload`. The journal stores the index.
   public void write(ByteWriter out) {
     writeHead(out);
     out.raw(payload);
@@ -60,13 +62,13 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
     return new LogEntry(index, in.varint(), new HybridTime(in.i64()), in.rest());
   }
 
-  /// An entry that says that another replica had this one, which is not in the log.
+  /// Returns a payload which reports that a replica had this entry, and the leader's log does not.
   public Bytes asLost() {
     ByteWriter out = new ByteWriter(32 + payload.length()).u8(LOST).varint(index).varint(term);
     return out.i64(time.value()).raw(payload).take();
   }
 
-  /// What this entry says that another replica had; null if it says something else.
+  /// Returns the lost entry that this one reports, or null if it has another kind of payload.
   @Nullable LogEntry lost() throws MalformedException {
     if (payload.isEmpty() || payload.get(0) != LOST) {
       return null;
@@ -76,7 +78,7 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
     return new LogEntry(in.varint(), in.varint(), new HybridTime(in.i64()), in.rest());
   }
 
-  /// Who has joined the leader's term with this entry; null if it says something else.
+  /// Returns the [Joined] record in this entry, or null if it has another kind of payload.
   @Nullable Joined joined() throws MalformedException {
     if (payload.isEmpty() || payload.get(0) != JOINED) {
       return null;

@@ -14,8 +14,8 @@ import dev.gamut.wire.Result;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a replica keeps of the replacement of its table by a copy ([TableCopy]), under every
-/// strategy: as one of the original, or of the copy.
+/// A replica's stored state of an online migration ([TableCopy]), in either the source or the
+/// target table. Every strategy uses it.
 ///
 /// It is one record: `1 u8 · locked for LEB128 · unlocked LEB128 · opened for LEB128 · opened at
 /// LEB128 · token LEB128 · step LEB128 · hash i64 · figures · progress bytes`.
@@ -31,13 +31,13 @@ public final class MigrationMarks {
 
   private final PartitionDescriptor descriptor;
 
-  /// The attempt for which all keys are locked; 0 for none.
+  /// The cutover attempt for which all keys are locked; 0 if they are not.
   private long lockedFor;
 
-  /// The last one that was taken back.
+  /// The last cutover attempt that was unlocked.
   private long unlocked;
 
-  /// The last one for which the copy had everything.
+  /// The last cutover attempt for which the target table was complete.
   private long openedFor;
 
   private long writtenOpenedFor;
@@ -45,7 +45,7 @@ public final class MigrationMarks {
   private long token;
   private long step;
 
-  /// Of all items, where each replica gets them by itself.
+  /// The combined hash of all items, for strategies in which each replica is filled separately.
   private long hash;
 
   private MigrationRequest.Figures figures = MigrationRequest.Figures.NONE;
@@ -60,7 +60,7 @@ public final class MigrationMarks {
     return lockedFor;
   }
 
-  /// The items are gone for good: no attempt is later.
+  /// Records that the items are permanently deleted, by locking for the highest possible attempt.
   void drop() {
     lock(Long.MAX_VALUE);
   }
@@ -91,7 +91,7 @@ public final class MigrationMarks {
     writtenOpenedFor = openedFor;
   }
 
-  /// The entry before which no change is one of callers; 0 where all are.
+  /// Returns the log index after which changes come from clients; 0 if all changes do.
   public long openedAt() {
     return openedAt;
   }
@@ -111,7 +111,8 @@ public final class MigrationMarks {
     isChanged = true;
   }
 
-  /// Why a request is not carried out; null when it is, and then no earlier one will be.
+  /// Returns why a step for the target table is rejected, or null if it is admitted. Once a step is
+  /// admitted, earlier steps are rejected.
   public Result.@Nullable Refused admit(MigrationRequest.ForTarget request) {
     MigrationRequest.Copier copier = request.copier();
     boolean isStale = copier.token() < token || (copier.token() == token && copier.step() < step);
@@ -130,7 +131,7 @@ public final class MigrationMarks {
     return null;
   }
 
-  /// Returns what was noted last.
+  /// Stores the given progress unless it is empty, and returns the latest progress.
   public Bytes note(MigrationRequest.NoteProgress noted) {
     if (!noted.progress().isEmpty()) {
       figures = noted.figures();
@@ -146,12 +147,12 @@ public final class MigrationMarks {
     }
   }
 
-  /// An item has come or gone.
+  /// Updates the hash for an item that was added or removed.
   public void toggle(long itemHash) {
     hash ^= itemHash;
   }
 
-  /// Adds how far the copy is, where that is noted.
+  /// Adds the progress of the migration to a node's metrics, if this replica stores it.
   public void addFigures(Map<String, Long> into) {
     if (!progress.isEmpty()) {
       into.put(NodeStatus.copiedItemsFigure(descriptor.table()), figures.items());
@@ -183,7 +184,7 @@ public final class MigrationMarks {
     return new Store.Range(key(), StoreKeys.behind(key()), Integer.MAX_VALUE, Integer.MAX_VALUE);
   }
 
-  /// Forgets what is in memory, and reads it back from the store.
+  /// Discards the state in memory, and reads it from the store.
   public void load(Store store, Runnable done) {
     store.get(
         key(),

@@ -30,8 +30,8 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Applies what the log of a partition with one order of writes has of the replacement of a table
-/// by a copy, see [MigrationRequest]: of the original as of the copy.
+/// Applies the steps of an online migration ([MigrationRequest]) in a partition with totally
+/// ordered writes, of either the source or the target table.
 public final class MigrationSteps {
   private static final Result.Refused UNFINISHED =
       Result.Refused.forNow(
@@ -54,7 +54,8 @@ public final class MigrationSteps {
   private final Transactions transactions;
   private final MigrationMarks marks;
 
-  /// See [TableCopy#wholeFrom]: as this node knows the table, and not part of the state.
+  /// See [TableState#completeFromAttempt]. It comes from this node's catalog, and is not
+  /// replicated.
   private long wholeFrom;
 
   private Function<HybridTime, LossSummary> losses = _ -> LossSummary.NONE;
@@ -75,33 +76,33 @@ public final class MigrationSteps {
     this.marks = new MigrationMarks(descriptor);
   }
 
-  /// The table is as the catalog says now.
+  /// Updates the table's specification from the catalog.
   public void follow(TableSpec table) {
     wholeFrom = TableCopy.wholeFrom(table);
     transactions.retries().setTable(table);
   }
 
-  /// Whether the table is a copy that has not taken the place yet: it does nothing by itself, since
-  /// nobody would hear of it.
+  /// Returns whether this is a target table before its cutover. It must not change items on its
+  /// own, because no change feed consumer would see that.
   public boolean isBeingFilled() {
     return wholeFrom == Long.MAX_VALUE;
   }
 
-  /// Whether the state is what callers may see: a copy that is filled has only a part.
+  /// Returns whether clients may see the state. A target table is incomplete while it is filled.
   public boolean isWhole() {
     return marks.writtenOpenedFor() >= wholeFrom;
   }
 
-  /// Whether any replica may answer a read. Changes behind a position need no whole state, and the
-  /// index of a copy asks each replica for them while it is filled.
+  /// Returns whether this replica may serve a read. Reading changes after a position needs no
+  /// complete state, and a global index of a target table reads them while the table is filled.
   public boolean answers(Operation.Read read) {
     return isWhole()
         || (read instanceof Operation.ReadChanges changes
             && !NO_POSITIONS.contains(changes.after()));
   }
 
-  /// Whether the items were dropped, because a copy has the place of the table. The catalog of this
-  /// node may not say so yet.
+  /// Returns whether the items were deleted because another table has replaced this one. This
+  /// node's catalog may not show that yet.
   public boolean hasDroppedItems() {
     return marks.isDropped();
   }
@@ -111,12 +112,12 @@ public final class MigrationSteps {
     return outcomes.adopted(InheritedWrites.evictionOf(id)) != null && outcomes.stored(id) == null;
   }
 
-  /// Whether all keys are locked.
+  /// Returns whether all keys are locked.
   public boolean isLocked() {
     return marks.lockedFor() != 0;
   }
 
-  /// Adds how far the copy is, where that is noted.
+  /// Adds the progress of the migration to a node's metrics, if this replica stores it.
   public void addFigures(Map<String, Long> figures) {
     if (isBeingFilled()) {
       marks.addFigures(figures);
@@ -213,8 +214,9 @@ public final class MigrationSteps {
     return new Result.MigrationState(out.take(), next, version);
   }
 
-  /// Omits the prepares that can still be released, because the copy would keep their outcomes. The
-  /// reported index precedes them, so that the read under the lock includes those that remain.
+  /// Omits the prepares that can still be released, because the target table would retain their
+  /// outcomes. The reported index precedes them, so that the read under the lock includes those
+  /// that remain.
   private Result read(MigrationRequest.ReadOutcomes asked, Version version) {
     Set<Outcome> omitted = new HashSet<>();
     long index = version.dot().sequence();
@@ -278,8 +280,8 @@ public final class MigrationSteps {
         then);
   }
 
-  /// Forgets what is in memory, and reads it back from the store. After the transactions, whose
-  /// locks are cleared before.
+  /// Discards the state in memory, and reads it from the store. Call it after loading the
+  /// transactions, which clears all locks.
   void load(Store store, Runnable done) {
     marks.load(
         store,

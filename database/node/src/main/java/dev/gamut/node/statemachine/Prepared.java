@@ -11,16 +11,16 @@ import dev.gamut.node.apply.JudgedStep;
 import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.List;
 
-/// A transaction that is settled here and waits for its home.
+/// A transaction that this partition has prepared, and that awaits its coordinator's decision.
 ///
 /// `2 u8 · operation id · time i64 · home LEB128 · checksum u32 · replaced bytes LEB128 · count
 /// LEB128 · keys`, as [JudgedStep] writes them. Format 3 appends `attempt i64`.
 ///
-/// @param time of the entry
-/// @param home the partition that decides
+/// @param time the time of the prepare entry
+/// @param home the coordinator's partition
 /// @param request the checksum of the commit request
-/// @param replacedBytes of what its writes replace
-/// @param steps its keys, and what they are to hold
+/// @param replacedBytes the size of the items that its writes replace
+/// @param steps its keys, with the values to write
 /// @param attempt the only attempt that relies on it, and so may release it; otherwise 0
 public record Prepared(
     OperationId operation,

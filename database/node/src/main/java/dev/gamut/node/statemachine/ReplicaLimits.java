@@ -3,21 +3,21 @@ package dev.gamut.node.statemachine;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.Limits;
 
-/// How much a replica keeps beside its items, and looks at in one go. Most of it decides what
-/// becomes of a write, and replicas must come to the same: so nobody configures it, and only
-/// simulations say less than the defaults, in which no run would reach a limit.
+/// The limits on a replica's state other than items, and on its page sizes. Most of them affect the
+/// outcome of writes, on which replicas must agree, so they are not configurable. Only simulations
+/// lower them, because no run would reach the defaults.
 ///
-/// @param unfinishedWrites of a client whose outcomes are remembered
-/// @param fencedLocks whose tokens a partition has in memory
-/// @param conflicts that the ledger of a replica keeps where the last writer wins
-/// @param losses that a single-leader partition keeps
-/// @param changesBytes of a partition's change feed
-/// @param transactionBytes that one transaction may write to a partition, as one batch
-/// @param replacedBytes that these writes may replace where a table keeps its changes, since what a
-///   key held is in the batch then, too
-/// @param pageCount items or records that are looked at in one go, where a page has not a smaller
-///   limit of its own
-/// @param namesKeptNanos for so long a leaderless replica remembers the names of writes at least
+/// @param unfinishedWrites the number of outcomes retained for one client
+/// @param fencedLocks the number of fencing tokens that a partition has in memory
+/// @param conflicts the retention of the conflict log of a last-writer-wins replica
+/// @param losses the retention of the lost writes of a single-leader partition
+/// @param changesBytes the size of a partition's change feed
+/// @param transactionBytes the bytes that one transaction may write to a partition, as one batch
+/// @param replacedBytes the bytes that those writes may replace in a table with a change feed,
+///     because the batch then also contains the old items
+/// @param pageCount the number of items or records in a page, unless it has a lower limit of its
+///     own
+/// @param namesKeptNanos the minimum time for which a leaderless replica retains the ids of writes
 public record ReplicaLimits(
     int unfinishedWrites,
     int fencedLocks,
@@ -59,7 +59,7 @@ public record ReplicaLimits(
         namesKeptNanos);
   }
 
-  /// How many are looked at in one go by who would look at so many.
+  /// Returns a page size, capped at `pageCount`.
   public int page(int countMax) {
     return Math.min(countMax, pageCount);
   }

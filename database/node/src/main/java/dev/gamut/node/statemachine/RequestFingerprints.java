@@ -19,28 +19,30 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Fingerprints that tell a repeated write from another one whose caller used the same operation id
-/// by mistake: a checksum of what was asked for, kept as long as the outcome.
+/// Computes the fingerprints that distinguish a retry from a different write that reuses its
+/// operation id by mistake. A fingerprint is a checksum of the request, retained as long as the
+/// outcome.
 ///
-/// Nodes that do not know of them refuse a snapshot with records of another place, and stop at one
-/// in another form. So fingerprints are kept in the form of outcomes, of a client that cannot
-/// exist: such a node stores them, never looks at them, and drops them once the client's id has
-/// expired. Six lie in what is the version of one such outcome.
+/// Releases without fingerprints reject a snapshot with records in an unknown key range, and stop
+/// at a record in an unknown format. Fingerprints are therefore stored as the outcomes of a client
+/// id that cannot exist. Such a release stores them, never reads them, and drops them when the id
+/// expires. The version field of one such outcome contains six fingerprints.
 public final class RequestFingerprints {
-  /// Stands for a write of which none is known; it is then taken for a repetition.
+  /// Stands for a missing fingerprint. A write with the same id is then treated as a retry.
   static final int NONE = 0;
 
-  /// Matches any request. Conversions that release 0.4.0 began store it if the key order changes.
+  /// Matches any request. Migrations that release 0.4.0 started store it if the key order changes.
   /// Later ones store it only with an unknown outcome, see [InheritedOutcome].
   static final int ANY = 2;
 
   private static final int GROUP = 6;
 
-  /// Set in the id of the client that has them. No granted id is negative.
+  /// Set in a client id to obtain the id under which its fingerprints are stored. No granted id is
+  /// negative.
   private static final long OF_CLIENT = Long.MIN_VALUE;
 
-  /// Ids from here on would lie behind all outcomes in the store, see [StoreKeys]. Only a caller
-  /// who made up an id has one.
+  /// The fingerprints of ids from here on would sort after all outcomes, see [StoreKeys]. Only a
+  /// caller that makes up its id has such an id.
   private static final long CLIENT_END = 0x7fL << 56;
 
   private RequestFingerprints() {}
@@ -60,8 +62,8 @@ public final class RequestFingerprints {
   /// Returns the fingerprints of exactly these steps.
   static List<Integer> ofTransaction(List<Step> steps) {
     TransactionRequest.Commit sent = new TransactionRequest.Commit(steps);
-    // An earlier attempt spanned several partitions (the first two) or, before a conversion, only
-    // one (the last two). Each pair has the present command format first, then format 1.
+    // An earlier attempt spanned several partitions (the first two) or, before a migration, only
+    // one (the last two). Each pair has command format 6 first, then format 1.
     return Stream.of(
             sent.asAsked().checksum(),
             sent.checksum(),
@@ -81,7 +83,8 @@ public final class RequestFingerprints {
     return ofOperation(new ByteWriter(8).i32(keyHash).i32(valueHash).take());
   }
 
-  /// Without what was added of the table, which may have been altered when a write is repeated.
+  /// Returns an operation without what was added from the table's settings, which may be altered
+  /// before a retry.
   static Operation asAsked(Operation operation) {
     return switch (operation) {
       case Operation.Update update -> update.asAsked();
@@ -98,7 +101,7 @@ public final class RequestFingerprints {
     return out.take();
   }
 
-  /// @param payload of a log entry that holds a [Command]
+  /// Returns the fingerprint of the [Command] in a log entry's payload.
   static int of(Bytes payload) {
     try {
       ByteReader in = new ByteReader(payload);
@@ -124,19 +127,21 @@ public final class RequestFingerprints {
     return client | OF_CLIENT;
   }
 
-  /// Under which number a write's fingerprint is kept.
+  /// Returns the sequence number of the group that stores a write's fingerprint.
   static long number(long sequence) {
     return sequence / GROUP * GROUP;
   }
 
-  /// @param group what is kept under that number; null for nothing
+  /// Returns the fingerprint of a write, or [#NONE].
+  ///
+  /// @param group the outcome stored under its [#number]; null if there is none
   static int find(@Nullable Outcome group, long sequence) {
     long[] words = words(group);
     int place = (int) (sequence % GROUP);
     return (int) (words[place / 2] >>> shift(place));
   }
 
-  /// The same with one more.
+  /// Returns a group in which the fingerprint of one write is set.
   static Outcome with(@Nullable Outcome group, long sequence, int fingerprint) {
     long[] words = words(group);
     int place = (int) (sequence % GROUP);

@@ -21,10 +21,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Distinguishes a retry from a different request that reuses its operation id, by comparing the
-/// request with the fingerprint that is stored beside the outcome.
+/// request with the fingerprint that is stored with the outcome.
 ///
-/// In a converted table the request is first translated to the table's [TableIdentity], so the
-/// comparison also holds for inherited outcomes, after any number of conversions.
+/// In a migrated table the request is first translated to the table's [TableIdentity], so the
+/// comparison also holds for inherited outcomes, after any number of migrations.
 public final class RetryMatcher {
   private final PartitionDescriptor descriptor;
   private final DeduplicationTable outcomes;
@@ -66,8 +66,8 @@ public final class RetryMatcher {
   }
 
   /// Returns the fingerprints for a participant's request to abort a transaction that it has
-  /// prepared: the one that it stored, unless that is the checksum. The home must store the same
-  /// one, because the checksum does not identify a retry after the next conversion.
+  /// prepared: the one that it stored, unless that is the checksum. The coordinator must store the
+  /// same one, because the checksum does not identify a retry after the next migration.
   public List<Integer> fingerprintsOf(Prepared prepared) {
     int stored = outcomes.fingerprint(prepared.operation());
     return stored == RequestFingerprints.NONE || stored == prepared.request()
@@ -96,8 +96,9 @@ public final class RetryMatcher {
         : InheritedTtls.forms(operation, descriptor.table(), identity.ttls());
   }
 
-  /// Whether a transaction was committed before a conversion by release 0.4.0. Its fingerprint
-  /// covers a table id that is no longer known, so only the operation id identifies a retry.
+  /// Returns whether a transaction was committed before a migration by release 0.4.0. Its
+  /// fingerprint covers a table id that is no longer known, so only the operation id identifies a
+  /// retry.
   private boolean isIncomparable(@Nullable Outcome outcome) {
     Version written = outcome == null ? null : outcome.written();
     if (written == null || written.dot().origin() == descriptor.origin()) {
@@ -127,7 +128,8 @@ public final class RetryMatcher {
     return candidates;
   }
 
-  /// What was stored if the table was leaderless, or the transaction spanned several partitions.
+  /// Returns the fingerprints that were stored if the table was leaderless, or the transaction
+  /// spanned several partitions.
   private List<Integer> ofEarlierTables(Operation operation, Operation translated) {
     if (translated instanceof Operation.OfTransaction(TransactionRequest.Decide alone)) {
       return RequestFingerprints.ofTransaction(alone.steps());

@@ -35,12 +35,12 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the log of a single-leader partition as that of any other table, and notes each write
-/// that an earlier leader may have acknowledged and that is not in this log: in a ledger with its
-/// value, for people to look at and to restore.
+/// Applies the log of a single-leader partition, and records lost writes. A write is lost if an
+/// earlier leader may have acknowledged it and this log does not contain it. Its value is stored in
+/// a [ConflictLedger], from which operators can inspect and restore it.
 ///
-/// Writes with a condition are never among them, since they are acknowledged only once they are
-/// committed. One whose caller got no answer, and repeated it, is not lost when that took effect.
+/// Conditional writes are never lost, because they are acknowledged only after they commit. Nor is
+/// a write whose retry was applied.
 public final class SingleLeaderStateMachine implements StateMachine {
   private static final Limit DELETES_MAX = new Limit("state.recent-deletes", 10_000, 1, 4);
 
@@ -65,10 +65,10 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private long writtenIndex;
   private HybridTime logTime = HybridTime.ZERO;
 
-  /// Hears of each write that is noted as lost.
+  /// Receives each write that is recorded as lost.
   public interface LossListener {
-    /// @param term of the leader that noted it
-    /// @param wasExpected whether [#lossRanges] said that something of then may be lost
+    /// @param term the term of the leader that recorded the loss
+    /// @param wasExpected whether [#lossRanges] indicated that a write at that time might be lost
     void lost(Version version, long term, boolean wasExpected);
   }
 
@@ -104,8 +104,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return acknowledgement;
   }
 
-  /// Answers with a page of the writes that were lost. Of one whose key was deleted since, the
-  /// winner is a time without a dot: nothing in the table says that any more.
+  /// Responds with a page of lost writes. If a key was deleted later, the winner is the time of the
+  /// delete without a dot, because the table itself no longer shows the delete.
   public void readLosses(Operation.GetConflicts asked, Consumer<Result> answer) {
     ledger.read(asked, result -> answer.accept(withDeletes(result)));
   }
@@ -127,12 +127,12 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return ledger.withLaterWrites(page, latest);
   }
 
-  /// The writes that may be lost, and who knows.
+  /// Returns the periods in which writes may have been lost, each with its former leader.
   public List<LossRange> lossRanges(long nowMillis) {
     return formerLeaders.ranges(nowMillis);
   }
 
-  /// Up to where the log is applied, and in the store.
+  /// Returns the index of the last entry that is applied and in the store.
   public long writtenIndex() {
     return writtenIndex;
   }
@@ -141,24 +141,24 @@ public final class SingleLeaderStateMachine implements StateMachine {
     onLost = listener;
   }
 
-  /// Has somebody hear when that goes on.
+  /// Sets the listener that is called whenever a batch of applied entries is in the store.
   public void onWritten(Runnable listener) {
     onWritten = listener;
   }
 
-  /// The outcome that a write will have behind others which are not applied yet; null if it will
-  /// take effect, unless its condition does not hold.
+  /// Predicts the outcome of a write that follows unapplied entries. Returns null if the write will
+  /// be applied, provided that its condition is satisfied.
   public @Nullable Outcome foresee(
       OperationId id, HybridTime time, DeduplicationTable.Ahead unapplied) {
     return table.outcomes().find(id, time, unapplied);
   }
 
-  /// Of the last entry that was applied.
+  /// Returns the time of the last applied entry.
   public HybridTime logTime() {
     return logTime;
   }
 
-  /// Whether everything that earlier leaders left in the log is applied.
+  /// Returns whether the last applied entry is of a term, so that all earlier terms are applied.
   public boolean isInTerm(long term) {
     return lastTerm == term;
   }
@@ -224,7 +224,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return table.refusal(id, unappliedMax, unapplied);
   }
 
-  /// Keeps what is needed to tell later that a write is not lost, or that nobody wants it back.
+  /// Records what later shows that a reported write is not lost, or that its key has been deleted.
   private void tookEffect(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
     Command command = Command.of(entry);
     evidence.addWrite(entry.index(), command, isInDoubt, batch);
@@ -240,7 +240,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
     }
   }
 
-  /// What another replica had: of a leader that had noted it as lost itself, what that was.
+  /// Returns the lost entry that an entry reports, or null. Unwraps nested reports, which arise if
+  /// the report of a loss was itself lost.
   private static @Nullable LogEntry lostBy(LogEntry entry) {
     try {
       LogEntry lost = entry.lost();
@@ -269,7 +270,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
         || !(command.operation() instanceof Operation.Write write)
         || write.isConditional()
         || command.isRepeated()) {
-      // It was never acknowledged before it was committed.
+      // Such an entry is never acknowledged before it is committed.
       done.run();
       return;
     }
@@ -300,7 +301,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
       return;
     }
     if (known == null) {
-      // Should it be repeated only now, it must not be both here and lost.
+      // A later retry must not be applied, or the write would be both applied and lost.
       table.outcomes().remember(command.id(), new Outcome.Unknown(Outcome.Cause.LEADER_CHANGED));
     }
     Value value =

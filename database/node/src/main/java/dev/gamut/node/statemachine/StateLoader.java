@@ -8,8 +8,7 @@ import dev.gamut.storage.Store;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Reads back from the store what a machine keeps beside the items, page by page: a partition's
-/// outcomes, and then the time of its applied position.
+/// Loads a state machine's records from the store, page by page.
 public final class StateLoader {
   private static final Limit PAGE_COUNT =
       new Limit("state.load-page-count", Integer.MAX_VALUE, 1, 8);
@@ -32,7 +31,7 @@ public final class StateLoader {
                 }));
   }
 
-  /// Takes a page of records.
+  /// Receives a page of records.
   public interface Records {
     void load(List<Store.Entry> records) throws MalformedException;
   }
@@ -61,7 +60,7 @@ public final class StateLoader {
         });
   }
 
-  /// The applied position: [AppliedPosition#START] when nothing was applied.
+  /// Reads the applied position, which is [AppliedPosition#START] if nothing was applied.
   public static void position(
       Store store, PartitionDescriptor descriptor, Consumer<AppliedPosition> done) {
     store.get(

@@ -12,12 +12,12 @@ import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The state machine of a partition: changes its applied state as the log says. A function of the
-/// entries and of that state only: no clock, no limit, no permission and no error of one node takes
-/// part, so that every replica comes to the same bytes.
+/// The state machine of a partition, which applies log entries to its state. The result depends
+/// only on the entries and that state, never on a node's clock, limits, privileges or errors, so
+/// all replicas store the same bytes.
 public interface StateMachine {
-  /// Applies one entry: adds its changes to the batch and says what came of it, at once or later on
-  /// the loop when something had to be read first. One entry at a time.
+  /// Applies one entry: adds its changes to the batch and reports its result, either immediately
+  /// or, after a read, later on the loop. Only one entry is applied at a time.
   void apply(LogEntry entry, Store.Batch batch, Done done);
 
   /// Returns the store keys that applying a later entry will probably read, for prefetching. Does
@@ -27,11 +27,11 @@ public interface StateMachine {
     return List.of();
   }
 
-  /// What a write is answered with instead of getting into the log, by what is applied; null if it
-  /// may get there. Asked only by the replica that orders the writes.
+  /// Returns the outcome to report instead of appending a write to the log, or null to append it.
+  /// It is based on the applied state. Only the replica that orders the writes calls this.
   ///
-  /// @param unappliedMax an upper bound of `unapplied` that costs nothing to compute
-  /// @param unapplied how many writes of the same client are in the log and not applied
+  /// @param unappliedMax an upper bound of `unapplied` that is cheap to compute
+  /// @param unapplied counts the same client's unapplied writes in the log
   default @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
     return null;
   }
@@ -41,13 +41,13 @@ public interface StateMachine {
     return false;
   }
 
-  /// Adds what the machine keeps beside the items and has changed since the last call.
+  /// Adds the state other than items that has changed since the last call to a batch.
   void save(Store.Batch batch);
 
-  /// Called when a batch with everything so far is in the store.
+  /// Called when all changes so far are in the store.
   void written();
 
-  /// Reads back what the machine keeps in memory, at the start and after a snapshot.
+  /// Loads the in-memory state from the store, at startup and after a snapshot is installed.
   void load(Runnable done);
 
   /// Encodes, by name, the parts of the replicated state that [#load] restores. A simulation checks
@@ -60,30 +60,30 @@ public interface StateMachine {
   /// also [InheritedWrites#ATTEMPTED].
   default void listSequences(BiConsumer<Long, SequenceWindow> each) {}
 
-  /// What is derived from the items; null where there are none.
+  /// Returns the data derived from the items, or null if this state machine has no items.
   default @Nullable LocalIndexes indexes() {
     return null;
   }
 
-  /// The transactions that take part here; null where there can be none.
+  /// Returns the partition's transactions, or null if they are not supported.
   default @Nullable Transactions transactions() {
     return null;
   }
 
-  /// What its log says of a copy of the table; null where there can be none.
+  /// Returns the partition's migration state, or null if migrations are not supported.
   default @Nullable MigrationSteps copying() {
     return null;
   }
 
-  /// The changes of its items that it keeps; null where there are none.
+  /// Returns the partition's change feed, or null if it is not supported.
   default @Nullable ChangeFeed changes() {
     return null;
   }
 
-  /// Everything of this partition that a snapshot carries.
+  /// Returns the key ranges that a snapshot of this partition contains.
   List<Store.Range> snapshotRanges();
 
-  /// Hears what came of an entry.
+  /// Receives the result of an entry.
   interface Done {
     void result(Result result);
   }

@@ -11,7 +11,8 @@ import dev.gamut.wire.TransactionRequest.TransactionId;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Where things lie in the store, whatever the strategy:
+/// Builds the keys of the store, which are the same for every strategy. Below, `key` is an encoded
+/// item key.
 ///
 ///     items      01 · table u32 · 01 · place
 ///     outcomes   01 · table u32 · 04 · partition u64 · client u64 · chunk u64
@@ -30,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 ///     lost       01 · 00000000  · 05 · 0 u64         · 04               replicas of a lost disk
 ///     installed  01 · 00000000  · 05 · partition u64 · 06               the last snapshot
 ///
-/// all integers big-endian, so that the keys of a table, a space and a partition lie together. What
-/// is derived from items is each replica's own and never sent: see [DerivedEntries].
-/// Space 02 (history) is taken but not used yet.
+/// All integers are big-endian, so the keys of a table, a key space and a partition are contiguous.
+/// Each replica derives its own [DerivedEntries], which are never transferred. Key space 02
+/// (history) is reserved but unused.
 public final class StoreKeys {
   private static final int FORMAT = 1;
   private static final int ITEMS = 1;
@@ -55,23 +56,23 @@ public final class StoreKeys {
     return itemKey.slice(ITEM_PREFIX_SIZE, itemKey.length());
   }
 
-  /// The first item key of a partition.
+  /// Returns the inclusive lower bound of a partition's item keys.
   public static Bytes itemsFrom(PartitionDescriptor partition) {
     return item(partition.table(), partition.from());
   }
 
-  /// The key behind the last item key of a partition.
+  /// Returns the exclusive upper bound of a partition's item keys.
   public static Bytes itemsTo(PartitionDescriptor partition) {
     Bytes to = partition.to();
     return to == null ? itemsTo(partition.table()) : item(partition.table(), to);
   }
 
-  /// The key behind the last item key of a table.
+  /// Returns the exclusive upper bound of a table's item keys.
   public static Bytes itemsTo(TableId table) {
     return space(new ByteWriter(8), table.value(), ITEMS + 1).take();
   }
 
-  /// The beginning of every record of a partition that its machine keeps beside the items.
+  /// Returns the prefix of a partition's state machine records other than items.
   public static Bytes protocol(PartitionDescriptor partition) {
     ByteWriter out = new ByteWriter(OUTCOMES_PREFIX_SIZE);
     return u64(space(out, partition.table().value(), PROTOCOL), partition.id().value()).take();
@@ -89,7 +90,8 @@ public final class StoreKeys {
     return readU64(key, OUTCOMES_PREFIX_SIZE + 8);
   }
 
-  /// A record of a machine's own; behind all outcomes, since no client id begins with FF.
+  /// Returns the key of a named state record. It follows all outcomes, because no client id starts
+  /// with FF.
   public static Bytes state(PartitionDescriptor partition, String name) {
     return state(partition, name, 0).take();
   }
@@ -117,23 +119,23 @@ public final class StoreKeys {
     }
   }
 
-  /// The record of what a leaderless partition's acceptor has promised and accepted of a key.
+  /// Returns the key of the Paxos acceptor state for one item of a leaderless partition.
   public static Bytes acceptor(PartitionDescriptor partition, Bytes encodedKey) {
     ByteWriter out = new ByteWriter(32 + encodedKey.length());
     return out.raw(protocol(partition)).u8(0xff).u8(0).raw(encodedKey).take();
   }
 
-  /// The record of what that acceptor promises of all keys.
+  /// Returns the key of the acceptor's promise that applies to all items.
   public static Bytes floor(PartitionDescriptor partition) {
     return state(partition, "floor");
   }
 
-  /// Behind everything that the acceptor holds of keys.
+  /// Returns the exclusive upper bound of the [#acceptor] keys.
   public static Bytes acceptorsTo(PartitionDescriptor partition) {
     return new ByteWriter(32).raw(protocol(partition)).u8(0xff).u8(1).take();
   }
 
-  /// A value in the conflict ledger of a leaderless partition, by its number: later ones first.
+  /// Returns the key of a value in a partition's conflict log. Higher numbers sort first.
   public static Bytes conflict(PartitionDescriptor partition, long number) {
     ByteWriter out = new ByteWriter(CONFLICT_PREFIX_SIZE + 8).raw(protocol(partition));
     return u64(out.u8(0xff).u8(1), Long.MAX_VALUE - number).take();
@@ -143,13 +145,15 @@ public final class StoreKeys {
     return Long.MAX_VALUE - readU64(key, CONFLICT_PREFIX_SIZE);
   }
 
-  /// What begins the records of a partition's change feed.
+  /// Returns the prefix of a partition's change feed records.
   static Bytes changes(PartitionDescriptor partition) {
     return new ByteWriter(CONFLICT_PREFIX_SIZE).raw(protocol(partition)).u8(0xff).u8(2).take();
   }
 
-  /// @param index of the log's entry that made the changes
-  /// @param number of its record, from 0
+  /// Returns the key of a change feed record.
+  ///
+  /// @param index the index of the log entry that made the changes
+  /// @param number the number of the record within that entry, from 0
   static Bytes change(PartitionDescriptor partition, long index, int number) {
     ByteWriter out = new ByteWriter(CONFLICT_PREFIX_SIZE + 10).raw(changes(partition));
     u64(out, index);
@@ -165,23 +169,24 @@ public final class StoreKeys {
     return key.length() == at ? 0 : (key.get(at) & 0xff) << 8 | (key.get(at + 1) & 0xff);
   }
 
-  /// The beginning of everything that a replica derives from the items of a partition.
+  /// Returns the prefix of all data that a replica derives from the items of a partition.
   public static Bytes derived(PartitionDescriptor partition) {
     ByteWriter out = new ByteWriter(OUTCOMES_PREFIX_SIZE);
     return u64(space(out, partition.table().value(), DERIVED), partition.id().value()).take();
   }
 
-  /// Behind everything that begins so: as all keys do, with the number of the format.
+  /// Returns the exclusive upper bound of the keys with a prefix. It always exists, because every
+  /// key starts with the format number.
   public static Bytes behind(Bytes prefix) {
     return requireNonNull(prefix.prefixEnd());
   }
 
-  /// What begins the entries of one index.
+  /// Returns the prefix of the entries of one index.
   static Bytes index(PartitionDescriptor partition, long index) {
     return u64(new ByteWriter(DERIVED_PREFIX_SIZE).raw(derived(partition)), index).take();
   }
 
-  /// @param position an entry, and the encoded key of its item
+  /// @param position an index entry followed by the encoded key of its item
   static Bytes derivedEntry(PartitionDescriptor partition, long index, Bytes position) {
     ByteWriter out = new ByteWriter(DERIVED_PREFIX_SIZE + position.length());
     return u64(out.raw(derived(partition)), index).raw(position).take();
@@ -191,7 +196,7 @@ public final class StoreKeys {
     return derivedKey.slice(DERIVED_PREFIX_SIZE, derivedKey.length());
   }
 
-  /// How far an index is built; -1 for what begins the records of all.
+  /// Returns the key of an index's build progress or, for index -1, the prefix of all such keys.
   static Bytes progress(PartitionDescriptor partition, long index) {
     ByteWriter out = new ByteWriter(DERIVED_PREFIX_SIZE + 8);
     u64(out.raw(derived(partition)), -1);
@@ -233,18 +238,19 @@ public final class StoreKeys {
     return meta(partition, 3);
   }
 
-  /// The position of the last snapshot that was installed: the log begins behind it.
+  /// Returns the key of the position of the last installed snapshot, after which the log starts.
   public static Bytes installed(PartitionId partition) {
     return meta(partition, 6);
   }
 
-  /// Of the node: replicas with an origin below this record's are known to have been here before
-  /// the node began again with an empty disk.
+  /// Returns the key of a node-wide record that contains an origin. Replicas with a lower origin
+  /// existed on this node before it restarted with an empty disk.
   public static Bytes lost() {
     return meta(PartitionId.CATALOG, 4);
   }
 
-  /// Of the node: how often its disk was an older copy, and what of it still is.
+  /// Returns the key of a node-wide record of how often the disk was rolled back to an older copy,
+  /// and what has yet to recover from that.
   public static Bytes copies() {
     return meta(PartitionId.CATALOG, 5);
   }

@@ -30,11 +30,11 @@ import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Applies writes to the items of a partition whose strategy puts them in one order.
+/// Applies writes to the items of a partition with totally ordered writes.
 ///
-/// A write without a condition is blind: it reads nothing, unless the table has indexes. Others
-/// read the item, from the changes that are not in the store yet or else from the store. One whose
-/// time was up at the time of the log is not there for them, and goes with that.
+/// An unconditional put or delete reads nothing, unless the table has indexes or a change feed.
+/// Other writes read the item from the pending batch, or else from the store. They treat an item
+/// that has expired at the entry's log time as missing, and delete it.
 public final class TableStateMachine implements StateMachine {
   private final Store store;
   private final PartitionDescriptor descriptor;
@@ -161,7 +161,8 @@ public final class TableStateMachine implements StateMachine {
     }
   }
 
-  /// What an entry comes to without being carried out; null for one that is.
+  /// Returns the result of an entry that is a duplicate or is misrouted, or null if it must be
+  /// executed.
   private @Nullable Result settled(Command command, LogEntry entry) {
     Outcome known = outcomes.find(command, entry.time());
     if (known instanceof Outcome.Unknown) {
@@ -264,7 +265,7 @@ public final class TableStateMachine implements StateMachine {
     return limits;
   }
 
-  /// What is known of earlier writes, for a machine around this one.
+  /// Returns the outcomes of earlier writes, for a state machine that wraps this one.
   DeduplicationTable outcomes() {
     return outcomes;
   }

@@ -20,14 +20,15 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a partition that transactions have locked: those that one writes, for everybody, and
-/// those that one has only read, for whoever writes. A function of the applied entries.
+/// The key locks that transactions hold in a partition. A written key is locked against reads and
+/// writes, and a key that was only read is locked against writes. The locks depend only on the
+/// applied entries.
 ///
-/// An item that was only read is locked for everybody once it would expire: whoever saw that before
-/// the decision would contradict the transaction, for which it is there.
+/// An item that was only read is also locked against reads once it would expire. A reader that saw
+/// it expire before the decision would contradict the transaction, for which it still exists.
 public final class TransactionLocks {
-  /// What an entry comes to that a lock stands in the way of. Nothing was done and nothing is
-  /// remembered: it is proposed again once the lock is gone.
+  /// The result of an entry that a lock blocks. Nothing is changed and no outcome is stored, so the
+  /// entry is proposed again when the lock is released.
   public static final Result.Refused LOCKED =
       Result.Refused.forNow(
           Result.Reason.OVERLOADED, "a transaction has locked the key for a moment");
@@ -37,21 +38,22 @@ public final class TransactionLocks {
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the table is locked for the cutover of an online migration");
 
-  /// A reader that is let through now looks at the clock later, when the store has answered.
+  /// A margin for readers, which check expiry only later, when the store has responded.
   private static final long READ_MILLIS_MAX = 10_000;
 
-  /// An entry that is proposed now is stamped later.
+  /// A margin for writers, whose entries receive their timestamps after the locks are checked.
   private static final long ENTRY_MILLIS_MAX = 1_000;
 
   private final TreeMap<Bytes, List<Lock>> keys = new TreeMap<>();
 
-  /// Transactions that lock something here, or did until the store is written next.
+  /// The transactions that hold locks, including released ones until the next batch is in the
+  /// store.
   private final Set<TransactionId> holders = new TreeSet<>();
 
-  /// Those of them that replace more than may be kept as changes.
+  /// The holders that replace more data than a change feed allows.
   private final Set<TransactionId> replacingMuch = new TreeSet<>();
 
-  /// The holder of a lock on all keys; null for none. It is one of the holders, too.
+  /// The holder of the lock on all keys, which is also in `holders`; null if there is none.
   private @Nullable TransactionId ofAll;
 
   private final List<JudgedStep> unlocked = new ArrayList<>();
@@ -61,7 +63,7 @@ public final class TransactionLocks {
   private LongSupplier readersMillis = () -> Long.MAX_VALUE / 2;
 
   /// @param isForWriting whether the transaction writes the key
-  /// @param endMillis when an item expires that it has only read
+  /// @param endMillis when the item expires, if the transaction only reads it
   private record Lock(TransactionId holder, boolean isForWriting, long endMillis) {
     boolean stopsReaders(long millis) {
       return isForWriting || endMillis <= millis;
@@ -73,17 +75,17 @@ public final class TransactionLocks {
     onPrepared = listener;
   }
 
-  /// Has somebody hear whenever locks are gone.
+  /// Sets the listener that is called whenever locks are released.
   public void onReleased(Runnable listener) {
     onReleased = listener;
   }
 
-  /// By which time items expire for readers: that of a clock, which may be ahead of the log.
+  /// Sets the clock by which items expire for readers. It may be ahead of the log time.
   public void readersGoBy(LongSupplier millis) {
     readersMillis = millis;
   }
 
-  /// @param replacesMuch whether it replaces more than may be kept as changes
+  /// @param replacesMuch whether the transaction replaces more data than a change feed allows
   void lock(TransactionId holder, List<JudgedStep> steps, boolean replacesMuch) {
     if (gone.remove(holder)) {
       // It was released earlier in this batch of entries.
@@ -101,7 +103,7 @@ public final class TransactionLocks {
     onPrepared.run();
   }
 
-  /// Locks all keys, for everybody: the table is about to be replaced by its copy.
+  /// Locks all keys against reads and writes, for the cutover of a migration.
   void lockAll(TransactionId holder) {
     if (ofAll != null) {
       holders.remove(ofAll);
@@ -115,7 +117,7 @@ public final class TransactionLocks {
     return ofAll != null && !gone.contains(ofAll);
   }
 
-  /// Entries that are applied from now on do not meet these locks any more.
+  /// Releases a transaction's locks for later entries. Readers still wait until [#written].
   void unlock(TransactionId holder, List<JudgedStep> steps) {
     gone.add(holder);
     unlocked.addAll(steps);
@@ -124,7 +126,7 @@ public final class TransactionLocks {
     }
   }
 
-  /// What is applied is in the store.
+  /// Completes the releases, once all applied entries are in the store.
   void written() {
     if (gone.isEmpty()) {
       return;
@@ -156,12 +158,12 @@ public final class TransactionLocks {
     unlocked.clear();
   }
 
-  /// Whether a write that is applied now meets a lock.
+  /// Returns whether a lock blocks a write that is being applied.
   boolean isLocked(Bytes encodedKey) {
     return isLocked(encodedKey, true, 0);
   }
 
-  /// The same of a transaction.
+  /// Returns whether a lock blocks any step of a transaction that is being applied.
   ///
   /// @param millis the time of its entry
   boolean isLocked(List<Step> steps, long millis) {
@@ -188,7 +190,7 @@ public final class TransactionLocks {
     return false;
   }
 
-  /// Whether a transaction that is prepared replaces more than may be kept as changes.
+  /// Returns whether a prepared transaction replaces more data than a change feed allows.
   boolean isMuchReplaced() {
     return !gone.containsAll(replacingMuch);
   }
@@ -197,17 +199,17 @@ public final class TransactionLocks {
     return holders.isEmpty();
   }
 
-  /// Whether any of these transactions still locks something.
+  /// Returns whether any of the given transactions still holds a lock.
   public boolean isAnyHolding(Set<TransactionId> transactions) {
     return transactions.stream().anyMatch(holders::contains);
   }
 
-  /// Whether entries that are applied from now on meet a lock of a transaction.
+  /// Returns whether a transaction's locks still block later entries.
   public boolean isHolding(TransactionId transaction) {
     return holders.contains(transaction) && !gone.contains(transaction);
   }
 
-  /// Adds the transactions whose locks on a key an entry would meet that is proposed now.
+  /// Adds the transactions whose locks on a key would block an entry that is proposed now.
   public void addHolders(Bytes encodedKey, boolean isForWriting, Set<TransactionId> into) {
     if (ofAll != null && isAllLocked()) {
       into.add(ofAll);
@@ -220,8 +222,8 @@ public final class TransactionLocks {
     }
   }
 
-  /// The transactions that a read has to wait for. Those that lock something later began later, and
-  /// need not be waited for.
+  /// Returns the transactions that a read must wait for. It need not wait for those that acquire
+  /// locks later, because they cannot have been acknowledged before it started.
   public Set<TransactionId> inTheWayOf(Operation.Read operation) {
     if (holders.isEmpty()) {
       return Set.of();
@@ -236,11 +238,11 @@ public final class TransactionLocks {
     switch (operation) {
       case Operation.Get(Bytes encodedKey) -> find(keys.getOrDefault(encodedKey, List.of()), found);
       case Operation.Scan scan -> find(scan, found);
-      // What is locked may have been decided, and be known to its caller. Who reads changes gets
-      // them in time, but now is behind all of them.
+      // A transaction that holds locks may already be committed and acknowledged. A consumer with a
+      // position receives its changes eventually, but one that starts now must start after them.
       case Operation.ReadChanges changes
           when !changes.after().equals(Operation.ReadChanges.FROM_NOW) -> {}
-      // A view reports the homes of prepared transactions instead of waiting for them.
+      // A view reports the coordinators of prepared transactions instead of waiting for them.
       case Operation.SnapshotOperation _ -> {}
       case Operation.ReadChanges _,
           Operation.Query _,
@@ -252,7 +254,7 @@ public final class TransactionLocks {
     return found;
   }
 
-  /// A scan may end before a key that is locked, but not many are.
+  /// Covers the scan's whole range, although its page may end earlier, because few keys are locked.
   private void find(Operation.Scan scan, Set<TransactionId> into) {
     Bytes to = scan.to();
     Bytes prefix = Key.encodedPrefix(scan.prefix());
@@ -275,7 +277,7 @@ public final class TransactionLocks {
     }
   }
 
-  /// The same of the change after which a table keeps its changes.
+  /// Returns the transactions that must finish before a change feed can be enabled.
   public Set<TransactionId> inTheWayOf(Operation.KeepChanges keep) {
     Set<TransactionId> found =
         new TreeSet<>(keep.forMillis() > 0 && !keep.isKeysOnly() ? replacingMuch : Set.of());

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The steps of transactions and the items of their keys: reads what a [TransactionJudgement]
-/// needs, and writes what it has come to.
+/// Accesses the items of transaction steps: reads what a [TransactionJudgement] needs, and writes
+/// its result.
 final class TransactionSteps {
   private final AppliedItems items;
   private final ItemWriter writer;
@@ -42,9 +42,9 @@ final class TransactionSteps {
             + " bytes in one partition of a table that keeps its changes";
   }
 
-  /// Judges steps by what their keys hold.
+  /// Evaluates steps against their current items.
   ///
-  /// @param version of the entry
+  /// @param version the version of the log entry
   void judge(
       List<Step> steps,
       Command command,
@@ -96,7 +96,8 @@ final class TransactionSteps {
         : List.of();
   }
 
-  /// What is written only later is counted, too: changes may be kept by then.
+  /// Returns whether the size of the replaced items is counted. A prepare always counts it, because
+  /// the table may have a change feed by the time the transaction finishes.
   private boolean isReplacedCounted(Command command) {
     return Defect.COUNT_BY_OWN_INDEXES.isPlanted()
         ? writer.needsOld()
@@ -113,7 +114,7 @@ final class TransactionSteps {
         tooMuchReplaced);
   }
 
-  /// @param reads whether the item of a step is read; if not, it is taken for nothing
+  /// @param reads whether to read the item of a step; otherwise it is treated as missing
   private void visit(
       List<Step> steps,
       Predicate<Step> reads,
@@ -127,7 +128,7 @@ final class TransactionSteps {
     items.visitAll(batch, keys, (_, item) -> judgement.judge(item), done);
   }
 
-  /// Judges again what an earlier release has prepared, and writes it.
+  /// Evaluates a transaction that was prepared in command format 1 again, and writes it.
   void judgeAgain(TransactionId id, Version version, Store.Batch batch, Runnable then) {
     List<Step> steps = earlier.steps(id);
     TransactionJudgement judgement = earlier.finish(id, version);
@@ -142,10 +143,10 @@ final class TransactionSteps {
         });
   }
 
-  /// Writes what is settled. What the keys held until now is read for what is derived from it, and
-  /// changes nothing else.
+  /// Writes evaluated steps. The old items are read only to maintain derived data, and do not
+  /// affect the result.
   ///
-  /// @param judged when that was
+  /// @param judged when the steps were evaluated
   /// @param ttlStart the timestamp of the values that expire
   void write(
       List<JudgedStep> steps,

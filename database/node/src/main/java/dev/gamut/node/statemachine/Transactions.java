@@ -25,21 +25,22 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Applies what a partition's log has of transactions, see [TransactionRequest].
+/// Applies the transaction steps in a partition's log, see [TransactionRequest].
 ///
-/// Two kinds of records are replicated state, kept in the store and part of snapshots: what is
-/// prepared here and locked, until the home has decided; and what was decided here for others,
-/// until all of them have finished. What became of a transaction is remembered as that of any other
-/// write, under its operation id.
+/// Two kinds of records are replicated state, which is stored and included in snapshots. A
+/// [Prepared] record holds its locks until the coordinator has decided. A [CommitRecord] remains at
+/// the coordinator until all participants have finished. The outcome of a transaction is stored
+/// under its operation id, like that of any other write.
 ///
-/// A transaction is judged once, by the items that its keys hold then. What they are to hold is
-/// kept, and written when it is finished: that cannot fail, and the locks have kept everything else
-/// as it was.
+/// A transaction is evaluated once, against the items at that time. The new values are stored, and
+/// written when it finishes. That cannot fail, because the locks have prevented conflicting
+/// changes.
 public final class Transactions {
   private static final String PREPARED = "transaction/p";
   private static final String DECIDED = "transaction/d";
 
-  /// There once the log has a command in the present format: [#OPEN], or [#CLOSED].
+  /// The record that exists once the log has a command with [Command#hasRevisedRules]. It contains
+  /// [#OPEN] or [#CLOSED].
   private static final String KNOWN = "transactions";
 
   private static final int OPEN = 1;
@@ -86,10 +87,10 @@ public final class Transactions {
     return locks;
   }
 
-  /// That one was committed, if it was and others have yet to finish it: then it must not look as
-  /// if nothing were known, whatever its client has let be forgotten.
+  /// Returns the outcome of a committed transaction that participants have yet to finish. It must
+  /// not be reported as unknown, even if the client's outcomes have been dropped.
   ///
-  /// @param otherwise what is answered if not
+  /// @param otherwise the result if there is no such transaction
   Outcome committed(Command command, Outcome otherwise) {
     CommitRecord record = decided.get(idOf(command));
     return record == null ? otherwise : new Outcome.Applied(record.version());
@@ -111,13 +112,13 @@ public final class Transactions {
         : TransactionId.of(command.id(), 0);
   }
 
-  /// Whether the log has a command that only releases with the present format can read, so that
-  /// every node knows that format.
+  /// Returns whether the log has a command with [Command#hasRevisedRules], which implies that every
+  /// node supports format 6.
   public boolean isFormatKnown() {
     return isFormatKnown;
   }
 
-  /// A command is applied.
+  /// Records the format of a command that is being applied.
   void noteFormat(Command command, Store.Batch batch) {
     if (command.hasRevisedRules() && !isFormatKnown) {
       isFormatKnown = true;
@@ -141,12 +142,12 @@ public final class Transactions {
     }
   }
 
-  /// Whether nothing is prepared or decided here any more, since the table was dropped.
+  /// Returns whether the partition rejects prepares and decisions, because its table was dropped.
   public boolean isClosed() {
     return isClosed;
   }
 
-  /// The transactions that are prepared here and wait for their home.
+  /// Returns the transactions that are prepared here and await their coordinator's decision.
   public Collection<Prepared> prepared() {
     return prepared.values();
   }
@@ -155,12 +156,14 @@ public final class Transactions {
     return prepared.containsKey(transaction);
   }
 
-  /// The transactions that were decided here and that others may have to finish.
+  /// Returns the transactions that were committed here and that participants may have yet to
+  /// finish.
   public Collection<CommitRecord> decided() {
     return decided.values();
   }
 
-  /// Applies an entry. Of one that begins something, nothing may be known yet.
+  /// Applies a transaction step. For a prepare or a decision, the caller must have checked that no
+  /// outcome is stored yet.
   void apply(Command command, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
     if (!(command.operation() instanceof Operation.OfTransaction(TransactionRequest request))) {
       throw Invariant.unreachable("nothing of a transaction: " + command);
@@ -330,8 +333,9 @@ public final class Transactions {
     return locks.isLocked(steps, command.isJudgedAlike() ? entry.time().millis() : -1);
   }
 
-  /// A transaction that is decided stays so, whatever its client has let be forgotten. Of one that
-  /// is not known any more, the decision can have no effect any more either.
+  /// Aborts a transaction unless it is already decided. A commit stands even if the client's
+  /// outcomes have been dropped. If the transaction is no longer known, its decision can no longer
+  /// take effect either.
   private Result abort(Outcome.Aborted why, Command command, LogEntry entry) {
     CommitRecord record = decided.get(idOf(command));
     if (record != null) {
@@ -387,8 +391,9 @@ public final class Transactions {
         && outcomes.find(known.operation(), entry.time()) instanceof Outcome.Unknown;
   }
 
-  /// Lets the fencing tokens of all steps pass, or says why one may not. Not asked again when what
-  /// is prepared is done: a newer holder may have come since.
+  /// Checks and records the fencing tokens of all steps, and returns the abort for a stale one, or
+  /// null. They are not checked again when a prepared transaction finishes, because a lock may have
+  /// a newer holder by then.
   private Outcome.@Nullable Aborted fenced(List<Step> steps, Store.Batch batch) {
     for (Step step : steps) {
       Operation.Write write = step.write();
@@ -411,7 +416,7 @@ public final class Transactions {
     return new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
   }
 
-  // What is kept of them.
+  // Stored state.
 
   private Bytes key(String kind, TransactionId id) {
     return StoreKeys.transaction(descriptor, kind, id);
@@ -426,7 +431,7 @@ public final class Transactions {
     return List.of(range(DECIDED), range(KNOWN), range(PREPARED));
   }
 
-  /// Forgets what is in memory, and reads it back from the store.
+  /// Discards the state in memory, and reads it from the store.
   void load(Store store, Runnable done) {
     locks.clear();
     removals.clear();
