@@ -14,10 +14,10 @@ import dev.gamut.model.Key;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.causal.Dependency.Scope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
@@ -47,7 +47,7 @@ final class CatalogIndex {
       tables.put(table.id(), table);
       for (PartitionDescriptor partition : table.partitions()) {
         tableIds.put(partition.id(), table.id());
-        if (CausalPast.appliesTo(spec) && !TableCopy.isReplaced(spec)) {
+        if (CausalPast.appliesTo(spec) && !TableState.of(spec).isReplaced()) {
           partitions.put(partition.id(), partition);
           partition
               .participants()
@@ -75,7 +75,7 @@ final class CatalogIndex {
   /// Returns whether a request is for the table of a global index.
   boolean isForIndex(Request request) {
     Table table = tables.get(tableIds.get(request.envelope().partition()));
-    return table != null && GlobalIndex.isTable(table.spec());
+    return table != null && TableState.of(table).isGlobalIndex();
   }
 
   private TableId tableOf(Request request) {

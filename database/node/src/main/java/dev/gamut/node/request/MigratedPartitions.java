@@ -3,8 +3,8 @@ package dev.gamut.node.request;
 import dev.gamut.base.PartitionId;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,7 +21,7 @@ public record MigratedPartitions(Map<PartitionId, TableId> successors) {
     Map<TableId, TableId> current = new HashMap<>();
     for (Table table : after.tables().values()) {
       current.putIfAbsent(table.id(), table.id());
-      TableId replaced = TableCopy.replaced(table.spec());
+      TableId replaced = TableState.of(table).predecessor();
       if (replaced != null) {
         current.put(replaced, table.id());
       }

@@ -2,9 +2,9 @@ package dev.gamut.node.request;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.DurationHistogram;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.SlowDetails;
@@ -135,7 +135,7 @@ public final class TableTimes {
 
   /// A request that waited for a cutover is answered when its table already has an internal name.
   private String visibleName(TableSpec table) {
-    TableId successor = TableCopy.replacedBy(table);
+    TableId successor = TableState.of(table).successor();
     TableSpec current = successor == null ? null : specs.get(successor);
     return current == null ? table.name() : visibleName(current);
   }

@@ -1,8 +1,8 @@
 package dev.gamut.node.request;
 
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -69,7 +69,7 @@ public final class TableUses {
   public void follow(Map<TableId, TableSpec> specs) {
     specs.forEach(
         (id, spec) -> {
-          LastUses earlier = tables.remove(TableCopy.replaced(spec));
+          LastUses earlier = tables.remove(TableState.of(spec).predecessor());
           for (int i = 0; earlier != null && i < earlier.codes.length; i++) {
             of(id).record(earlier.codes[i], earlier.nanos[i]);
           }

@@ -8,8 +8,8 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableIdentity;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.request.WriteCheck;
 import dev.gamut.node.statemachine.RequestFingerprints;
 import dev.gamut.node.strategy.replica.OtherPartitions;
@@ -106,8 +106,9 @@ final class PartitionCaller implements OtherPartitions {
       identities.add(identity);
       translated.add(step.translate(table.spec().partitionBy(), identity));
       isConverted |= TableIdentity.recorded(table.spec()) != null;
-      isOutdated |= TableCopy.isReplaced(table.spec());
-      if (TableCopy.switching(table.spec()) != 0) {
+      TableState state = TableState.of(table);
+      isOutdated |= state.isReplaced();
+      if (state.isCuttingOver()) {
         inCutover.add(table.locate(step.encodedKey()).id());
       }
     }

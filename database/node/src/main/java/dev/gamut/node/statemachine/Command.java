@@ -21,7 +21,7 @@ import dev.gamut.wire.TransactionRequest;
 /// A command of any format may contain a fencing token, which release 0.1.0 cannot read.
 ///
 /// @param epoch the partition's epoch when the command was proposed; checked again when it is
-///     applied
+///   applied
 /// @param retainsFences see [#retainingFences]; adds 64 to the format
 public record Command(
     long epoch, OperationId id, Operation operation, int format, boolean retainsFences) {

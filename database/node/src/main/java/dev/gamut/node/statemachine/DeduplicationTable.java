@@ -101,7 +101,7 @@ public final class DeduplicationTable {
   }
 
   /// @param perClientMax the maximum number of outcomes for one client, which must always be the
-  ///     same on all replicas
+  ///   same on all replicas
   DeduplicationTable(Bytes prefix, int perClientMax) {
     this.prefix = prefix;
     this.perClientMax = perClientMax;

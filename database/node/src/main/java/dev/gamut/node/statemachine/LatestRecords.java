@@ -29,7 +29,7 @@ final class LatestRecords {
   private final Map<Bytes, Integer> values = new HashMap<>();
 
   /// @param name the key prefix of the records, or `name/x` to use only the keys of that name whose
-  ///     first digit is `x`. The first releases reject a snapshot that contains an unknown name
+  ///   first digit is `x`. The first releases reject a snapshot that contains an unknown name
   LatestRecords(PartitionDescriptor descriptor, String name, int countMax) {
     this.descriptor = descriptor;
     this.prefix = name.contains("/") ? name : name + "/";

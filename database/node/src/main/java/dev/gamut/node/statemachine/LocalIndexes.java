@@ -47,7 +47,7 @@ public final class LocalIndexes {
   private Runnable onWork = () -> {};
 
   /// @param catalogVersion the version of the catalog that `specs` come from. Index ids are catalog
-  ///     versions, so that catalog reflects every index with an id up to this one
+  ///   versions, so that catalog reflects every index with an id up to this one
   public LocalIndexes(PartitionDescriptor partition, List<IndexSpec> specs, long catalogVersion) {
     this.partition = partition;
     this.knownId = catalogVersion;

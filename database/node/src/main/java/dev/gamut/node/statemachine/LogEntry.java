@@ -26,7 +26,7 @@ public record LogEntry(long index, long term, HybridTime time, Bytes payload) {
   /// @param hasLostLog whether the replica can no longer report those entries
   /// @param known for a new leader: the time before which it has every acknowledged write
   /// @param voters for a new leader: the nodes that may have led before; empty for those in the
-  ///     catalog
+  ///   catalog
   /// @param isUpgraded for a new leader: whether the cluster version is at least 0.6.0
   public record Joined(
       NodeId node, boolean hasLostLog, HybridTime known, List<NodeId> voters, boolean isUpgraded) {

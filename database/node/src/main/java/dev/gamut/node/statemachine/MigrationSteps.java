@@ -10,9 +10,9 @@ import dev.gamut.base.Version;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.InheritedWrites.Rule;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.FencePage.Position;
@@ -78,7 +78,7 @@ public final class MigrationSteps {
 
   /// Updates the table's specification from the catalog.
   public void follow(TableSpec table) {
-    wholeFrom = TableCopy.wholeFrom(table);
+    wholeFrom = TableState.of(table).completeFromAttempt();
     transactions.retries().setTable(table);
   }
 

@@ -14,9 +14,9 @@ import dev.gamut.model.Limits;
 /// @param changesBytes the size of a partition's change feed
 /// @param transactionBytes the bytes that one transaction may write to a partition, as one batch
 /// @param replacedBytes the bytes that those writes may replace in a table with a change feed,
-///     because the batch then also contains the old items
+///   because the batch then also contains the old items
 /// @param pageCount the number of items or records in a page, unless it has a lower limit of its
-///     own
+///   own
 /// @param namesKeptNanos the minimum time for which a leaderless replica retains the ids of writes
 public record ReplicaLimits(
     int unfinishedWrites,
