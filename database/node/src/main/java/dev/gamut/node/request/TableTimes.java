@@ -5,6 +5,7 @@ import dev.gamut.base.DurationHistogram;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.TableState;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.SlowDetails;
@@ -81,12 +82,23 @@ public final class TableTimes {
 
   /// @param table null if the table is unknown, or the request is for the catalog
   void answered(@Nullable TableId table, Request request, long nanos) {
-    if (table == null || !COUNTED.contains(request.operation().kind())) {
+    if (table == null || !isTimed(request.operation())) {
       return;
     }
     int number = table.value();
     DurationHistogram known = number < found.size() ? found.get(number) : null;
     (known == null ? find(table) : known).add(nanos);
+  }
+
+  /// Returns whether the kind of an operation is in [#COUNTED]. The switch is exhaustive, so that a
+  /// new write does not compile until it is considered here and in that set.
+  private static boolean isTimed(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      return switch (write) {
+        case Operation.Put _, Operation.Delete _, Operation.Update _ -> true;
+      };
+    }
+    return COUNTED.contains(operation.kind());
   }
 
   private DurationHistogram find(TableId table) {
@@ -110,7 +122,7 @@ public final class TableTimes {
       long begunNanos,
       long nowNanos) {
     TableSpec spec = table == null ? null : specs.get(table);
-    if (table == null || spec == null || !COUNTED.contains(request.operation().kind())) {
+    if (table == null || spec == null || !isTimed(request.operation())) {
       return;
     }
     long nanos = nowNanos - begunNanos;

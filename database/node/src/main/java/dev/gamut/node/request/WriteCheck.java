@@ -162,7 +162,11 @@ public final class WriteCheck {
   public static Operation within(
       Operation operation, Function<TableId, @Nullable TableSpec> tables, TableId home) {
     return switch (operation) {
-      case Operation.Update update -> update.within(sizeMax(tables.apply(home)));
+      case Operation.Write write ->
+          switch (write) {
+            case Operation.Put _, Operation.Delete _ -> write;
+            case Operation.Update update -> update.within(sizeMax(tables.apply(home)));
+          };
       case Operation.OfTransaction(TransactionRequest.Batch batch) when batch.spansTables() -> {
         List<Step> within =
             batch.steps().stream()

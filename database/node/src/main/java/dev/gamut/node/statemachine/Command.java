@@ -25,9 +25,18 @@ import dev.gamut.wire.TransactionRequest;
 /// @param retainsFences see [#retainingFences]; adds 64 to the format
 public record Command(
     long epoch, OperationId id, Operation operation, int format, boolean retainsFences) {
+
+  /// A flag in the format byte, see [#retainingFences].
   private static final int RETAINS_FENCES = 64;
+
+  /// The original format, for any operation. An expected document is compared byte for byte.
   private static final int FORMAT = 1;
+
+  /// A write whose condition expects a document, which is compared as JSON.
   private static final int FORMAT_COMPARING_JSON = 2;
+
+  /// Like format 1, for a retried unconditional write to a single-leader table, which an earlier
+  /// leader may also have received.
   private static final int FORMAT_REPEATED = 3;
 
   /// Revises three rules, and is the last format that release 0.4.0 supports.
@@ -51,7 +60,13 @@ public record Command(
   /// tracks [dev.gamut.model.PendingReplicas].
   public static final int FORMAT_PENDING_REPLICAS = 9;
 
+  /// Like format 6, but a finish step gives expiring values the timestamp of the prepare, and a
+  /// decide step with participants stores no abort if the partition is closed or locked for a
+  /// cutover. Requires cluster version 1.
   private static final int FORMAT_REVISED_STEP = 10;
+
+  /// Marks the log position at which every replica opens a view for a snapshot. Requires cluster
+  /// version 1.
   private static final int FORMAT_VIEW = 11;
 
   /// The last format that this release supports.
@@ -66,28 +81,27 @@ public record Command(
   }
 
   private static int format(Operation operation) {
-    if (operation instanceof Operation.SnapshotOperation) {
-      return FORMAT_VIEW;
-    }
-    if (operation instanceof CatalogChange.MigrateTable) {
-      return FORMAT_IDENTITY;
-    }
-    if (operation instanceof Operation.OfTransaction(TransactionRequest.Prepare _)) {
-      return FORMAT_UNTIMED_PREPARE;
-    }
-    return operation instanceof Operation.Update
-            || operation instanceof Operation.OfTransaction
-            || operation instanceof CatalogChange.DropTable
-        ? FORMAT_REVISED_RULES
-        : earlierFormat(operation);
+    return switch (operation) {
+      case Operation.Write write -> formatOfWrite(write);
+      case Operation.SnapshotOperation _ -> FORMAT_VIEW;
+      case CatalogChange.MigrateTable _ -> FORMAT_IDENTITY;
+      case Operation.OfTransaction(TransactionRequest.Prepare _) -> FORMAT_UNTIMED_PREPARE;
+      case Operation.OfTransaction _, CatalogChange.DropTable _ -> FORMAT_REVISED_RULES;
+      default -> FORMAT;
+    };
   }
 
-  private static int earlierFormat(Operation operation) {
-    return operation instanceof Operation.Write write
-            && write.condition().ofItem() instanceof Condition.ValueIs(Value expected)
-            && expected.kind() == Value.Kind.DOCUMENT
-        ? FORMAT_COMPARING_JSON
-        : FORMAT;
+  private static int formatOfWrite(Operation.Write write) {
+    return switch (write) {
+      case Operation.Put _, Operation.Delete _ ->
+          expectsDocument(write) ? FORMAT_COMPARING_JSON : FORMAT;
+      case Operation.Update _ -> FORMAT_REVISED_RULES;
+    };
+  }
+
+  private static boolean expectsDocument(Operation.Write write) {
+    return write.condition().ofItem() instanceof Condition.ValueIs(Value expected)
+        && expected.kind() == Value.Kind.DOCUMENT;
   }
 
   /// Returns this unconditional write, marked as a retry that an earlier leader may have received.

@@ -66,9 +66,14 @@ final class InheritedTtls {
   }
 
   private static Operation.Write with(Operation.Write write, long current, long earlier) {
-    return write instanceof Operation.Put put && put.value().ttlMillis() == current
-        ? new Operation.Put(
-            put.encodedKey(), put.condition(), put.value().withTtl(earlier), put.expiresAtMillis())
-        : write;
+    return switch (write) {
+      case Operation.Put put when put.value().ttlMillis() == current ->
+          new Operation.Put(
+              put.encodedKey(),
+              put.condition(),
+              put.value().withTtl(earlier),
+              put.expiresAtMillis());
+      case Operation.Put _, Operation.Delete _, Operation.Update _ -> write;
+    };
   }
 }

@@ -134,14 +134,17 @@ public final class RetryMatcher {
     if (translated instanceof Operation.OfTransaction(TransactionRequest.Decide alone)) {
       return RequestFingerprints.ofTransaction(alone.steps());
     }
-    return switch (operation) {
+    if (!(operation instanceof Operation.Write write)) {
+      return List.of();
+    }
+    return switch (write) {
       case Operation.Put put -> ofLeaderless(put.encodedKey(), put.value());
       case Operation.Delete delete -> ofLeaderless(delete.encodedKey(), Value.TOMBSTONE);
       case Operation.Update update
           when update.asAsked().change().isOneAmount()
               && update.change().steps().getFirst() instanceof DocumentChange.Add add ->
           ofLeaderless(update.encodedKey(), CounterTotal.amount(add.amount()));
-      default -> List.of();
+      case Operation.Update _ -> List.of();
     };
   }
 

@@ -228,16 +228,23 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private void tookEffect(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
     Command command = Command.of(entry);
     evidence.addWrite(entry.index(), command, isInDoubt, batch);
-    if (command.operation() instanceof Operation.Delete delete) {
-      ByteWriter out = new ByteWriter().i64(entry.time().value()).raw(delete.encodedKey());
+    if (command.operation() instanceof Operation.Write write && isDelete(write)) {
+      ByteWriter out = new ByteWriter().i64(entry.time().value()).raw(write.encodedKey());
       deletes.put(entry.index(), out.take(), batch);
-      ledger.deleted(delete.encodedKey(), entry.time(), isInDoubt, batch);
+      ledger.deleted(write.encodedKey(), entry.time(), isInDoubt, batch);
     } else if (command.operation()
         instanceof Operation.OfTransaction(TransactionRequest.Decide(var steps, _, _, _))) {
       steps.stream()
-          .filter(step -> step.write() instanceof Operation.Delete)
+          .filter(step -> step.write() instanceof Operation.Write write && isDelete(write))
           .forEach(step -> ledger.deleted(step.encodedKey(), entry.time(), isInDoubt, batch));
     }
+  }
+
+  private static boolean isDelete(Operation.Write write) {
+    return switch (write) {
+      case Operation.Delete _ -> true;
+      case Operation.Put _, Operation.Update _ -> false;
+    };
   }
 
   /// Returns the lost entry that an entry reports, or null. Unwraps nested reports, which arise if
