@@ -2,18 +2,21 @@ package dev.gamut.node.request;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
+import dev.gamut.base.MalformedException;
 import dev.gamut.io.Caller;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Priority;
+import dev.gamut.model.SessionNeed;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
 import dev.gamut.node.admission.Admission;
 import dev.gamut.node.admission.RefusalCounters;
 import dev.gamut.resilience.SharedCapacity;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
@@ -252,7 +255,7 @@ public final class RequestChain {
   }
 
   private Result.@Nullable Refused checkForm(Request request, Stage.Arrival arrival) {
-    String fault = Sessions.fault(request.envelope());
+    String fault = sessionFault(request.envelope());
     if (fault != null) {
       return bad(fault);
     }
@@ -272,6 +275,18 @@ public final class RequestChain {
           Operation.OfLocks _ ->
           null;
     };
+  }
+
+  /// Returns why the session token of a request is invalid, or null.
+  private static @Nullable String sessionFault(Envelope envelope) {
+    try {
+      if (!envelope.session().isEmpty()) {
+        SessionNeed.decode(envelope.session());
+      }
+      return null;
+    } catch (MalformedException e) {
+      return "invalid session token: " + e.getMessage();
+    }
   }
 
   private static Result.@Nullable Refused checkTransaction(
