@@ -120,7 +120,7 @@ public final class ChangeFeed {
     trackingMillis = millis;
   }
 
-  /// Returns the retention that the catalog asks for. Backups extend that of a table's own feed
+  /// Returns the retention that the catalog requires. Backups extend that of a table's own feed
   /// only to their minimum, because its records are large.
   public long wantedMillis() {
     return wantedMillis == 0
@@ -132,12 +132,12 @@ public final class ChangeFeed {
     return wantedMillis == 0 && trackingMillis > 0;
   }
 
-  /// Returns whether the log has yet to apply what the catalog asks for.
+  /// Returns whether the log has yet to apply the catalog's settings.
   public boolean isAltered() {
     return wantedMillis() != keptMillis || wantsKeysOnly() != isKeysOnly;
   }
 
-  /// Returns whether the catalog asks for a shorter retention, or for keys instead of values.
+  /// Returns whether the catalog requires a shorter retention, or for keys instead of values.
   public boolean wantsLess() {
     return isKeysOnly
         ? wantedMillis == 0 && trackingMillis < keptMillis

@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
 /// Builds the keys of the store, which are the same for every strategy. Below, `key` is an encoded
 /// item key.
 ///
-///     items      01 · table u32 · 01 · place
+///     items      01 · table u32 · 01 · key
 ///     outcomes   01 · table u32 · 04 · partition u64 · client u64 · chunk u64
-///     state      01 · table u32 · 04 · partition u64 · FF · name        a machine's own records
+///     state      01 · table u32 · 04 · partition u64 · FF · name        state machine records
 ///     fence      01 · table u32 · 04 · partition u64 · FF · fence/ · lock
-///     acceptor   01 · table u32 · 04 · partition u64 · FF · 00 · place  Paxos of a key
+///     acceptor   01 · table u32 · 04 · partition u64 · FF · 00 · key    Paxos state
 ///     conflicts  01 · table u32 · 04 · partition u64 · FF · 01 · u64    lost values, newest first
-///     changes    01 · table u32 · 04 · partition u64 · FF · 02 · u64    by index of the log; u16
-///                                                                      more from a 2nd record on
-///     derived    01 · table u32 · 06 · partition u64 · index u64 · entry · place
+///     changes    01 · table u32 · 04 · partition u64 · FF · 02 · u64    by log index; later
+///                                                                      records append a u16
+///     derived    01 · table u32 · 06 · partition u64 · index u64 · entry · key
 ///     progress   01 · table u32 · 06 · partition u64 · FFFFFFFFFFFFFFFF · index u64
 ///     archive    01 · table u32 · 06 · partition u64 · FFFFFFFFFFFFFFFE · index u64  log entry
 ///     position   01 · 00000000  · 05 · partition u64 · 01               applied position
-///     installing 01 · 00000000  · 05 · partition u64 · 02               snapshot under way
-///     behind     01 · 00000000  · 05 · partition u64 · 03               lost what it acknowledged
+///     installing 01 · 00000000  · 05 · partition u64 · 02               snapshot in progress
+///     behind     01 · 00000000  · 05 · partition u64 · 03               lost acknowledged data
 ///     lost       01 · 00000000  · 05 · 0 u64         · 04               replicas of a lost disk
 ///     installed  01 · 00000000  · 05 · partition u64 · 06               the last snapshot
 ///
