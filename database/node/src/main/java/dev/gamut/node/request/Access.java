@@ -62,16 +62,16 @@ public final class Access {
   /// The principal of an administrator that an interface has authenticated by certificate.
   public static final String ADMINISTRATOR = "!";
 
-  private static final Result.Refused UNPROVEN =
+  private static final Result.Refused UNAUTHENTICATED_PRINCIPAL =
       forbidden("the request specifies an unauthenticated principal: omit it");
 
-  private static final Result.Refused UNKNOWN =
+  private static final Result.Refused AUTHENTICATION_REQUIRED =
       forbidden(
           "this cluster requires authentication: connect with a user's token (`gamut user"
               + " create` issues one)");
 
   /// Retryable, because a node that was unreachable may learn of a new user a moment later.
-  private static final Result.Refused NO_USER =
+  private static final Result.Refused INVALID_TOKEN =
       Result.Refused.forNow(Result.Reason.FORBIDDEN, User.INVALID_TOKEN);
 
   private static final Result.Refused NODES_ONLY =
@@ -85,22 +85,22 @@ public final class Access {
   private final Map<TableId, String> tables = new HashMap<>();
   private final Set<TableId> restored = new HashSet<>();
   private final Map<TableId, TableSpec> renamed = new HashMap<>();
-  private final List<@Nullable TableId> ofPartitions;
+  private final List<@Nullable TableId> partitionTables;
 
   /// @param isOpen whether unauthenticated callers have all privileges
-  /// @param ofPartitions the table of each partition, indexed by partition id
-  public Access(boolean isOpen, Catalog catalog, List<@Nullable TableId> ofPartitions) {
-    this(isOpen, catalog, ofPartitions, MigratedPartitions.NONE);
+  /// @param partitionTables the table of each partition, indexed by partition id
+  public Access(boolean isOpen, Catalog catalog, List<@Nullable TableId> partitionTables) {
+    this(isOpen, catalog, partitionTables, MigratedPartitions.NONE);
   }
 
   public Access(
       boolean isOpen,
       Catalog catalog,
-      List<@Nullable TableId> ofPartitions,
+      List<@Nullable TableId> partitionTables,
       MigratedPartitions migrated) {
     this.migrated = migrated;
     this.isOpen = isOpen;
-    this.ofPartitions = ofPartitions;
+    this.partitionTables = partitionTables;
     users = catalog.users();
     hasInstance =
         catalog.flags().keySet().stream()
@@ -183,26 +183,28 @@ public final class Access {
   public Result.@Nullable Refused check(Caller caller, Request request) {
     String principal = request.envelope().principal();
     return switch (caller) {
-      case Caller.Administrator _ -> principal.isEmpty() ? null : UNPROVEN;
+      case Caller.Administrator _ -> principal.isEmpty() ? null : UNAUTHENTICATED_PRINCIPAL;
       case Caller.Node _ ->
           principal.isEmpty() || principal.equals(ADMINISTRATOR) ? null : check(principal, request);
       case Caller.User(Bytes digest) -> {
         User user = byToken.get(digest);
         if (!principal.isEmpty()) {
-          yield UNPROVEN;
+          yield UNAUTHENTICATED_PRINCIPAL;
         }
-        yield user == null ? NO_USER : check(user, request);
+        yield user == null ? INVALID_TOKEN : check(user, request);
       }
       case Caller.Anybody _ -> {
         if (!isOpen) {
-          yield UNKNOWN;
+          yield AUTHENTICATION_REQUIRED;
         }
         // While a cluster transitions to TLS, its nodes also use unauthenticated connections.
         yield principal.isEmpty()
             ? null
             : principal.equals(ADMINISTRATOR)
                 ? null
-                : users.containsKey(principal) ? check(principal, request) : UNPROVEN;
+                : users.containsKey(principal)
+                    ? check(principal, request)
+                    : UNAUTHENTICATED_PRINCIPAL;
       }
     };
   }
@@ -214,8 +216,8 @@ public final class Access {
     // Epoch 0 is that of a table which the caller's own catalog already shows as unreadable.
     boolean isOutdated =
         rejection.reason() == Result.Reason.FORBIDDEN
-            && !rejection.equals(NO_USER)
-            && !rejection.equals(UNKNOWN)
+            && !rejection.equals(INVALID_TOKEN)
+            && !rejection.equals(AUTHENTICATION_REQUIRED)
             && request.envelope().epoch() != 0
             && RestoreCheck.usesPreviousName(
                 request, tableOf(request.envelope().partition()), renamed::get);
@@ -228,9 +230,9 @@ public final class Access {
       return check(user, request);
     }
     if (!principal.equals(NOBODY)) {
-      return NO_USER;
+      return INVALID_TOKEN;
     }
-    return isForAnyUser(request.operation()) ? null : UNKNOWN;
+    return isForAnyUser(request.operation()) ? null : AUTHENTICATION_REQUIRED;
   }
 
   /// Returns the request with the caller's user name as its principal, if the response depends on
@@ -240,8 +242,8 @@ public final class Access {
         request.envelope().mayBeForwardedToReplica()
             || request.operation() instanceof Operation.GetCatalog
             || request.operation() instanceof Operation.NewestCatalog
-            || (request.operation() instanceof Operation.SnapshotOperation of
-                && of.step() == SnapshotStep.OPEN_FOR_BACKUP);
+            || (request.operation() instanceof Operation.SnapshotOperation operation
+                && operation.step() == SnapshotStep.OPEN_FOR_BACKUP);
     return dependsOnUser && caller instanceof Caller.User(Bytes digest)
         ? new Request(request.envelope().inNameOf(nameOf(digest)), request.operation())
         : request;
@@ -264,39 +266,50 @@ public final class Access {
     PartitionId partition = request.envelope().partition();
     return switch (request.operation()) {
       case Operation.Get _, Operation.Scan _, Operation.Query _, Operation.ReadChanges _ ->
-          of(user, Right.READ, partition);
-      case Operation.ScanReplica _, ReadChangedKeys _ -> of(user, Right.READ, partition);
-      case Operation.SnapshotOperation step -> ofCut(user, partition, step);
-      case Operation.ReadView of -> of(user, Right.READ, of.partition());
-      case FindFormerWrite of -> of(user, Right.READ, of.name());
-      case FindLatestWrite of -> of(user, Right.READ, of.partition());
-      case ReadViewChanges of -> of(user, Right.READ, of.partition());
-      case Operation.CloseView of -> of(user, Right.READ, of.partition());
-      case Operation.MigrationOperation(MigrationRequest step) -> ofLoad(user, partition, step);
-      case Operation.Write write -> of(user, RedisItems.rightFor(write), partition);
-      case Operation.GetConflicts conflicts -> of(user, Right.READ, conflicts.partition());
-      case Operation.ChooseLeader choice -> of(user, Right.ADMINISTER, choice.partition());
-      case Operation.OfLocks(LockRequest asked) -> ofLocks(user, asked);
-      case Operation.OfTransaction of -> ofTransaction(user, partition, of);
+          checkPrivilege(user, Right.READ, partition);
+      case Operation.ScanReplica _, ReadChangedKeys _ ->
+          checkPrivilege(user, Right.READ, partition);
+      case Operation.SnapshotOperation step -> checkSnapshotStep(user, partition, step);
+      case Operation.ReadView operation -> checkPrivilege(user, Right.READ, operation.partition());
+      case FindFormerWrite operation -> checkPrivilege(user, Right.READ, operation.name());
+      case FindLatestWrite operation -> checkPrivilege(user, Right.READ, operation.partition());
+      case ReadViewChanges operation -> checkPrivilege(user, Right.READ, operation.partition());
+      case Operation.CloseView operation -> checkPrivilege(user, Right.READ, operation.partition());
+      case Operation.MigrationOperation(MigrationRequest step) ->
+          checkRestoreLoad(user, partition, step);
+      case Operation.Write write -> checkPrivilege(user, RedisItems.rightFor(write), partition);
+      case Operation.GetConflicts conflicts ->
+          checkPrivilege(user, Right.READ, conflicts.partition());
+      case Operation.ChooseLeader choice ->
+          checkPrivilege(user, Right.ADMINISTER, choice.partition());
+      case Operation.OfLocks(LockRequest lockRequest) -> checkLocks(user, lockRequest);
+      case Operation.OfTransaction operation -> checkTransaction(user, partition, operation);
       case Operation.KeepChanges _, Operation.ScanStored _ -> NODES_ONLY;
-      case CatalogChange.CreateTable(var spec) -> of(user, toCreate(spec), spec.name());
-      case CatalogChange.MigrateTable(var wanted) -> of(user, Right.ADMINISTER, wanted.name());
+      case CatalogChange.CreateTable(var spec) ->
+          checkPrivilege(user, rightToCreate(spec), spec.name());
+      case CatalogChange.MigrateTable(var wanted) ->
+          checkPrivilege(user, Right.ADMINISTER, wanted.name());
       case CatalogChange.AdvanceMigration(TableId table, CatalogChange.MigrationStep step, _) ->
-          step.isOfOperator() ? of(user, Right.ADMINISTER, table) : NODES_ONLY;
-      case CatalogChange.RenameTable(String from, String to) -> ofRename(user, from, to);
+          step.isOfOperator() ? checkPrivilege(user, Right.ADMINISTER, table) : NODES_ONLY;
+      case CatalogChange.RenameTable(String from, String to) -> checkRename(user, from, to);
       case CatalogChange.PrepareNameChange(var change, _) -> check(user, request.with(change));
-      case CatalogChange.OfRestore(RestoreStep step) -> ofRestore(user, step);
-      case CatalogChange.DropTable(String table) -> of(user, Right.ADMINISTER, table);
-      case CatalogChange.AlterTable(String table, _) -> of(user, Right.ADMINISTER, table);
-      case CatalogChange.ForceWriteQuorum(String table, _) -> of(user, Right.ADMINISTER, table);
-      case CatalogChange.CreateIndex(String table, _) -> of(user, Right.ADMINISTER, table);
-      case CatalogChange.DropIndex(String table, _) -> of(user, Right.ADMINISTER, table);
+      case CatalogChange.OfRestore(RestoreStep step) -> checkRestore(user, step);
+      case CatalogChange.DropTable(String table) -> checkPrivilege(user, Right.ADMINISTER, table);
+      case CatalogChange.AlterTable(String table, _) ->
+          checkPrivilege(user, Right.ADMINISTER, table);
+      case CatalogChange.ForceWriteQuorum(String table, _) ->
+          checkPrivilege(user, Right.ADMINISTER, table);
+      case CatalogChange.CreateIndex(String table, _) ->
+          checkPrivilege(user, Right.ADMINISTER, table);
+      case CatalogChange.DropIndex(String table, _) ->
+          checkPrivilege(user, Right.ADMINISTER, table);
       // The first writer of a table requests the split. A reader only checks whether it is done.
       case CatalogChange.PreSplitTable(TableId table, var splitAt) ->
-          of(user, splitAt == null ? Right.READ : Right.WRITE, table);
-      case CatalogChange.SetFlag(Flag flag) -> recordsBackup(user, flag) ? null : ofCluster(user);
-      case BackupChange change -> ofBackups(user, change);
-      case CatalogChange.MemberChange change -> ofMembers(user, change);
+          checkPrivilege(user, splitAt == null ? Right.READ : Right.WRITE, table);
+      case CatalogChange.SetFlag(Flag flag) ->
+          recordsBackup(user, flag) ? null : checkClusterAdmin(user);
+      case BackupChange change -> checkBackupChange(user, change);
+      case CatalogChange.MemberChange change -> checkMemberChange(user, change);
       case CatalogChange.RemoveFlag _,
           CatalogChange.SetUser _,
           CatalogChange.ChangeRights _,
@@ -305,7 +318,7 @@ public final class Access {
           CatalogChange.MoveReplica _,
           CatalogChange.AdvanceMove _,
           CatalogChange.RebuildReplica _ ->
-          ofCluster(user);
+          checkClusterAdmin(user);
       case CatalogChange.Rebuilt _,
           CatalogChange.Synchronized _,
           CatalogChange.ForgetTable _,
@@ -316,33 +329,33 @@ public final class Access {
           CatalogChange.RaiseClusterVersion _ ->
           NODES_ONLY;
       case Operation.NewestCatalog(_, boolean withUsers) ->
-          withUsers && !user.mayBackUp() ? ofCluster(user) : null;
+          withUsers && !user.mayBackUp() ? checkClusterAdmin(user) : null;
       case Operation.GetCatalog _, Operation.GetStatus _, CatalogChange.GrantClient _ -> null;
     };
   }
 
-  private Result.@Nullable Refused ofTransaction(
+  private Result.@Nullable Refused checkTransaction(
       User user, PartitionId home, Operation.OfTransaction operation) {
     return switch (operation.request()) {
-      case Commit(List<Step> steps) -> ofSteps(user, home, steps);
-      case Batch batch when batch.spansTables() -> ofSteps(user, home, batch.steps());
+      case Commit(List<Step> steps) -> checkSteps(user, home, steps);
+      case Batch batch when batch.spansTables() -> checkSteps(user, home, batch.steps());
       default -> NODES_ONLY;
     };
   }
 
-  private Result.@Nullable Refused ofBackups(User user, BackupChange change) {
+  private Result.@Nullable Refused checkBackupChange(User user, BackupChange change) {
     return switch (change) {
-      case BackupChange.SetSchedule _, BackupChange.TrackChanges _ -> ofCluster(user);
+      case BackupChange.SetSchedule _, BackupChange.TrackChanges _ -> checkClusterAdmin(user);
       case BackupChange.Report _ -> NODES_ONLY;
     };
   }
 
-  private Result.@Nullable Refused ofMembers(User user, CatalogChange.MemberChange change) {
+  private Result.@Nullable Refused checkMemberChange(User user, CatalogChange.MemberChange change) {
     return switch (change) {
       case CatalogChange.AddMember _,
           CatalogChange.SetMemberState _,
           CatalogChange.RemoveMember _ ->
-          ofCluster(user);
+          checkClusterAdmin(user);
       case CatalogChange.MemberJoined _ -> NODES_ONLY;
     };
   }
@@ -356,13 +369,13 @@ public final class Access {
 
   /// A hold with a scope reveals nothing of the partition that it is sent to, and delays only
   /// transactions that involve the scope.
-  private Result.@Nullable Refused ofCut(
+  private Result.@Nullable Refused checkSnapshotStep(
       User user, PartitionId partition, Operation.SnapshotOperation step) {
     if (!step.isScoped() || step.step().opensView()) {
-      return of(user, Right.READ, partition);
+      return checkPrivilege(user, Right.READ, partition);
     }
     for (PartitionId viewed : step.scope()) {
-      Result.Refused refused = of(user, Right.READ, viewed);
+      Result.Refused refused = checkPrivilege(user, Right.READ, viewed);
       if (refused != null) {
         return refused;
       }
@@ -370,75 +383,82 @@ public final class Access {
     return null;
   }
 
-  private static Result.@Nullable Refused ofRename(User user, String from, String to) {
-    Result.Refused refused = of(user, Right.ADMINISTER, from);
-    return refused == null ? of(user, Right.ADMINISTER, to) : refused;
+  private static Result.@Nullable Refused checkRename(User user, String from, String to) {
+    Result.Refused refused = checkPrivilege(user, Right.ADMINISTER, from);
+    return refused == null ? checkPrivilege(user, Right.ADMINISTER, to) : refused;
   }
 
   /// A restore needs the right to administer the names under which its tables are published.
-  private Result.@Nullable Refused ofRestore(User user, RestoreStep step) {
+  private Result.@Nullable Refused checkRestore(User user, RestoreStep step) {
     return switch (step) {
-      case RestoreStep.Stage stage -> of(user, Right.ADMINISTER, stage.wanted().name());
-      case RestoreStep.AddIndex(TableId table, _) -> of(user, Right.ADMINISTER, table);
-      case RestoreStep.Exclude(TableId table, _) -> of(user, Right.ADMINISTER, table);
-      case RestoreStep.Publish(List<TableId> ids, _) -> ofTables(user, ids);
-      case RestoreStep.Swap(List<TableId> ids) -> ofTables(user, ids);
+      case RestoreStep.Stage stage -> checkPrivilege(user, Right.ADMINISTER, stage.wanted().name());
+      case RestoreStep.AddIndex(TableId table, _) -> checkPrivilege(user, Right.ADMINISTER, table);
+      case RestoreStep.Exclude(TableId table, _) -> checkPrivilege(user, Right.ADMINISTER, table);
+      case RestoreStep.Publish(List<TableId> ids, _) -> checkTables(user, ids);
+      case RestoreStep.Swap(List<TableId> ids) -> checkTables(user, ids);
       case RestoreStep.Undo(_, List<String> names) ->
           names.stream()
-              .flatMap(name -> Stream.ofNullable(of(user, Right.ADMINISTER, name)))
+              .flatMap(name -> Stream.ofNullable(checkPrivilege(user, Right.ADMINISTER, name)))
               .findFirst()
               .orElse(null);
-      case RestoreStep.End(List<TableId> ids) -> ofTables(user, ids);
-      case RestoreStep.RaiseTokens _ -> ofCluster(user);
+      case RestoreStep.End(List<TableId> ids) -> checkTables(user, ids);
+      case RestoreStep.RaiseTokens _ -> checkClusterAdmin(user);
     };
   }
 
-  private Result.@Nullable Refused ofTables(User user, List<TableId> ids) {
+  private Result.@Nullable Refused checkTables(User user, List<TableId> ids) {
     Result.Refused refused = null;
     for (int i = 0; i < ids.size() && refused == null && !user.mayAdministerCluster(); i++) {
-      refused = of(user, Right.ADMINISTER, ids.get(i));
+      refused = checkPrivilege(user, Right.ADMINISTER, ids.get(i));
     }
     return refused;
   }
 
   /// Users may load restored tables, which [RestoreCheck] limits to those that are still staged.
-  private Result.@Nullable Refused ofLoad(User user, PartitionId partition, MigrationRequest step) {
+  private Result.@Nullable Refused checkRestoreLoad(
+      User user, PartitionId partition, MigrationRequest step) {
     TableId table = tableOf(partition);
     Right needed = RestoreCheck.rightFor(step, table == null || restored.contains(table));
-    return needed == null ? NODES_ONLY : of(user, needed, partition);
+    return needed == null ? NODES_ONLY : checkPrivilege(user, needed, partition);
   }
 
-  private Result.@Nullable Refused ofLocks(User user, LockRequest request) {
+  private Result.@Nullable Refused checkLocks(User user, LockRequest request) {
     return switch (request) {
-      case LockRequest.List _ -> of(user, Right.READ, LocksTable.NAME);
-      case LockRequest.Acquire of when of.claim().lock().equals(BackupSchedule.LOCK) -> NODES_ONLY;
-      case LockRequest.Change _, LockRequest.Renew _ -> of(user, Right.WRITE, LocksTable.NAME);
+      case LockRequest.List _ -> checkPrivilege(user, Right.READ, LocksTable.NAME);
+      case LockRequest.Acquire operation
+          when operation.claim().lock().equals(BackupSchedule.LOCK) ->
+          NODES_ONLY;
+      case LockRequest.Change _, LockRequest.Renew _ ->
+          checkPrivilege(user, Right.WRITE, LocksTable.NAME);
     };
   }
 
   /// Returns the privilege needed to create a table. The locks table and a consumer's table are
   /// created on first use, so the write privilege suffices for them.
-  private static Right toCreate(TableSpec spec) {
-    boolean isMadeByUse = spec.name().equals(LocksTable.NAME) || FollowedTables.isOfConsumers(spec);
-    return isMadeByUse ? Right.WRITE : Right.ADMINISTER;
+  private static Right rightToCreate(TableSpec spec) {
+    boolean isCreatedOnFirstUse =
+        spec.name().equals(LocksTable.NAME) || FollowedTables.isOfConsumers(spec);
+    return isCreatedOnFirstUse ? Right.WRITE : Right.ADMINISTER;
   }
 
   /// @param home the partition of the transaction coordinator
-  private Result.@Nullable Refused ofSteps(User user, PartitionId home, List<Step> steps) {
-    Result.Refused refused = of(user, Right.READ, home);
+  private Result.@Nullable Refused checkSteps(User user, PartitionId home, List<Step> steps) {
+    Result.Refused refused = checkPrivilege(user, Right.READ, home);
     for (Step step : steps) {
       if (refused != null || Defect.READ_RIGHT_FOR_TRANSACTIONS.isPlanted()) {
         return refused;
       }
       Operation.Write write = step.write();
-      refused = of(user, write == null ? Right.READ : RedisItems.rightFor(write), step.table());
+      refused =
+          checkPrivilege(
+              user, write == null ? Right.READ : RedisItems.rightFor(write), step.table());
     }
     return refused;
   }
 
-  private Result.@Nullable Refused of(User user, Right right, PartitionId partition) {
+  private Result.@Nullable Refused checkPrivilege(User user, Right right, PartitionId partition) {
     TableId table = tableOrSuccessor(partition);
-    return table == null ? notKnown(partition) : of(user, right, table);
+    return table == null ? rejectUnknown(partition) : checkPrivilege(user, right, table);
   }
 
   /// Returns the table to which a partition was migrated, or else its own.
@@ -449,22 +469,22 @@ public final class Access {
 
   private @Nullable TableId tableOf(PartitionId partition) {
     long number = partition.value();
-    return number < ofPartitions.size() ? ofPartitions.get((int) number) : null;
+    return number < partitionTables.size() ? partitionTables.get((int) number) : null;
   }
 
-  private Result.@Nullable Refused of(User user, Right right, TableId table) {
+  private Result.@Nullable Refused checkPrivilege(User user, Right right, TableId table) {
     String name = tables.get(table);
-    return name == null ? notKnown(table) : of(user, right, name);
+    return name == null ? rejectUnknown(table) : checkPrivilege(user, right, name);
   }
 
   /// Rejects a request for a table whose name this node does not know yet. It must not be
   /// forwarded, because other nodes would trust this node to have authorized it.
-  private static Result.Refused notKnown(Object what) {
+  private static Result.Refused rejectUnknown(Object what) {
     return Result.Refused.forNow(
         Result.Reason.STALE_EPOCH, what + " is not known to this node yet");
   }
 
-  private static Result.@Nullable Refused of(User user, Right right, String name) {
+  private static Result.@Nullable Refused checkPrivilege(User user, Right right, String name) {
     String table = GlobalIndex.ownerOf(name);
     return user.may(right, table)
         ? null
@@ -480,7 +500,7 @@ public final class Access {
                 table));
   }
 
-  private static Result.@Nullable Refused ofCluster(User user) {
+  private static Result.@Nullable Refused checkClusterAdmin(User user) {
     return user.mayAdministerCluster()
         ? null
         : forbidden(

@@ -21,8 +21,8 @@ public final class DegradedCall {
   private DegradedCall() {}
 
   /// Returns why the active degradation rejects a call, or null if it does not.
-  public static Result.@Nullable Refused refusal(NodeCall call, Degradation given) {
-    return given.scansAreOff() && isApplicationScan(call.request())
+  public static Result.@Nullable Refused refusal(NodeCall call, Degradation degradation) {
+    return degradation.scansAreOff() && isApplicationScan(call.request())
         ? Result.Refused.lasting(
             Result.Reason.OVERLOADED,
             "the table rejects scans and queries while its nodes are overloaded or its flag"
@@ -47,15 +47,15 @@ public final class DegradedCall {
   }
 
   /// Returns the call, downgraded to an eventual read if the active degradation requires it.
-  public static NodeCall of(NodeCall call, Degradation given, Replica replica) {
+  public static NodeCall of(NodeCall call, Degradation degradation, Replica replica) {
     Envelope envelope = call.request().envelope();
-    boolean isLess =
-        given.readsAreEventual()
+    boolean isDowngraded =
+        degradation.readsAreEventual()
             && call.request().operation() instanceof Operation.Read
             && envelope.level().equals(Level.OF_TABLE)
             && envelope.quorum() == 0
             && replica.offer(Level.Kind.EVENTUAL).isOffered();
-    return isLess
+    return isDowngraded
         ? OwnCall.at(
             Level.eventual(),
             envelope.receiptWanted(),

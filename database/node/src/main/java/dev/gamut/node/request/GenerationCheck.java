@@ -37,7 +37,7 @@ public final class GenerationCheck {
         }
         yield refused;
       }
-      case Operation.SnapshotOperation cut when cut.step().opensView() ->
+      case Operation.SnapshotOperation snapshot when snapshot.step().opensView() ->
           history.fence(table).lock() != 0 ? LOCKED : null;
       default -> null;
     };

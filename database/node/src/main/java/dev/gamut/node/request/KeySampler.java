@@ -25,7 +25,7 @@ final class KeySampler {
   static final int DISTANCE = 64;
 
   static final int SECONDS = 10;
-  static final int KEPT_A_SECOND = 16;
+  static final int SAMPLES_PER_SECOND = 16;
 
   /// Beyond this limit, a new partition replaces the least busy one.
   private static final Limit PARTITIONS_MAX = new Limit("request.sampled-partitions", 64, 1, 3);
@@ -38,12 +38,12 @@ final class KeySampler {
 
   private final RandomSource random = RandomSource.seeded(1);
   private final Map<PartitionId, Window> windows = new TreeMap<>();
-  private int left = 1;
+  private int untilNextSample = 1;
 
   /// A sampled request.
   ///
   /// @param encodedKey empty if the request has no key, or its key was not retained
-  record Noted(Bytes encodedKey, boolean isWrite) {}
+  record Sample(Bytes encodedKey, boolean isWrite) {}
 
   /// The samples of one partition in one second.
   private static final class Second {
@@ -52,7 +52,7 @@ final class KeySampler {
     /// The 90th percentile of the keys written in the preceding seconds; empty if there are none.
     private final Bytes highest;
 
-    private final List<Noted> kept = new ArrayList<>(KEPT_A_SECOND);
+    private final List<Sample> samples = new ArrayList<>(SAMPLES_PER_SECOND);
     private int seen;
     private int written;
     private int appended;
@@ -66,7 +66,7 @@ final class KeySampler {
   private static final class Window {
     private final Deque<Second> seconds = new ArrayDeque<>();
 
-    private void forget(long now) {
+    private void expire(long now) {
       while (!seconds.isEmpty() && seconds.getFirst().number <= now - SECONDS) {
         seconds.removeFirst();
       }
@@ -74,7 +74,7 @@ final class KeySampler {
 
     private Second at(long now) {
       if (seconds.isEmpty() || seconds.getLast().number != now) {
-        forget(now);
+        expire(now);
         seconds.addLast(new Second(now, highest()));
       }
       return seconds.getLast();
@@ -83,9 +83,9 @@ final class KeySampler {
     private Bytes highest() {
       List<Bytes> written =
           seconds.stream()
-              .flatMap(second -> second.kept.stream())
-              .filter(Noted::isWrite)
-              .map(Noted::encodedKey)
+              .flatMap(second -> second.samples.stream())
+              .filter(Sample::isWrite)
+              .map(Sample::encodedKey)
               .sorted()
               .toList();
       return written.isEmpty() ? Bytes.EMPTY : written.get(written.size() * 9 / 10);
@@ -98,8 +98,8 @@ final class KeySampler {
       }
       List<Bytes> longKeys =
           seconds.stream()
-              .flatMap(second -> second.kept.stream())
-              .map(Noted::encodedKey)
+              .flatMap(second -> second.samples.stream())
+              .map(Sample::encodedKey)
               .filter(key -> KEY_SIZE_MAX.isExceededBy(key.length()))
               .distinct()
               .toList();
@@ -116,12 +116,12 @@ final class KeySampler {
   }
 
   /// Returns whether to sample the current request. Call it once per request.
-  boolean isNext() {
-    left--;
-    if (left > 0) {
+  boolean shouldSample() {
+    untilNextSample--;
+    if (untilNextSample > 0) {
       return false;
     }
-    left = 1 + random.below(2 * DISTANCE - 1);
+    untilNextSample = 1 + random.below(2 * DISTANCE - 1);
     return true;
   }
 
@@ -129,27 +129,27 @@ final class KeySampler {
   ///
   /// @param encodedKey empty if the request has no key
   /// @param second the current second of the monotonic clock
-  void note(PartitionId partition, Bytes encodedKey, boolean isWrite, long second) {
+  void addSample(PartitionId partition, Bytes encodedKey, boolean isWrite, long second) {
     Window known = windows.get(partition);
-    Window window = known == null ? begin(partition, second) : known;
+    Window window = known == null ? addWindow(partition, second) : known;
     Second now = window.at(second);
     now.seen++;
     if (isWrite && !now.highest.isEmpty()) {
       now.written++;
       now.appended += encodedKey.compareTo(now.highest) > 0 ? 1 : 0;
     }
-    if (now.kept.size() < KEPT_A_SECOND) {
-      now.kept.add(new Noted(window.retain(encodedKey), isWrite));
+    if (now.samples.size() < SAMPLES_PER_SECOND) {
+      now.samples.add(new Sample(window.retain(encodedKey), isWrite));
       return;
     }
-    int place = random.below(now.seen);
-    if (place < KEPT_A_SECOND) {
-      now.kept.set(place, new Noted(window.retain(encodedKey), isWrite));
+    int slot = random.below(now.seen);
+    if (slot < SAMPLES_PER_SECOND) {
+      now.samples.set(slot, new Sample(window.retain(encodedKey), isWrite));
     }
   }
 
-  private Window begin(PartitionId partition, long second) {
-    forget(second);
+  private Window addWindow(PartitionId partition, long second) {
+    expire(second);
     if (PARTITIONS_MAX.isReachedBy(windows.size())) {
       PartitionId idlest = partition;
       int least = Integer.MAX_VALUE;
@@ -162,26 +162,26 @@ final class KeySampler {
       }
       windows.remove(idlest);
     }
-    Window begun = new Window();
-    windows.put(partition, begun);
-    return begun;
+    Window created = new Window();
+    windows.put(partition, created);
+    return created;
   }
 
-  private void forget(long second) {
-    windows.values().forEach(window -> window.forget(second));
+  private void expire(long second) {
+    windows.values().forEach(window -> window.expire(second));
     windows.values().removeIf(window -> window.seconds.isEmpty());
   }
 
   /// Returns the samples of the last ten seconds, by partition.
   Map<PartitionId, KeySamples> samples(long second) {
-    forget(second);
+    expire(second);
     Map<PartitionId, KeySamples> all = new TreeMap<>();
     windows.forEach(
         (partition, window) -> {
           KeySamples samples = new KeySamples(second + 1 - window.seconds.getFirst().number);
           for (Second each : window.seconds) {
-            double requests = (double) DISTANCE * each.seen / each.kept.size();
-            each.kept.forEach(noted -> samples.add(noted, requests));
+            double requests = (double) DISTANCE * each.seen / each.samples.size();
+            each.samples.forEach(sample -> samples.add(sample, requests));
             samples.addWrites(each.written, each.appended);
           }
           all.put(partition, samples);

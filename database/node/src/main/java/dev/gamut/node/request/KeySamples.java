@@ -2,7 +2,7 @@ package dev.gamut.node.request;
 
 import dev.gamut.base.Bytes;
 import dev.gamut.base.PartitionId;
-import dev.gamut.node.request.KeySampler.Noted;
+import dev.gamut.node.request.KeySampler.Sample;
 import dev.gamut.wire.KeyLoad;
 import dev.gamut.wire.LoadFigures;
 import dev.gamut.wire.LoadFigures.PartitionLoad;
@@ -45,19 +45,21 @@ final class KeySamples {
   }
 
   /// @param requests the number of requests that the sample represents
-  void add(Noted noted, double requests) {
-    double writes = noted.isWrite() ? requests : 0;
-    if (!noted.encodedKey().isEmpty()) {
-      byKey.computeIfAbsent(noted.encodedKey(), _ -> new Requests()).add(requests - writes, writes);
+  void add(Sample sample, double requests) {
+    double writes = sample.isWrite() ? requests : 0;
+    if (!sample.encodedKey().isEmpty()) {
+      byKey
+          .computeIfAbsent(sample.encodedKey(), _ -> new Requests())
+          .add(requests - writes, writes);
     }
     all.add(requests - writes, writes);
   }
 
   /// @param count the number of sampled writes that were compared with the keys of earlier seconds
   /// @param appends how many of them had a key above nearly all of those keys
-  void addWrites(int count, int behind) {
+  void addWrites(int count, int appends) {
     written += count;
-    appended += behind;
+    appended += appends;
   }
 
   KeySamples with(KeySamples other) {

@@ -28,12 +28,12 @@ public final class LoadSummary {
   /// @param refused the requests rejected in that second
   /// @param refusedInAll the requests rejected since the node started
   /// @param times the recent latencies; null if there are none
-  record TableSum(long answered, long refused, long refusedInAll, @Nullable RecentTimes times) {
+  record TableSum(long answered, long refused, long refusedTotal, @Nullable RecentTimes times) {
     private TableSum with(TableSum other) {
       return new TableSum(
           answered + other.answered,
           refused + other.refused,
-          refusedInAll + other.refusedInAll,
+          refusedTotal + other.refusedTotal,
           RecentTimes.sum(times, other.times));
     }
 
@@ -74,7 +74,7 @@ public final class LoadSummary {
   /// Returns the number of requests rejected since the node started, for each table in use.
   public Map<TableId, Long> refused() {
     Map<TableId, Long> refused = new TreeMap<>();
-    tables.forEach((table, sum) -> refused.put(table, sum.refusedInAll));
+    tables.forEach((table, sum) -> refused.put(table, sum.refusedTotal));
     return refused;
   }
 }

@@ -40,21 +40,21 @@ public final class RecentLoad {
     private int answeredBefore;
     private int refused;
     private int refusedBefore;
-    private long refusedInAll;
+    private long refusedTotal;
 
     /// Null until a latency is recorded, because most tables are idle.
     private @Nullable RecentTimes times;
 
     private @Nullable RecentTimes timesBefore;
 
-    void turn(boolean isNext) {
+    void rotate(boolean isNext) {
       answeredBefore = isNext ? answered : 0;
       refusedBefore = isNext ? refused : 0;
       answered = 0;
       refused = 0;
     }
 
-    void turnTimes(boolean isNext) {
+    void rotateTimes(boolean isNext) {
       timesBefore = isNext ? times : null;
       times = null;
     }
@@ -70,14 +70,14 @@ public final class RecentLoad {
 
     LoadSummary.TableSum sum() {
       return new LoadSummary.TableSum(
-          answeredBefore, refusedBefore, refusedInAll, RecentTimes.sum(times, timesBefore));
+          answeredBefore, refusedBefore, refusedTotal, RecentTimes.sum(times, timesBefore));
     }
   }
 
   /// Returns whether an operation counts as application load, rather than as internal or
   /// administrative traffic.
   public static boolean isOfTable(OperationKind kind) {
-    return kind == OperationKind.LOCK || TableTimes.COUNTED.contains(kind);
+    return kind == OperationKind.LOCK || TableTimes.TIMED_KINDS.contains(kind);
   }
 
   /// Records a completed request.
@@ -94,15 +94,15 @@ public final class RecentLoad {
     if (table == null || !isOfTable(kind)) {
       return;
     }
-    turn(nowNanos);
+    rotate(nowNanos);
     count(request.envelope().partition());
-    TableWindow of = of(table);
-    of.answered++;
-    if (TableTimes.COUNTED.contains(kind)) {
-      of.add(nanos);
-      if (keys.isNext()) {
+    TableWindow window = windowOf(table);
+    window.answered++;
+    if (TableTimes.TIMED_KINDS.contains(kind)) {
+      window.add(nanos);
+      if (keys.shouldSample()) {
         Operation operation = request.operation();
-        keys.note(
+        keys.addSample(
             request.envelope().partition(),
             RequestKey.of(table, operation),
             operation.changes(),
@@ -131,45 +131,45 @@ public final class RecentLoad {
         || !isFailure(request.envelope(), refused)) {
       return;
     }
-    turn(nowNanos);
-    TableWindow of = of(table);
-    of.refused++;
-    of.refusedInAll++;
+    rotate(nowNanos);
+    TableWindow window = windowOf(table);
+    window.refused++;
+    window.refusedTotal++;
   }
 
   /// Returns whether a valid request was rejected that could have succeeded at another time. A
   /// redirect is not a failure, because the client immediately retries elsewhere.
-  private static boolean isFailure(Envelope asked, Result.Refused refused) {
+  private static boolean isFailure(Envelope envelope, Result.Refused refused) {
     return switch (refused.reason()) {
       case STALE_EPOCH -> false;
-      case NOT_LEADER -> refused.leader() == null || asked.passOn();
+      case NOT_LEADER -> refused.leader() == null || envelope.passOn();
       default -> refused.reason().refusal().retry() == Refusal.Retry.LATER;
     };
   }
 
-  private TableWindow of(TableId table) {
+  private TableWindow windowOf(TableId table) {
     int number = table.value();
     TableWindow known = number < tables.size() ? tables.get(number) : null;
-    return known == null ? begin(number) : known;
+    return known == null ? addWindow(number) : known;
   }
 
-  private TableWindow begin(int number) {
+  private TableWindow addWindow(int number) {
     while (tables.size() <= number) {
       tables.add(null);
     }
-    TableWindow begun = new TableWindow();
-    tables.set(number, begun);
-    return begun;
+    TableWindow created = new TableWindow();
+    tables.set(number, created);
+    return created;
   }
 
-  private void turn(long nowNanos) {
+  private void rotate(long nowNanos) {
     long now = Math.floorDiv(nowNanos, SECOND);
     if (now != second) {
-      turnTo(now);
+      rotateTo(now);
     }
   }
 
-  private void turnTo(long now) {
+  private void rotateTo(long now) {
     boolean isNext = now == second + 1;
     int[] free = answeredBefore;
     answeredBefore = answered;
@@ -181,9 +181,9 @@ public final class RecentLoad {
     long passed = Math.floorDiv(now, TIMES_SECONDS) - Math.floorDiv(second, TIMES_SECONDS);
     for (TableWindow table : tables) {
       if (table != null) {
-        table.turn(isNext);
+        table.rotate(isNext);
         if (passed != 0) {
-          table.turnTimes(passed == 1);
+          table.rotateTimes(passed == 1);
         }
       }
     }
@@ -191,9 +191,9 @@ public final class RecentLoad {
   }
 
   /// Forgets tables that were dropped.
-  public void keep(Set<TableId> kept) {
+  public void keep(Set<TableId> existing) {
     for (int i = 0; i < tables.size(); i++) {
-      if (tables.get(i) != null && !kept.contains(new TableId(i))) {
+      if (tables.get(i) != null && !existing.contains(new TableId(i))) {
         tables.set(i, null);
       }
     }
@@ -201,7 +201,7 @@ public final class RecentLoad {
 
   /// Returns the current metrics.
   public LoadSummary summary(long nowNanos) {
-    turn(nowNanos);
+    rotate(nowNanos);
     LoadSummary summary = new LoadSummary();
     for (int i = 0; i < answeredBefore.length; i++) {
       if (answeredBefore[i] != 0) {

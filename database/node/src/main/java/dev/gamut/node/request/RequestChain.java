@@ -40,18 +40,18 @@ public final class RequestChain {
 
   private static final long RETRY_AFTER_MILLIS = 50;
 
-  private static final Result.Refused NAMELESS =
+  private static final Result.Refused MISSING_OPERATION_ID =
       Result.Refused.of(
           Result.Reason.BAD_REQUEST, "a write requires an operation id: request a client id first");
 
   private static final Result.Refused LOST =
-      later(Result.Reason.DRAINING, "the node was declared lost: use another node");
+      retryLater(Result.Reason.DRAINING, "the node was declared lost: use another node");
 
   private static final RarePath EARLY_CHARGE = new RarePath("admission.early-table-charge");
   private static final RarePath BUDGET_FULL = new RarePath("admission.budget-full");
 
   private final List<Stage> stages =
-      List.of(this::authorize, this::checkLoad, this::checkForm, this::checkMode, this::admit);
+      List.of(this::authorize, this::checkLoad, this::validate, this::checkMode, this::admit);
   private final long budgetBytes;
   private final Admission admission;
   private Access access;
@@ -245,7 +245,7 @@ public final class RequestChain {
     // A recovering node may not know all users yet, or their latest privileges.
     boolean mayLackUsers = arrival.mode() == Mode.RECOVERING || isCatalogRecovering;
     return mayLackUsers && !(arrival.caller() instanceof Caller.Anybody)
-        ? later(Result.Reason.RECOVERING, "the node is recovering; retry shortly")
+        ? retryLater(Result.Reason.RECOVERING, "the node is recovering; retry shortly")
         : access.response(request, refused);
   }
 
@@ -254,16 +254,17 @@ public final class RequestChain {
     return admission.check(request.envelope());
   }
 
-  private Result.@Nullable Refused checkForm(Request request, Stage.Arrival arrival) {
+  private Result.@Nullable Refused validate(Request request, Stage.Arrival arrival) {
     String fault = sessionFault(request.envelope());
     if (fault != null) {
-      return bad(fault);
+      return badRequest(fault);
     }
     return switch (request.operation()) {
       case Operation.Write write -> checkItem(request, write);
-      case Operation.OfTransaction(TransactionRequest asked) -> checkTransaction(request, asked);
+      case Operation.OfTransaction(TransactionRequest transactionRequest) ->
+          checkTransaction(request, transactionRequest);
       case Operation.Get get -> checkKey(get.encodedKey().length());
-      case CatalogChange.AlterTable(_, TableAlteration altered) -> bad(altered.fault());
+      case CatalogChange.AlterTable(_, TableAlteration altered) -> badRequest(altered.fault());
       case Operation.PagedRead _,
           Operation.ReadChanges _,
           Operation.SnapshotOperation _,
@@ -290,14 +291,15 @@ public final class RequestChain {
   }
 
   private static Result.@Nullable Refused checkTransaction(
-      Request request, TransactionRequest asked) {
-    String fault = WriteCheck.fault(asked, request.envelope().use());
-    if (fault != null || !(asked instanceof TransactionRequest.Submitted transaction)) {
-      return bad(fault);
+      Request request, TransactionRequest transactionRequest) {
+    String fault = WriteCheck.fault(transactionRequest, request.envelope().use());
+    if (fault != null
+        || !(transactionRequest instanceof TransactionRequest.Submitted transaction)) {
+      return badRequest(fault);
     }
     if (request.envelope().operation().client() == 0) {
       // Participants identify a transaction by its operation id, even if it only reads.
-      return NAMELESS;
+      return MISSING_OPERATION_ID;
     }
     for (Step step : transaction.steps()) {
       Operation.Write write = step.write();
@@ -311,15 +313,15 @@ public final class RequestChain {
   }
 
   private static Result.@Nullable Refused checkItem(Request request, Operation.Write write) {
-    Result.Refused wrong = checkWrite(request, write);
-    if (wrong != null) {
-      return wrong;
+    Result.Refused rejection = checkWrite(request, write);
+    if (rejection != null) {
+      return rejection;
     }
     return switch (write) {
       case Operation.Put put -> checkValue(put);
       case Operation.Delete _ -> null;
       case Operation.Update update ->
-          bad(
+          badRequest(
               Limit.CHANGE.fault(
                   Math.max(update.sizeMax(), update.size() - update.encodedKey().length())));
     };
@@ -327,12 +329,12 @@ public final class RequestChain {
 
   private static Result.@Nullable Refused checkWrite(Request request, Operation.Write write) {
     if (request.envelope().operation().client() == 0) {
-      return NAMELESS;
+      return MISSING_OPERATION_ID;
     }
     String fault =
         write.condition().ofItem() instanceof Condition.ValueIs(var value) ? value.fault() : null;
     return fault != null
-        ? bad("the expected value is " + fault)
+        ? badRequest("the expected value is " + fault)
         : checkKey(write.encodedKey().length());
   }
 
@@ -340,12 +342,12 @@ public final class RequestChain {
   private static Result.@Nullable Refused checkKey(int length) {
     return length <= 2 * Limits.KEY_SIZE_MAX + Key.PLACE_OVERHEAD
         ? null
-        : bad(Limit.KEY.exceededBy("the key"));
+        : badRequest(Limit.KEY.exceededBy("the key"));
   }
 
   private static Result.@Nullable Refused checkValue(Operation.Put put) {
     if (put.value().isTombstone()) {
-      return bad("a put requires a value: to remove the item, delete it");
+      return badRequest("a put requires a value: to remove the item, delete it");
     }
     int size = put.value().bytes().length();
     if (put.condition().ofItem() instanceof Condition.ValueIs(var expected)) {
@@ -353,19 +355,19 @@ public final class RequestChain {
     }
     String tooLarge = Limit.VALUE.fault(size);
     if (tooLarge != null) {
-      return bad(tooLarge);
+      return badRequest(tooLarge);
     }
     String fault = put.value().fault();
-    return fault == null ? null : bad("the value is " + fault);
+    return fault == null ? null : badRequest("the value is " + fault);
   }
 
   /// Returns a `BAD_REQUEST` error with the given message, or null if the message is null.
-  private static Result.@Nullable Refused bad(@Nullable String fault) {
+  private static Result.@Nullable Refused badRequest(@Nullable String fault) {
     return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
   private Result.Refused readOnly() {
-    return later(
+    return retryLater(
         Result.Reason.READ_ONLY,
         journalFault.isEmpty()
             ? "the node's disk is full: it accepts only reads and deletes until space is freed"
@@ -383,11 +385,11 @@ public final class RequestChain {
       case RECOVERING ->
           request.operation() instanceof Operation.NodeRead
               ? null
-              : later(Result.Reason.RECOVERING, "the node is recovering; retry shortly");
+              : retryLater(Result.Reason.RECOVERING, "the node is recovering; retry shortly");
       case DRAINING ->
           request.operation() instanceof Operation.NodeRead
               ? null
-              : later(Result.Reason.DRAINING, "the node is shutting down");
+              : retryLater(Result.Reason.DRAINING, "the node is shutting down");
     };
   }
 
@@ -413,7 +415,7 @@ public final class RequestChain {
     long needed = Math.min(arrival.sizeBytes(), share / 2);
     if (usedBytes + needed > share || BUDGET_FULL.isTaken()) {
       admission.refused().add(priority, RefusalCounters.Cause.MEMORY, 1);
-      return later(Result.Reason.OVERLOADED, "the node has too many requests in flight");
+      return retryLater(Result.Reason.OVERLOADED, "the node has too many requests in flight");
     }
     return chargeTable(request, arrival.sizeBytes());
   }
@@ -432,13 +434,13 @@ public final class RequestChain {
     }
     if (!tables.tryTake(table, sizeBytes)) {
       admission.refused().add(priority, RefusalCounters.Cause.TABLE_MEMORY, 1);
-      return later(Result.Reason.OVERLOADED, "this table has too many requests in flight");
+      return retryLater(Result.Reason.OVERLOADED, "this table has too many requests in flight");
     }
     charged = table;
     return null;
   }
 
-  private static Result.Refused later(Result.Reason reason, String message) {
+  private static Result.Refused retryLater(Result.Reason reason, String message) {
     return new Result.Refused(reason, message, RETRY_AFTER_MILLIS, null);
   }
 }

@@ -84,7 +84,7 @@ public final class RequestCounters {
 
   private void count(int kind, Result result) {
     switch (result) {
-      case Result.Refused no -> refused[kind][no.reason().ordinal()]++;
+      case Result.Refused rejection -> refused[kind][rejection.reason().ordinal()]++;
       case Result.Written(Outcome outcome) -> answered[kind][Answer.of(outcome).ordinal()]++;
       case Result.Done _ -> answered[kind][Answer.DONE.ordinal()]++;
     }
@@ -93,15 +93,15 @@ public final class RequestCounters {
   /// Counts a request that was forwarded to another node, which also counts it.
   public void forwarded(Result result) {
     boolean unknown = result instanceof Result.Written(Outcome.Unknown _);
-    PassedOn came =
+    PassedOn outcome =
         result instanceof Result.Refused
             ? PassedOn.REFUSED
             : unknown ? PassedOn.UNKNOWN : PassedOn.ANSWERED;
-    forwarded[came.ordinal()]++;
+    forwarded[outcome.ordinal()]++;
   }
 
-  public long count(PassedOn came) {
-    return forwarded[came.ordinal()];
+  public long count(PassedOn outcome) {
+    return forwarded[outcome.ordinal()];
   }
 
   public void add(RequestCounters other) {

@@ -38,7 +38,7 @@ public final class TableTimes {
   /// The minimum latency of a slow request.
   public static final long SLOW_NANOS_MIN = 10_000_000;
 
-  private static final Limit SLOW_KEPT_NANOS =
+  private static final Limit SLOW_RETENTION_NANOS =
       new Limit(
           "request.slow-retention",
           Duration.ofSeconds(600),
@@ -46,7 +46,7 @@ public final class TableTimes {
           Duration.ofSeconds(10));
 
   /// The operations that are timed. The others wait for an event, or do not access items.
-  static final Set<OperationKind> COUNTED =
+  static final Set<OperationKind> TIMED_KINDS =
       EnumSet.of(
           OperationKind.GET,
           OperationKind.PUT,
@@ -59,7 +59,7 @@ public final class TableTimes {
   private final Map<TableId, DurationHistogram> times = new TreeMap<>();
 
   /// The histogram of each table, indexed by table id because every request looks it up.
-  private final List<@Nullable DurationHistogram> found = new ArrayList<>();
+  private final List<@Nullable DurationHistogram> byTableId = new ArrayList<>();
 
   private final List<Slow> slowest = new ArrayList<>(SLOW_MAX);
 
@@ -86,29 +86,29 @@ public final class TableTimes {
       return;
     }
     int number = table.value();
-    DurationHistogram known = number < found.size() ? found.get(number) : null;
+    DurationHistogram known = number < byTableId.size() ? byTableId.get(number) : null;
     (known == null ? find(table) : known).add(nanos);
   }
 
-  /// Returns whether the kind of an operation is in [#COUNTED]. The switch is exhaustive, so that a
-  /// new write does not compile until it is considered here and in that set.
+  /// Returns whether the kind of an operation is in [#TIMED_KINDS]. The switch is exhaustive, so
+  /// that a new write does not compile until it is considered here and in that set.
   private static boolean isTimed(Operation operation) {
     if (operation instanceof Operation.Write write) {
       return switch (write) {
         case Operation.Put _, Operation.Delete _, Operation.Update _ -> true;
       };
     }
-    return COUNTED.contains(operation.kind());
+    return TIMED_KINDS.contains(operation.kind());
   }
 
   private DurationHistogram find(TableId table) {
     boolean isOwn = times.containsKey(table) || !TABLES_MAX.isReachedBy(times.size());
     DurationHistogram known =
         times.computeIfAbsent(isOwn ? table : OTHERS, _ -> new DurationHistogram());
-    while (found.size() <= table.value()) {
-      found.add(null);
+    while (byTableId.size() <= table.value()) {
+      byTableId.add(null);
     }
-    found.set(table.value(), known);
+    byTableId.set(table.value(), known);
     return known;
   }
 
@@ -119,13 +119,13 @@ public final class TableTimes {
       @Nullable TableId table,
       Request request,
       SlowDetails details,
-      long begunNanos,
+      long startNanos,
       long nowNanos) {
     TableSpec spec = table == null ? null : specs.get(table);
     if (table == null || spec == null || !isTimed(request.operation())) {
       return;
     }
-    long nanos = nowNanos - begunNanos;
+    long nanos = nowNanos - startNanos;
     forgetSlow(nowNanos);
     if (nanos <= evictedNanos.getOrDefault(table, 0L)) {
       return;
@@ -171,7 +171,7 @@ public final class TableTimes {
   }
 
   public void forgetSlow(long nowNanos) {
-    if (slowest.removeIf(slow -> SLOW_KEPT_NANOS.isExceededBy(nowNanos - slow.endedNanos))) {
+    if (slowest.removeIf(slow -> SLOW_RETENTION_NANOS.isExceededBy(nowNanos - slow.endedNanos))) {
       evictedNanos.clear();
     }
   }
@@ -180,7 +180,7 @@ public final class TableTimes {
   public void keep(Map<TableId, TableSpec> tables) {
     specs = tables;
     times.keySet().removeIf(table -> !table.equals(OTHERS) && !tables.containsKey(table));
-    found.clear();
+    byTableId.clear();
   }
 
   void add(TableTimes other) {

@@ -52,16 +52,16 @@ public final class TableUses {
       return;
     }
     if (request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)) {
-      commit.steps().forEach(step -> of(step.table()).record(code, atNanos));
+      commit.steps().forEach(step -> usesOf(step.table()).record(code, atNanos));
     } else if (request.operation()
         instanceof Operation.OfTransaction(TransactionRequest.Batch batch)) {
-      of(batch.steps().getFirst().table()).record(code, atNanos);
+      usesOf(batch.steps().getFirst().table()).record(code, atNanos);
     } else {
-      of(table).record(code, atNanos);
+      usesOf(table).record(code, atNanos);
     }
   }
 
-  private LastUses of(TableId table) {
+  private LastUses usesOf(TableId table) {
     return tables.computeIfAbsent(table, _ -> new LastUses());
   }
 
@@ -71,7 +71,7 @@ public final class TableUses {
         (id, spec) -> {
           LastUses earlier = tables.remove(TableState.of(spec).predecessor());
           for (int i = 0; earlier != null && i < earlier.codes.length; i++) {
-            of(id).record(earlier.codes[i], earlier.nanos[i]);
+            usesOf(id).record(earlier.codes[i], earlier.nanos[i]);
           }
         });
   }

@@ -82,7 +82,7 @@ public final class WriteCheck {
   public static Result.@Nullable Refused ofTable(Step step, TableSpec table) {
     String fault = TransactionTables.fault(table);
     return fault == null
-        ? ofItem(step, table)
+        ? checkItem(step, table)
         : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
@@ -106,7 +106,7 @@ public final class WriteCheck {
         if (!home.holds(step.encodedKey())) {
           fault = ofTable(step, table);
         } else if (!isStaged || keyFault(step.encodedKey(), table) != null) {
-          fault = ofItem(step, table);
+          fault = checkItem(step, table);
         }
       } else if (!batch.spansTables()
           || (step.write() != null
@@ -128,12 +128,12 @@ public final class WriteCheck {
   /// Checks one step of a batch that spans tables.
   public static Result.@Nullable Refused ofOrderedTable(Step step, TableSpec table) {
     return table.strategy().ordersWrites() && !GlobalIndex.isTable(table)
-        ? ofItem(step, table)
+        ? checkItem(step, table)
         : ofTable(step, table);
   }
 
   /// Checks the key and value of one step against the limits of its table.
-  private static Result.@Nullable Refused ofItem(Step step, TableSpec table) {
+  private static Result.@Nullable Refused checkItem(Step step, TableSpec table) {
     String fault = keyFault(step.encodedKey(), table);
     Operation.Write write = step.write();
     if (fault == null && write != null) {

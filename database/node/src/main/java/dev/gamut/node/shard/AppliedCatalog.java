@@ -25,7 +25,7 @@ public final class AppliedCatalog implements Supplier<Catalog> {
   private Access access;
   private MigratedPartitions migrated = MigratedPartitions.NONE;
   private Consumer<Access> listener = _ -> {};
-  private Consumer<Catalog> ofCatalog = _ -> {};
+  private Consumer<Catalog> catalogListener = _ -> {};
   private Catalog catalog;
 
   /// Lookup tables for the current catalog, built on first use.
@@ -48,7 +48,7 @@ public final class AppliedCatalog implements Supplier<Catalog> {
 
   /// Passes the current catalog and every later one to a listener, on the first loop.
   public void tellCatalog(Consumer<Catalog> listener) {
-    this.ofCatalog = listener;
+    this.catalogListener = listener;
     listener.accept(catalog);
   }
 
@@ -88,12 +88,12 @@ public final class AppliedCatalog implements Supplier<Catalog> {
     tables = null;
     Map<TableId, TableSpec> specs = new HashMap<>();
     next.tables().values().forEach(table -> specs.put(table.id(), table.spec()));
-    List<@Nullable TableId> ofPartitions = tablesOfPartitions(next);
-    Access granted = new Access(isOpen, next, ofPartitions, migrated);
+    List<@Nullable TableId> partitionTables = tablesOfPartitions(next);
+    Access granted = new Access(isOpen, next, partitionTables, migrated);
     access = granted;
     listener.accept(granted);
-    ofCatalog.accept(next);
-    shards.forEach(shard -> shard.applyCatalog(next, specs, ofPartitions, granted));
+    catalogListener.accept(next);
+    shards.forEach(shard -> shard.applyCatalog(next, specs, partitionTables, granted));
   }
 
   /// Returns the table of each partition, indexed by partition id. Ids are assigned consecutively.

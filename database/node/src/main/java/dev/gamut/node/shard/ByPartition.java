@@ -13,26 +13,26 @@ public final class ByPartition<T> {
   private final TreeMap<PartitionId, T> all = new TreeMap<>();
 
   /// The values, indexed by partition id. The catalog assigns ids consecutively.
-  private final List<@Nullable T> found = new ArrayList<>();
+  private final List<@Nullable T> byId = new ArrayList<>();
 
   /// Returns the value of a partition, or null if there is none. Accepts any id.
   public @Nullable T get(PartitionId partition) {
     long id = partition.value();
-    return id < found.size() ? found.get((int) id) : null;
+    return id < byId.size() ? byId.get((int) id) : null;
   }
 
-  void put(PartitionId partition, T of) {
-    all.put(partition, of);
-    while (found.size() <= partition.value()) {
-      found.add(null);
+  void put(PartitionId partition, T value) {
+    all.put(partition, value);
+    while (byId.size() <= partition.value()) {
+      byId.add(null);
     }
-    found.set((int) partition.value(), of);
+    byId.set((int) partition.value(), value);
   }
 
   public @Nullable T remove(PartitionId partition) {
     T removed = all.remove(partition);
     if (removed != null) {
-      found.set((int) partition.value(), null);
+      byId.set((int) partition.value(), null);
     }
     return removed;
   }

@@ -14,37 +14,38 @@ public final class Housekeeping {
   private final NodeSettings settings;
   private final Journal journal;
   private final Shards shards;
-  private final Runnable ofNode;
+  private final Runnable nodeMaintenance;
 
   /// One per shard, each used only on its shard's loop.
-  private final List<Rounds> rounds = new ArrayList<>();
+  private final List<ShardTimer> timers = new ArrayList<>();
 
-  /// @param ofNode the maintenance of the whole node, which runs on the first loop
-  public Housekeeping(NodeSettings settings, Journal journal, Shards shards, Runnable ofNode) {
+  /// @param nodeMaintenance the maintenance of the whole node, which runs on the first loop
+  public Housekeeping(
+      NodeSettings settings, Journal journal, Shards shards, Runnable nodeMaintenance) {
     this.settings = settings;
     this.journal = journal;
     this.shards = shards;
-    this.ofNode = ofNode;
+    this.nodeMaintenance = nodeMaintenance;
   }
 
   public void start() {
     for (Shard shard : shards.all()) {
-      Rounds of = new Rounds(shard);
-      rounds.add(of);
-      shard.run(of::repeat);
+      ShardTimer timer = new ShardTimer(shard);
+      timers.add(timer);
+      shard.run(timer::scheduleNext);
     }
   }
 
   /// The periodic work of a shard.
-  private final class Rounds {
+  private final class ShardTimer {
     private final Shard shard;
     private Loop.@Nullable Timer next;
 
-    Rounds(Shard shard) {
+    ShardTimer(Shard shard) {
       this.shard = shard;
     }
 
-    void repeat() {
+    void scheduleNext() {
       long due = shard.monotonicNanos() + settings.housekeepingNanos();
       next =
           shard
@@ -53,7 +54,7 @@ public final class Housekeeping {
                   due,
                   () -> {
                     runMaintenance(shard);
-                    repeat();
+                    scheduleNext();
                   });
     }
 
@@ -67,7 +68,7 @@ public final class Housekeeping {
 
   private void runMaintenance(Shard shard) {
     if (shard == shards.first()) {
-      ofNode.run();
+      nodeMaintenance.run();
     }
     shard.flushStoreBuffer();
     flushWhenDue(shard);
@@ -91,6 +92,6 @@ public final class Housekeeping {
   }
 
   public void close() {
-    rounds.forEach(each -> each.shard.run(each::stop));
+    timers.forEach(each -> each.shard.run(each::stop));
   }
 }

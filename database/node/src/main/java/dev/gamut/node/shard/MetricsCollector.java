@@ -38,13 +38,13 @@ public final class MetricsCollector {
     for (int i = 0; i < shards.all().size(); i++) {
       int index = i;
       Shard shard = shards.all().get(i);
-      shard.run(() -> ask(index, shard));
+      shard.run(() -> collect(index, shard));
     }
   }
 
-  private void ask(int index, Shard shard) {
+  private void collect(int index, Shard shard) {
     ShardMetrics metrics = metricsOf(shard);
-    shards.first().run(() -> take(index, metrics));
+    shards.first().run(() -> addResult(index, metrics));
   }
 
   /// Runs on the shard's loop.
@@ -105,7 +105,7 @@ public final class MetricsCollector {
     return figures;
   }
 
-  private void take(int index, ShardMetrics metrics) {
+  private void addResult(int index, ShardMetrics metrics) {
     parts.set(index, metrics);
     missing--;
     if (missing == 0) {

@@ -58,9 +58,9 @@ final class PartitionCaller implements OtherPartitions {
           Catalog catalog = node.catalog().get();
           PartitionDescriptor to = node.catalog().partition(partition);
           if (to == null || PARTITION_UNKNOWN.isTaken()) {
-            boolean wasThere = to == null && partition.value() < catalog.counters().partition();
+            boolean wasDropped = to == null && partition.value() < catalog.counters().partition();
             answer.accept(
-                wasThere
+                wasDropped
                     ? DROPPED
                     : Result.Refused.forNow(
                         Result.Reason.RECOVERING, partition + " is not known to this node yet"));
@@ -92,7 +92,7 @@ final class PartitionCaller implements OtherPartitions {
     SortedMap<PartitionId, List<Step>> parts = new TreeMap<>();
     List<Step> translated = new ArrayList<>();
     Set<TableIdentity> identities = new LinkedHashSet<>();
-    boolean isConverted = false;
+    boolean isMigrated = false;
     boolean isOutdated = false;
     Set<PartitionId> inCutover = new TreeSet<>();
     for (Step step : steps) {
@@ -105,14 +105,14 @@ final class PartitionCaller implements OtherPartitions {
       TableIdentity identity = TableIdentity.of(table);
       identities.add(identity);
       translated.add(step.translate(table.spec().partitionBy(), identity));
-      isConverted |= TableIdentity.recorded(table.spec()) != null;
+      isMigrated |= TableIdentity.recorded(table.spec()) != null;
       TableState state = TableState.of(table);
       isOutdated |= state.isReplaced();
       if (state.isCuttingOver()) {
         inCutover.add(table.locate(step.encodedKey()).id());
       }
     }
-    return isConverted && !Defect.FINGERPRINT_BY_TABLE_ID.isPlanted()
+    return isMigrated && !Defect.FINGERPRINT_BY_TABLE_ID.isPlanted()
         ? new Located(
             parts,
             RequestFingerprints.ofTransaction(translated, identities),

@@ -36,7 +36,7 @@ public final class PartitionHost implements ReplicaHost {
   /// The total log size that all replicas may retain for followers that are briefly unreachable. It
   /// is well below [dev.gamut.storage.journal.segment.JournalConfig#copyForwardBytes], beyond which
   /// the journal would rewrite these entries repeatedly.
-  private static final long KEPT_BYTES_MAX = 64 << 20;
+  private static final long RETAINED_BYTES_MAX = 64 << 20;
 
   private final NodeContext node;
   private final Surroundings surroundings;
@@ -108,7 +108,7 @@ public final class PartitionHost implements ReplicaHost {
   }
 
   /// Sets the replica that is called at the end of each loop iteration in which it called [#touch].
-  void serve(Replica replica) {
+  void setReplica(Replica replica) {
     this.replica = replica;
   }
 
@@ -285,7 +285,7 @@ public final class PartitionHost implements ReplicaHost {
   @Override
   public long entriesKeptMax() {
     long replicas = Math.max(1, node.shards().all().size() * shard.replicas().size());
-    return KEPT_BYTES_MAX / replicas / Math.max(1, entryBytes);
+    return RETAINED_BYTES_MAX / replicas / Math.max(1, entryBytes);
   }
 
   @Override

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 /// The journal requests compaction only once. The request remains in effect until the partition's
 /// log starts after the pinned entries, which may need another flush of the store.
 public final class ResourcePressure {
-  private final Map<PartitionId, Long> lasts = new TreeMap<>();
+  private final Map<PartitionId, Long> lastPinnedIndexes = new TreeMap<>();
   private final DotLogBudget dotLogs;
 
   ResourcePressure(long dotLogBytes) {
@@ -25,26 +25,26 @@ public final class ResourcePressure {
   }
 
   void add(SegmentPin pin) {
-    lasts.merge(pin.group(), pin.last(), Math::max);
+    lastPinnedIndexes.merge(pin.group(), pin.last(), Math::max);
   }
 
   boolean isOn(PartitionId partition) {
-    return lasts.containsKey(partition);
+    return lastPinnedIndexes.containsKey(partition);
   }
 
   boolean isEmpty() {
-    return lasts.isEmpty();
+    return lastPinnedIndexes.isEmpty();
   }
 
   int count() {
-    return lasts.size();
+    return lastPinnedIndexes.size();
   }
 
   /// Records the new first index of a partition's log.
   public void logBegins(PartitionId partition, long firstIndex) {
-    Long last = lasts.get(partition);
+    Long last = lastPinnedIndexes.get(partition);
     if (last != null && last < firstIndex) {
-      lasts.remove(partition);
+      lastPinnedIndexes.remove(partition);
     }
   }
 
@@ -54,7 +54,7 @@ public final class ResourcePressure {
   static final class DotLogBudget {
     private final long bytesMax;
     private long bytes;
-    private int homes;
+    private int replicaCount;
 
     DotLogBudget(long bytesMax) {
       this.bytesMax = bytesMax;
@@ -63,10 +63,10 @@ public final class ResourcePressure {
     /// Measures the memory that the replicas currently use.
     void measure(Collection<Replica> replicas) {
       bytes = 0;
-      homes = 0;
+      replicaCount = 0;
       for (Replica replica : replicas) {
         bytes += replica.dotLogBytes();
-        homes += replica.dotLogBytes() > 0 ? 1 : 0;
+        replicaCount += replica.dotLogBytes() > 0 ? 1 : 0;
       }
     }
 
@@ -74,7 +74,7 @@ public final class ResourcePressure {
     ///
     /// @param own the memory that this replica uses
     long bytesMax(long own) {
-      long share = bytesMax / Math.max(1, homes);
+      long share = bytesMax / Math.max(1, replicaCount);
       return Math.max(share, bytesMax - (bytes - own));
     }
   }

@@ -63,13 +63,13 @@ public final class Shard implements ConnectionHost {
   private final ShardJournal journal;
   private final LoadSampler load;
   private final RequestChain chain;
-  private final BufferingStore gathering;
+  private final BufferingStore bufferingStore;
   private final ShardCounters counters = new ShardCounters();
   private final PeerReleases releases;
   private final PeerReachability reachability = new PeerReachability();
   private final ShardStore store;
   private final OpenViews views = new OpenViews(this::monotonicNanos);
-  private final DiskSpaceMonitor room;
+  private final DiskSpaceMonitor diskSpace;
   private final CachedClock time;
   private final OutgoingMessages outgoing;
   private final ByPartition<Replica> replicas = new ByPartition<>();
@@ -86,7 +86,7 @@ public final class Shard implements ConnectionHost {
 
   private final long startedNanos;
   private long flushedAtBytes;
-  private boolean turnEndAsked;
+  private boolean isTurnEndScheduled;
 
   /// The services of the node that a shard needs. They are called on the shard's loop.
   public interface ShardOwner {
@@ -116,8 +116,8 @@ public final class Shard implements ConnectionHost {
     this.owner = owner;
     this.world = world;
     this.loop = world.loops().get(index);
-    this.gathering = settings.gathering(world.stores().get(index));
-    this.store = new ShardStore(gathering, loop, () -> load().monitor().disk());
+    this.bufferingStore = settings.gathering(world.stores().get(index));
+    this.store = new ShardStore(bufferingStore, loop, () -> load().monitor().disk());
     this.load =
         new LoadSampler(
             loop,
@@ -134,14 +134,14 @@ public final class Shard implements ConnectionHost {
             now -> owner.loadChanged(this, now));
     Appender appender = world.recovered().journal().appender(loop, new Listener());
     this.journal =
-        new ShardJournal(appender, world.clock(), load.monitor().disk(), this::askTurnEnd);
+        new ShardJournal(appender, world.clock(), load.monitor().disk(), this::scheduleTurnEnd);
     this.chain =
         new RequestChain(
             settings.requestBudgetBytes() / loops,
             load.admission(),
             new Access(settings.isOpen(), settings.firstCatalog(), List.of()));
     this.pressure = new ResourcePressure(settings.dotLogBytes() / loops);
-    this.room =
+    this.diskSpace =
         new DiskSpaceMonitor(
             appender,
             why -> {
@@ -152,8 +152,8 @@ public final class Shard implements ConnectionHost {
     this.recovery =
         new RecoveryMonitor(replicas, recovering -> owner.recoveringChanged(this, recovering));
     this.outgoing = new OutgoingMessages(world.network());
-    this.time = new CachedClock(world.clock(), loop, this::askTurnEnd);
-    store.onCondition(room::storeIs);
+    this.time = new CachedClock(world.clock(), loop, this::scheduleTurnEnd);
+    store.onCondition(diskSpace::onStoreCondition);
   }
 
   public int index() {
@@ -182,7 +182,7 @@ public final class Shard implements ConnectionHost {
   /// Writes the buffered changes, so that the store lags the applied state by at most one
   /// housekeeping interval.
   void flushStoreBuffer() {
-    gathering.flushBuffer();
+    bufferingStore.flushBuffer();
     if (!pressure.isEmpty()) {
       store.flush();
     }
@@ -248,11 +248,11 @@ public final class Shard implements ConnectionHost {
     return replicas;
   }
 
-  /// @param ofPartitions the table of each partition, indexed by partition id
+  /// @param partitionTables the table of each partition, indexed by partition id
   void applyCatalog(
       Catalog catalog,
       Map<TableId, TableSpec> changed,
-      List<@Nullable TableId> ofPartitions,
+      List<@Nullable TableId> partitionTables,
       Access access) {
     chain.access(access);
     views.retain(partition -> access.tableOrSuccessor(partition) != null);
@@ -264,8 +264,8 @@ public final class Shard implements ConnectionHost {
         trackingMillis == 0
             ? Set.of()
             : catalog.userTables().stream().map(Table::id).collect(Collectors.toSet());
-    counters.keep(changed);
-    load.admission().apply(ofPartitions);
+    counters.retainTables(changed);
+    load.admission().apply(partitionTables);
     load.degradations().apply(catalog);
   }
 
@@ -285,8 +285,8 @@ public final class Shard implements ConnectionHost {
   /// Registers a replica that starts on this shard.
   public void add(Replica replica, PartitionHost host) {
     PartitionId partition = replica.descriptor().id();
-    recovery.begins(replica);
-    host.serve(replica);
+    recovery.replicaStarted(replica);
+    host.setReplica(replica);
     hosts.put(partition, host);
     replicas.put(partition, replica);
   }
@@ -345,23 +345,23 @@ public final class Shard implements ConnectionHost {
 
   public void send(NodeId to, PartitionId partition, long epoch, Consumer<ByteWriter> message) {
     outgoing.add(to, partition, epoch, message);
-    askTurnEnd();
+    scheduleTurnEnd();
   }
 
   void touch(PartitionHost host) {
     touched.add(host);
-    askTurnEnd();
+    scheduleTurnEnd();
   }
 
   @Override
   public void flushAtTurnEnd(ClientConnection session) {
     unflushed.add(session);
-    askTurnEnd();
+    scheduleTurnEnd();
   }
 
-  private void askTurnEnd() {
-    if (!turnEndAsked) {
-      turnEndAsked = true;
+  private void scheduleTurnEnd() {
+    if (!isTurnEndScheduled) {
+      isTurnEndScheduled = true;
       loop.atTurnEnd(this::endTurn);
     }
   }
@@ -387,18 +387,18 @@ public final class Shard implements ConnectionHost {
     List<ClientConnection> sessionsNow = unflushed;
     unflushed = new ArrayList<>();
     sessionsNow.forEach(ClientConnection::flush);
-    turnEndAsked = false;
+    isTurnEndScheduled = false;
     time.turnEnds();
     if (!touched.isEmpty() || !unflushed.isEmpty() || !journal.isEmpty()) {
-      askTurnEnd();
+      scheduleTurnEnd();
     }
   }
 
   /// Receives the journal's events for this loop.
   private final class Listener implements JournalListener {
     @Override
-    public void diskSpaceChanged(DiskSpace room) {
-      Shard.this.room.notifyNode();
+    public void diskSpaceChanged(DiskSpace space) {
+      Shard.this.diskSpace.notifyNode();
     }
 
     @Override
@@ -425,7 +425,7 @@ public final class Shard implements ConnectionHost {
   }
 
   boolean isStoreFull() {
-    return !room.storeFull.isEmpty();
+    return !diskSpace.storeFull.isEmpty();
   }
 
   public ResourcePressure pressure() {
@@ -448,7 +448,7 @@ public final class Shard implements ConnectionHost {
       this.fatal = fatal;
     }
 
-    void storeIs(Store.Condition condition) {
+    void onStoreCondition(Store.Condition condition) {
       switch (condition) {
         case Store.Condition.Healthy _ -> storeFull = "";
         case Store.Condition.Full(String message) when Defect.EXIT_ON_FULL_STORE.isPlanted() ->
@@ -462,8 +462,8 @@ public final class Shard implements ConnectionHost {
 
     /// Reports the current state to the node.
     void notifyNode() {
-      DiskSpace room = appender.room();
-      String why = room == DiskSpace.OPEN ? storeFull : "journal: " + room;
+      DiskSpace space = appender.room();
+      String why = space == DiskSpace.OPEN ? storeFull : "journal: " + space;
       changed.accept(appender.fault().isEmpty() ? why : "journal: " + appender.fault());
     }
   }
@@ -481,7 +481,7 @@ public final class Shard implements ConnectionHost {
     }
 
     /// Accounts for a replica that starts on the shard.
-    void begins(Replica replica) {
+    void replicaStarted(Replica replica) {
       update(recovering || replica.isRecovering());
     }
 

@@ -13,11 +13,11 @@ import java.util.TreeMap;
 /// because monitoring systems interpret a decrease as a restart.
 final class ShardCounters {
   private final RequestCounters requests = new RequestCounters();
-  private final Map<ReplicaEvent, Long> events = none();
-  private final Map<TableId, Map<ReplicaEvent, Long>> ofTables = new TreeMap<>();
+  private final Map<ReplicaEvent, Long> events = zeroCounts();
+  private final Map<TableId, Map<ReplicaEvent, Long>> eventsByTable = new TreeMap<>();
   private long transferredBytes;
 
-  private static Map<ReplicaEvent, Long> none() {
+  private static Map<ReplicaEvent, Long> zeroCounts() {
     Map<ReplicaEvent, Long> none = new EnumMap<>(ReplicaEvent.class);
     for (ReplicaEvent event : ReplicaEvent.values()) {
       none.put(event, 0L);
@@ -35,7 +35,7 @@ final class ShardCounters {
 
   void count(ReplicaEvent event, TableId table) {
     count(event);
-    ofTables.computeIfAbsent(table, _ -> none()).merge(event, 1L, Long::sum);
+    eventsByTable.computeIfAbsent(table, _ -> zeroCounts()).merge(event, 1L, Long::sum);
   }
 
   void countTransferred(long bytes) {
@@ -48,10 +48,10 @@ final class ShardCounters {
   }
 
   /// Forgets tables that were dropped.
-  void keep(Map<TableId, TableSpec> specs) {
+  void retainTables(Map<TableId, TableSpec> specs) {
     Set<TableId> tables = specs.keySet();
     requests.uses().follow(specs);
-    ofTables.keySet().retainAll(tables);
+    eventsByTable.keySet().retainAll(tables);
     requests.times().keep(specs);
     requests.recent().keep(tables);
     requests.uses().keep(tables);
@@ -63,7 +63,7 @@ final class ShardCounters {
 
   Map<TableId, Map<ReplicaEvent, Long>> tableEvents() {
     Map<TableId, Map<ReplicaEvent, Long>> copy = new TreeMap<>();
-    ofTables.forEach((table, counts) -> copy.put(table, new EnumMap<>(counts)));
+    eventsByTable.forEach((table, counts) -> copy.put(table, new EnumMap<>(counts)));
     return copy;
   }
 }

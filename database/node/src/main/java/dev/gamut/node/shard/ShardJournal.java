@@ -23,7 +23,7 @@ public final class ShardJournal {
   private final Appender appender;
   private final Clock clock;
   private final DiskDelay delay;
-  private final Runnable askTurnEnd;
+  private final Runnable scheduleTurnEnd;
 
   /// A reused buffer in which each entry is encoded before the journal copies it.
   private final ByteWriter entry = new ByteWriter(1024);
@@ -33,12 +33,12 @@ public final class ShardJournal {
   private boolean appended;
 
   /// @param delay measures how long batches wait for the disk
-  /// @param askTurnEnd schedules a call of [#commit] at the end of the loop iteration
-  ShardJournal(Appender appender, Clock clock, DiskDelay delay, Runnable askTurnEnd) {
+  /// @param scheduleTurnEnd schedules a call of [#commit] at the end of the loop iteration
+  ShardJournal(Appender appender, Clock clock, DiskDelay delay, Runnable scheduleTurnEnd) {
     this.appender = appender;
     this.clock = clock;
     this.delay = delay;
-    this.askTurnEnd = askTurnEnd;
+    this.scheduleTurnEnd = scheduleTurnEnd;
   }
 
   Appender appender() {
@@ -46,14 +46,14 @@ public final class ShardJournal {
   }
 
   boolean isStuck() {
-    DiskSpace room = appender.room();
-    return (room == DiskSpace.NONE && appender.pendingBytes() > STUCK_BYTES_MAX)
-        || (room != DiskSpace.OPEN && STUCK.isTaken());
+    DiskSpace space = appender.room();
+    return (space == DiskSpace.NONE && appender.pendingBytes() > STUCK_BYTES_MAX)
+        || (space != DiskSpace.OPEN && STUCK.isTaken());
   }
 
   public void onceDurable(Runnable task) {
     onceDurable.add(task);
-    askTurnEnd.run();
+    scheduleTurnEnd.run();
   }
 
   void beforeNextSync(Runnable task) {
@@ -83,7 +83,7 @@ public final class ShardJournal {
   /// Signals that a record was appended, which is submitted at the end of the loop iteration.
   public void appended() {
     appended = true;
-    askTurnEnd.run();
+    scheduleTurnEnd.run();
   }
 
   boolean isEmpty() {

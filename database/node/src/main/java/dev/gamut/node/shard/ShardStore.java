@@ -28,7 +28,7 @@ final class ShardStore implements Store {
     this.loop = loop;
   }
 
-  private void here(Runnable task) {
+  private void onLoop(Runnable task) {
     if (loop.isCurrent()) {
       task.run();
     } else {
@@ -43,7 +43,7 @@ final class ShardStore implements Store {
 
   @Override
   public void scan(Range range, Consumer<Page> answer) {
-    store.scan(range, page -> here(() -> answer.accept(page)));
+    store.scan(range, page -> onLoop(() -> answer.accept(page)));
   }
 
   @Override
@@ -53,7 +53,7 @@ final class ShardStore implements Store {
         key,
         isWatched ? caller.onDropped(endRead) : caller,
         value ->
-            here(
+            onLoop(
                 () -> {
                   if (isWatched) {
                     endRead.run();
@@ -64,7 +64,7 @@ final class ShardStore implements Store {
 
   @Override
   public void scan(Range range, Caller caller, Consumer<Page> answer) {
-    store.scan(range, caller, page -> here(() -> answer.accept(maybeShorten(page))));
+    store.scan(range, caller, page -> onLoop(() -> answer.accept(maybeShorten(page))));
   }
 
   /// Lets a simulation end a request's page early, as a large item would.
@@ -107,7 +107,7 @@ final class ShardStore implements Store {
 
   @Override
   public void onWritable(Runnable task) {
-    store.onWritable(() -> here(task));
+    store.onWritable(() -> onLoop(task));
   }
 
   @Override
@@ -122,34 +122,34 @@ final class ShardStore implements Store {
 
   @Override
   public void flush(Runnable flushed) {
-    store.flush(() -> here(flushed));
+    store.flush(() -> onLoop(flushed));
   }
 
   @Override
   public void onCondition(Consumer<Condition> listener) {
-    store.onCondition(condition -> here(() -> listener.accept(condition)));
+    store.onCondition(condition -> onLoop(() -> listener.accept(condition)));
   }
 
   @Override
   public View view() {
-    return here(store.view());
+    return onLoop(store.view());
   }
 
   @Override
   public View view(Bytes from, Bytes to) {
-    return here(store.view(from, to));
+    return onLoop(store.view(from, to));
   }
 
-  private View here(View view) {
+  private View onLoop(View view) {
     return new View() {
       @Override
       public void scan(Range range, Consumer<Page> answer) {
-        view.scan(range, page -> here(() -> answer.accept(page)));
+        view.scan(range, page -> onLoop(() -> answer.accept(page)));
       }
 
       @Override
       public void getAll(List<Bytes> keys, int bytesMax, Consumer<Page> answer) {
-        view.getAll(keys, bytesMax, page -> here(() -> answer.accept(page)));
+        view.getAll(keys, bytesMax, page -> onLoop(() -> answer.accept(page)));
       }
 
       @Override

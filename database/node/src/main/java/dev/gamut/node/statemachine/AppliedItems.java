@@ -21,7 +21,7 @@ final class AppliedItems {
   /// the changes that were added since the previous one.
   private final Map<Bytes, Batch.Change> last = new HashMap<>();
 
-  private int known;
+  private int indexedCount;
 
   AppliedItems(Store store, TableId table) {
     this.store = store;
@@ -46,14 +46,14 @@ final class AppliedItems {
   /// Receives items one at a time.
   interface Visitor {
     /// @param position the index of the item's key in the requested list
-    void visit(int place, @Nullable Item item);
+    void visit(int position, @Nullable Item item);
   }
 
   /// Reads the items of several keys one at a time, because together they may not fit in memory.
   ///
   /// @param encodedKeys a null element is not read, and is visited as a missing item
   void visitAll(Batch batch, List<@Nullable Bytes> encodedKeys, Visitor visitor, Runnable done) {
-    new Visit(batch, encodedKeys, visitor, done).goOn();
+    new Visit(batch, encodedKeys, visitor, done).proceed();
   }
 
   /// Loops instead of recursing while the store responds immediately.
@@ -63,9 +63,9 @@ final class AppliedItems {
     private final Visitor visitor;
     private final Runnable done;
     private final ReadAhead readAhead;
-    private int place;
+    private int index;
     private boolean isReading;
-    private boolean isGoingOn;
+    private boolean isLooping;
 
     Visit(Batch batch, List<@Nullable Bytes> encodedKeys, Visitor visitor, Runnable done) {
       this.batch = batch;
@@ -80,23 +80,23 @@ final class AppliedItems {
       return encodedKey == null ? null : StoreKeys.item(table, encodedKey);
     }
 
-    void goOn() {
-      if (isGoingOn) {
+    void proceed() {
+      if (isLooping) {
         return;
       }
-      isGoingOn = true;
-      while (!isReading && place < encodedKeys.size()) {
-        Bytes encodedKey = encodedKeys.get(place);
+      isLooping = true;
+      while (!isReading && index < encodedKeys.size()) {
+        Bytes encodedKey = encodedKeys.get(index);
         if (encodedKey == null) {
-          visitor.visit(place++, null);
+          visitor.visit(index++, null);
         } else {
           isReading = true;
           read(batch, encodedKey, this::found);
         }
       }
-      isGoingOn = false;
+      isLooping = false;
       if (isReading) {
-        readAhead.waitingFor(place);
+        readAhead.waitingFor(index);
       } else {
         readAhead.close();
         done.run();
@@ -105,8 +105,8 @@ final class AppliedItems {
 
     private void found(@Nullable Item item) {
       isReading = false;
-      visitor.visit(place++, item);
-      goOn();
+      visitor.visit(index++, item);
+      proceed();
     }
   }
 
@@ -116,17 +116,17 @@ final class AppliedItems {
 
   private Batch.@Nullable Change find(Batch batch, Bytes key) {
     List<Batch.Change> changes = batch.changes();
-    for (; known < changes.size(); known++) {
-      last.put(changes.get(known).key(), changes.get(known));
+    for (; indexedCount < changes.size(); indexedCount++) {
+      last.put(changes.get(indexedCount).key(), changes.get(indexedCount));
     }
     return last.get(key);
   }
 
   /// Called when the pending batch is in the store.
   void written() {
-    if (known > 0) {
+    if (indexedCount > 0) {
       last.clear();
-      known = 0;
+      indexedCount = 0;
     }
   }
 }

@@ -345,7 +345,7 @@ public final class ChangeFeed {
     }
     if (!pending.isEmpty()) {
       Frontier ends = isBackfilling() ? Frontier.EMPTY : seen == null ? null : seen.ends();
-      note(entry.index(), write(entry, ends, batch), millis);
+      addToStretch(entry.index(), write(entry, ends, batch), millis);
       pending.clear();
     }
     if (isTracked() && isYoung() && millis - sinceMillis > keptMillis) {
@@ -384,7 +384,7 @@ public final class ChangeFeed {
     return size;
   }
 
-  private void note(long index, long size, long millis) {
+  private void addToStretch(long index, long size, long millis) {
     Stretch open = stretches.peekLast();
     boolean isFull =
         open == null

@@ -120,12 +120,12 @@ final class ClientOutcomes {
   }
 
   @Nullable Outcome find(long number) {
-    int place = place(number);
-    return place < 0 ? null : outcomes[place];
+    int index = indexOf(number);
+    return index < 0 ? null : outcomes[index];
   }
 
   /// Returns the index of a sequence number, or its insertion point as [Arrays#binarySearch] does.
-  private int place(long number) {
+  private int indexOf(long number) {
     return from == to || number > numbers[to - 1]
         ? -(to + 1)
         : Arrays.binarySearch(numbers, from, to, number);
@@ -133,17 +133,17 @@ final class ClientOutcomes {
 
   /// @param older receives a sequence number in each chunk that changes
   void put(long number, Outcome outcome, LongConsumer older) {
-    int place = place(number);
-    if (place < 0) {
-      place = insert(-(place + 1), number);
-      outcomes[place] = outcome;
-      int outside = Math.min(place, newest() - 1);
+    int index = indexOf(number);
+    if (index < 0) {
+      index = insert(-(index + 1), number);
+      outcomes[index] = outcome;
+      int outside = Math.min(index, newest() - 1);
       if (outside >= from) {
         older.accept(numbers[outside]);
       }
     } else {
-      outcomes[place] = outcome;
-      if (place < newest()) {
+      outcomes[index] = outcome;
+      if (index < newest()) {
         older.accept(number);
       }
     }
@@ -151,24 +151,24 @@ final class ClientOutcomes {
 
   /// @param older receives a sequence number in each chunk that changes
   void remove(long number, LongConsumer older) {
-    int place = place(number);
-    if (place < 0) {
+    int index = indexOf(number);
+    if (index < 0) {
       return;
     }
-    int outside = Math.min(place, newest() - 1);
+    int outside = Math.min(index, newest() - 1);
     if (outside >= from) {
       older.accept(numbers[outside]);
     }
     to--;
-    System.arraycopy(numbers, place + 1, numbers, place, to - place);
-    System.arraycopy(outcomes, place + 1, outcomes, place, to - place);
+    System.arraycopy(numbers, index + 1, numbers, index, to - index);
+    System.arraycopy(outcomes, index + 1, outcomes, index, to - index);
     outcomes[to] = null;
   }
 
-  private int insert(int place, long number) {
-    int at = place;
+  private int insert(int index, long number) {
+    int at = index;
     if (to == numbers.length) {
-      at -= makeRoom();
+      at -= ensureCapacity();
     }
     System.arraycopy(numbers, at, numbers, at + 1, to - at);
     System.arraycopy(outcomes, at, outcomes, at + 1, to - at);
@@ -178,7 +178,7 @@ final class ClientOutcomes {
   }
 
   /// Makes space at the end of the arrays. Returns how far the elements moved toward the start.
-  private int makeRoom() {
+  private int ensureCapacity() {
     int moved = from;
     int length = 2 * count() <= numbers.length ? numbers.length : 2 * numbers.length;
     long[] movedNumbers = length == numbers.length ? numbers : new long[length];
@@ -272,16 +272,16 @@ final class ClientOutcomes {
       int countMax,
       Predicate<Outcome> wanted,
       LongToIntFunction fingerprint) {
-    int place = place(first);
-    int begin = place < 0 ? -(place + 1) : place;
-    int end = begin;
+    int index = indexOf(first);
+    int start = index < 0 ? -(index + 1) : index;
+    int end = start;
     int count = 0;
     while (end < to && count < countMax) {
       count += wanted.test(requireNonNull(outcomes[end++])) ? 1 : 0;
     }
     out.i64(expires).varint(lowestUnfinished).varint(count);
     long last = 0;
-    for (int i = begin; i < end; i++) {
+    for (int i = start; i < end; i++) {
       Outcome outcome = requireNonNull(outcomes[i]);
       if (wanted.test(outcome)) {
         outcome.write(out.varint(numbers[i] - last).i32(fingerprint.applyAsInt(numbers[i])));
@@ -293,23 +293,23 @@ final class ClientOutcomes {
 
   /// Encodes the chunk that starts at a sequence number. Returns null if it is empty.
   @Nullable Bytes encodeOlder(long first) {
-    int begin = place(first);
-    begin = begin < 0 ? -(begin + 1) : begin;
-    int end = begin;
+    int start = indexOf(first);
+    start = start < 0 ? -(start + 1) : start;
+    int end = start;
     while (end < newest() && numbers[end] < first + CHUNK) {
       end++;
     }
-    if (begin == end) {
+    if (start == end) {
       return null;
     }
-    ByteWriter out = new ByteWriter(16 + 32 * (end - begin));
-    write(out.u8(DeduplicationTable.FORMAT).varint(end - begin), begin, end, first);
+    ByteWriter out = new ByteWriter(16 + 32 * (end - start));
+    write(out.u8(DeduplicationTable.FORMAT).varint(end - start), start, end, first);
     return out.take();
   }
 
-  private void write(ByteWriter out, int begin, int end, long first) {
+  private void write(ByteWriter out, int start, int end, long first) {
     long last = first;
-    for (int i = begin; i < end; i++) {
+    for (int i = start; i < end; i++) {
       requireNonNull(outcomes[i]).write(out.varint(numbers[i] - last));
       last = numbers[i];
     }

@@ -37,7 +37,7 @@ public record Command(
 
   /// Like format 1, for a retried unconditional write to a single-leader table, which an earlier
   /// leader may also have received.
-  private static final int FORMAT_REPEATED = 3;
+  private static final int FORMAT_RETRY = 3;
 
   /// Revises three rules, and is the last format that release 0.4.0 supports.
   ///
@@ -106,7 +106,7 @@ public record Command(
 
   /// Returns this unconditional write, marked as a retry that an earlier leader may have received.
   public Command repeated() {
-    return new Command(epoch, id, operation, FORMAT_REPEATED);
+    return new Command(epoch, id, operation, FORMAT_RETRY);
   }
 
   /// Returns whether this is a prepare whose outcome is stored without a timestamp.
@@ -166,12 +166,12 @@ public record Command(
 
   /// Returns whether an earlier leader may also have received this write.
   public boolean isRepeated() {
-    return format == FORMAT_REPEATED;
+    return format == FORMAT_RETRY;
   }
 
   /// Returns whether an entry contains a write that is marked as a retry, without decoding it.
   static boolean isRepeated(LogEntry entry) {
-    return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_REPEATED;
+    return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_RETRY;
   }
 
   /// Returns whether the rules of [#FORMAT_REVISED_RULES] apply to this command.
@@ -200,19 +200,19 @@ public record Command(
 
   /// Returns whether this is a transaction step that is evaluated only against the log and the
   /// items.
-  boolean isJudgedAlike() {
+  boolean isRevisedTransaction() {
     return hasRevisedRules() && operation instanceof Operation.OfTransaction;
   }
 
   public Bytes encode() {
-    int room =
+    int capacity =
         switch (operation) {
           case Operation.Put put -> 64 + put.encodedKey().length() + put.value().bytes().length();
           case Operation.OfTransaction(TransactionRequest request) -> 128 + request.size();
           default -> 64;
         };
     ByteWriter out =
-        new ByteWriter(room).u8(format | (retainsFences ? RETAINS_FENCES : 0)).varint(epoch);
+        new ByteWriter(capacity).u8(format | (retainsFences ? RETAINS_FENCES : 0)).varint(epoch);
     id.write(out);
     operation.write(out);
     return out.take();
@@ -234,7 +234,7 @@ public record Command(
     int format = first & ~RETAINS_FENCES;
     if (format < FORMAT
         || format > LAST_FORMAT
-        || (format > FORMAT_REPEATED && format < FORMAT_REVISED_RULES)) {
+        || (format > FORMAT_RETRY && format < FORMAT_REVISED_RULES)) {
       throw new MalformedException("command format " + first + " is not known here");
     }
     Command command =

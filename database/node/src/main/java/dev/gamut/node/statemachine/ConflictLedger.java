@@ -141,7 +141,7 @@ public final class ConflictLedger {
       Bytes record = encode(millis, value);
       writeAhead.batchFor(batch).put(key, record);
       watches.add(next, value);
-      note(key.length() + record.length(), millis);
+      addToStretch(key.length() + record.length(), millis);
       if (isNew) {
         witness.lost().run();
       }
@@ -188,7 +188,7 @@ public final class ConflictLedger {
     return isEmpty() ? 0 : bounds.windowMillis();
   }
 
-  private void note(long size, long millis) {
+  private void addToStretch(long size, long millis) {
     Stretch open = stretches.peekLast();
     boolean isFull =
         open == null
@@ -202,7 +202,7 @@ public final class ConflictLedger {
     next++;
   }
 
-  private boolean isOver(long millis, long nowMillis) {
+  private boolean isExpired(long millis, long nowMillis) {
     return nowMillis - millis > bounds.windowMillis();
   }
 
@@ -240,7 +240,7 @@ public final class ConflictLedger {
     if (!stretches.isEmpty()) {
       long now = witness.wallMillis().getAsLong();
       while (!stretches.isEmpty()
-          && isOver(stretches.getFirst().lastMillis(), now)
+          && isExpired(stretches.getFirst().lastMillis(), now)
           && (!isRecent(stretches.getFirst())
               || stretches.size() > WINDOWS_MAX * STRETCHES.getInt())) {
         drop(batch);
@@ -351,9 +351,9 @@ public final class ConflictLedger {
     try {
       ByteReader in = new ByteReader(entry.value());
       checkFormat(in.u8());
-      Result.ConflictEntry noted = new Result.ConflictEntry(in.varint(), LostValue.read(in));
+      Result.ConflictEntry conflict = new Result.ConflictEntry(in.varint(), LostValue.read(in));
       in.finish();
-      return noted;
+      return conflict;
     } catch (MalformedException e) {
       throw new IllegalStateException("a value in a conflict ledger cannot be read", e);
     }
@@ -385,40 +385,43 @@ public final class ConflictLedger {
 
   /// Responds with a page of values, newest first. A page that is filtered by key may be empty
   /// although more pages follow.
-  public void read(Operation.GetConflicts asked, Consumer<Result> answer) {
-    boolean ofAll = asked.encodedKey() == null;
+  public void read(Operation.GetConflicts request, Consumer<Result> answer) {
+    boolean isUnfiltered = request.encodedKey() == null;
     store.scan(
         new Store.Range(
-            StoreKeys.conflict(descriptor, asked.below() - 1),
+            StoreKeys.conflict(descriptor, request.below() - 1),
             StoreKeys.conflict(descriptor, 0),
-            Math.min(ofAll ? asked.countMax() : EXAMINED_MAX.getInt(), Limits.PAGE_COUNT_MAX),
-            Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
-        page -> addLaterWrites(page(asked, page), answer));
+            Math.min(
+                isUnfiltered ? request.countMax() : EXAMINED_MAX.getInt(), Limits.PAGE_COUNT_MAX),
+            Math.min(request.sizeMax(), Limits.PAGE_SIZE_MAX)),
+        page -> addLaterWrites(page(request, page), answer));
   }
 
-  private Result.ConflictsResult page(Operation.GetConflicts asked, Store.Page page) {
+  private Result.ConflictsResult page(Operation.GetConflicts request, Store.Page page) {
     long now = witness.wallMillis().getAsLong();
     List<Result.ConflictEntry> found = new ArrayList<>();
     long firstRecent = firstRecent();
-    Bytes goesOn = page.next();
-    long below = goesOn == null ? 0 : StoreKeys.conflictNumber(goesOn) + 1;
+    Bytes nextKey = page.next();
+    long below = nextKey == null ? 0 : StoreKeys.conflictNumber(nextKey) + 1;
     for (Store.Entry entry : page.entries()) {
-      Result.ConflictEntry noted = decode(entry);
-      if (isOver(noted.millis(), now) && StoreKeys.conflictNumber(entry.key()) < firstRecent) {
+      Result.ConflictEntry conflict = decode(entry);
+      if (isExpired(conflict.millis(), now)
+          && StoreKeys.conflictNumber(entry.key()) < firstRecent) {
         below = 0;
         break;
       }
-      if (found.size() == asked.countMax()) {
+      if (found.size() == request.countMax()) {
         below = StoreKeys.conflictNumber(entry.key()) + 1;
         break;
       }
-      if (asked.encodedKey() == null || noted.value().encodedKey().equals(asked.encodedKey())) {
-        found.add(noted);
+      if (request.encodedKey() == null
+          || conflict.value().encodedKey().equals(request.encodedKey())) {
+        found.add(conflict);
       }
     }
-    boolean isLately = dropped > 0 && !isOver(droppedMillis, now);
+    boolean wasDroppedRecently = dropped > 0 && !isExpired(droppedMillis, now);
     return new Result.ConflictsResult(
-        found, below, isLately ? dropped : 0, isLately ? droppedMillis : 0);
+        found, below, wasDroppedRecently ? dropped : 0, wasDroppedRecently ? droppedMillis : 0);
   }
 
   private void addLaterWrites(Result.ConflictsResult page, Consumer<Result> answer) {

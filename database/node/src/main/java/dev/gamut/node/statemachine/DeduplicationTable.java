@@ -52,7 +52,7 @@ public final class DeduplicationTable {
   public static final int PER_CLIENT_MAX = 65_536;
 
   /// The part of a client's capacity, at most a quarter, that is reserved for writes that release
-  /// earlier outcomes. See [#refusal].
+  /// earlier outcomes. See [#rejection].
   private static final int RESERVED_MAX = 64;
 
   static final int FORMAT = 2;
@@ -64,7 +64,7 @@ public final class DeduplicationTable {
   private static final long NEWEST = -1;
 
   /// An id that no client has. The expiry field of its record stores [#grantedMillis].
-  private static final long NOBODY = 0;
+  private static final long NO_CLIENT = 0;
 
   private final Bytes prefix;
   private final int perClientMax;
@@ -118,13 +118,13 @@ public final class DeduplicationTable {
   /// whose id was reused, and is ignored.
   @Nullable Outcome find(Command command, HybridTime now) {
     Outcome known = find(command.id(), now);
-    boolean isOfWrite =
-        command.isJudgedAlike()
+    boolean belongsToOtherWrite =
+        command.isRevisedTransaction()
             && known != null
             && !(known instanceof Outcome.Unknown)
-            && RequestFingerprints.areKept(command.id().client())
+            && RequestFingerprints.areStored(command.id().client())
             && fingerprint(command.id()) == RequestFingerprints.NONE;
-    return isOfWrite ? null : known;
+    return belongsToOtherWrite ? null : known;
   }
 
   /// Predicts the outcome of a write that follows entries which are not yet applied.
@@ -159,15 +159,15 @@ public final class DeduplicationTable {
   ///
   /// @param unappliedMax an upper bound of `unapplied`
   /// @param unapplied counts the client's unapplied writes in the log; rarely called
-  @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
+  @Nullable Outcome rejection(OperationId id, int unappliedMax, IntSupplier unapplied) {
     ClientOutcomes client = clientOrNull(id.client());
     int free = perClientMax - (client == null ? 0 : client.count());
     int reserved = Math.min(RESERVED_MAX, perClientMax / 4);
-    if (id.client() == NOBODY || free - unappliedMax > reserved || stored(id) != null) {
+    if (id.client() == NO_CLIENT || free - unappliedMax > reserved || stored(id) != null) {
       return null;
     }
-    boolean makesRoom = client != null && client.isAnyBelow(id.lowestUnfinished());
-    return free - unapplied.getAsInt() > (makesRoom ? 0 : reserved)
+    boolean releasesOutcomes = client != null && client.isAnyBelow(id.lowestUnfinished());
+    return free - unapplied.getAsInt() > (releasesOutcomes ? 0 : reserved)
         ? null
         : new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED);
   }
@@ -180,16 +180,16 @@ public final class DeduplicationTable {
 
   /// Returns the fingerprint of that outcome, or [RequestFingerprints#NONE].
   int fingerprint(OperationId id) {
-    return RequestFingerprints.areKept(id.client()) && stored(id) != null
+    return RequestFingerprints.areStored(id.client()) && stored(id) != null
         ? fingerprint(id.client(), id.sequence())
         : RequestFingerprints.NONE;
   }
 
   private int fingerprint(long client, long number) {
-    ClientOutcomes requests = clients.get(RequestFingerprints.client(client));
-    return requests == null
+    ClientOutcomes fingerprints = clients.get(RequestFingerprints.client(client));
+    return fingerprints == null
         ? RequestFingerprints.NONE
-        : RequestFingerprints.find(requests.find(RequestFingerprints.number(number)), number);
+        : RequestFingerprints.find(fingerprints.find(RequestFingerprints.number(number)), number);
   }
 
   private @Nullable ClientOutcomes clientOrNull(long id) {
@@ -212,7 +212,7 @@ public final class DeduplicationTable {
   /// Stores the outcome of a write, and the fingerprint of its request.
   void remember(OperationId id, Outcome outcome, int fingerprint) {
     remember(id, outcome);
-    if (RequestFingerprints.areKept(id.client())) {
+    if (RequestFingerprints.areStored(id.client())) {
       long number = RequestFingerprints.number(id.sequence());
       OperationId kept =
           new OperationId(
@@ -220,9 +220,9 @@ public final class DeduplicationTable {
               number,
               RequestFingerprints.number(id.lowestUnfinished()),
               id.expires());
-      ClientOutcomes requests = clients.computeIfAbsent(kept.client(), ClientOutcomes::new);
-      Outcome group = requests.find(number);
-      remember(requests, kept, RequestFingerprints.with(group, id.sequence(), fingerprint));
+      ClientOutcomes fingerprints = clients.computeIfAbsent(kept.client(), ClientOutcomes::new);
+      Outcome group = fingerprints.find(number);
+      remember(fingerprints, kept, RequestFingerprints.with(group, id.sequence(), fingerprint));
     }
   }
 
@@ -230,7 +230,7 @@ public final class DeduplicationTable {
   public void remember(OperationId id, Outcome outcome) {
     if (id.client() != 0) {
       remember(client(id.client()), id, outcome);
-      granted(OperationId.trustedMillis(id, clients.size()));
+      advanceGrantTime(OperationId.trustedMillis(id, clients.size()));
     }
   }
 
@@ -251,13 +251,13 @@ public final class DeduplicationTable {
 
   /// Advances the latest grant time, but not beyond the log time. Otherwise an id that a caller has
   /// made up could expire all other clients.
-  private void granted(long millis) {
-    long credible = Math.min(millis, logMillis);
-    if (credible > grantedMillis) {
-      grantedMillis = credible;
-      ClientOutcomes nobody = client(NOBODY);
-      nobody.expiresAt(HybridTime.ofMillis(credible));
-      changed(nobody);
+  private void advanceGrantTime(long millis) {
+    long capped = Math.min(millis, logMillis);
+    if (capped > grantedMillis) {
+      grantedMillis = capped;
+      ClientOutcomes noClient = client(NO_CLIENT);
+      noClient.expiresAt(HybridTime.ofMillis(capped));
+      changed(noClient);
     }
   }
 
@@ -308,12 +308,12 @@ public final class DeduplicationTable {
       Function<CallerWrites.Write, InheritedOutcome> outcome,
       HybridTime expires) {
     ClientOutcomes known = new ClientOutcomes(caller.client());
-    ClientOutcomes requests = new ClientOutcomes(RequestFingerprints.client(caller.client()));
+    ClientOutcomes fingerprints = new ClientOutcomes(RequestFingerprints.client(caller.client()));
     caller
         .writes()
-        .forEach((number, write) -> adopt(known, requests, number, outcome.apply(write)));
+        .forEach((number, write) -> adopt(known, fingerprints, number, outcome.apply(write)));
     forgetBelow(merge(known, expires), caller.lowestKnown());
-    merge(requests, expires);
+    merge(fingerprints, expires);
   }
 
   /// Imports a page of outcomes from another partition.
@@ -328,7 +328,7 @@ public final class DeduplicationTable {
       int count = in.count(2);
       ClientOutcomes client = clientOrNull(id);
       ClientOutcomes adopted = new ClientOutcomes(id);
-      ClientOutcomes requests = new ClientOutcomes(RequestFingerprints.client(id));
+      ClientOutcomes fingerprints = new ClientOutcomes(RequestFingerprints.client(id));
       long number = 0;
       for (int i = 0; i < count; i++) {
         number += in.varint();
@@ -339,15 +339,15 @@ public final class DeduplicationTable {
             rule.combine(
                 known == null ? null : new InheritedOutcome(known, fingerprint(id, number)), sent);
         if (next != null && (client == null || number >= client.lowestUnfinished())) {
-          adopt(adopted, requests, number, next);
+          adopt(adopted, fingerprints, number, next);
         }
       }
       if (adopted.count() > 0 || lowest > (client == null ? 0 : client.lowestUnfinished())) {
-        granted(OperationId.catalogMillis(id, expires));
+        advanceGrantTime(OperationId.catalogMillis(id, expires));
         long kept = Math.max(lowest, merge(adopted, expires).lowestOfNewest(perClientMax / 2));
         forgetBelow(client(id), kept);
-        if (RequestFingerprints.areKept(id)) {
-          forgetBelow(merge(requests, expires), RequestFingerprints.number(kept));
+        if (RequestFingerprints.areStored(id)) {
+          forgetBelow(merge(fingerprints, expires), RequestFingerprints.number(kept));
         }
       }
     }
@@ -366,13 +366,16 @@ public final class DeduplicationTable {
 
   /// Adds an outcome and its fingerprint to those that are being imported.
   private void adopt(
-      ClientOutcomes adoptedOutcomes, ClientOutcomes requests, long number, InheritedOutcome next) {
+      ClientOutcomes adoptedOutcomes,
+      ClientOutcomes fingerprints,
+      long number,
+      InheritedOutcome next) {
     adoptedOutcomes.put(number, next.outcome(), _ -> {});
     long group = RequestFingerprints.number(number);
-    Outcome adopted = requests.find(group);
-    ClientOutcomes known = clients.get(requests.id);
+    Outcome adopted = fingerprints.find(group);
+    ClientOutcomes known = clients.get(fingerprints.id);
     Outcome before = adopted == null && known != null ? known.find(group) : adopted;
-    requests.put(group, RequestFingerprints.with(before, number, next.fingerprint()), _ -> {});
+    fingerprints.put(group, RequestFingerprints.with(before, number, next.fingerprint()), _ -> {});
   }
 
   private ClientOutcomes merge(ClientOutcomes adopted, HybridTime expires) {
@@ -408,7 +411,7 @@ public final class DeduplicationTable {
     Iterator<ClientOutcomes> all = clients.values().iterator();
     while (all.hasNext()) {
       ClientOutcomes client = all.next();
-      if (client.id != NOBODY && isExpired(client.expires(), now, grantedMillis)) {
+      if (client.id != NO_CLIENT && isExpired(client.expires(), now, grantedMillis)) {
         changed(client);
         client.eachOlder(number -> changedOlder(client, number));
         all.remove();
@@ -430,7 +433,7 @@ public final class DeduplicationTable {
   }
 
   public int clientCount() {
-    return clients.tailMap(NOBODY, false).size();
+    return clients.tailMap(NO_CLIENT, false).size();
   }
 
   /// Adds the records that have changed since the last call to a batch.
@@ -492,7 +495,7 @@ public final class DeduplicationTable {
       }
       in.finish();
     }
-    ClientOutcomes nobody = clients.get(NOBODY);
-    grantedMillis = nobody == null ? 0 : nobody.expires().millis();
+    ClientOutcomes noClient = clients.get(NO_CLIENT);
+    grantedMillis = noClient == null ? 0 : noClient.expires().millis();
   }
 }

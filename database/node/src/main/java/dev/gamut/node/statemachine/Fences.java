@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// holder that was paused while its lock passed to another. This is replicated state.
 ///
 /// A partition retains the token of every lock in the store ([FenceRecords]), and caches some. An
-/// entry first calls [#fetch], and can then use [#pass] and [#adopt] without waiting.
+/// entry first calls [#fetch], and can then use [#checkToken] and [#adopt] without waiting.
 ///
 /// Replicas of release 0.5.0 instead have all tokens in memory. Beyond a limit they evict the
 /// lowest, which becomes the *floor* for all locks without a record. A partition does the same
@@ -217,7 +217,7 @@ public final class Fences {
   }
 
   /// Records the token of a write and returns null, or returns why the write is rejected.
-  @Nullable String pass(String lock, long token, Store.Batch batch) {
+  @Nullable String checkToken(String lock, long token, Store.Batch batch) {
     Seen seen = locks.get(lock);
     if (token < (seen == null ? header.floor() : seen.token())) {
       DefensiveBranch.STALE_FENCING_TOKEN.taken();

@@ -31,7 +31,7 @@ final class Format1Transactions {
 
   /// Used when finishing. The transaction was within the limits when it was prepared, and must not
   /// stop a replica that has since started to read more items.
-  private static final TransactionJudgement.Bounds BOUNDLESS =
+  private static final TransactionJudgement.Bounds UNBOUNDED =
       new TransactionJudgement.Bounds(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private final ItemWriter writer;
@@ -78,7 +78,7 @@ final class Format1Transactions {
     if (known == null) {
       throw new IllegalStateException("nothing is prepared of " + id);
     }
-    return new TransactionJudgement(known.steps(), known.time().millis(), version, BOUNDLESS);
+    return new TransactionJudgement(known.steps(), known.time().millis(), version, UNBOUNDED);
   }
 
   void forget(TransactionId id) {

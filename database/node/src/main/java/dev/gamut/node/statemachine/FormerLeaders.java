@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 /// their disk and can never report. This is replicated state, changed only by applied entries.
 final class FormerLeaders {
   private static final int NODES_MAX = 1_000;
-  private static final int GONE_MAX = 100;
-  static final long GONE_KEPT_MILLIS = 30 * 24 * 3_600_000L;
+  private static final int LOST_DISKS_MAX = 100;
+  static final long LOST_DISK_RETENTION_MILLIS = 30 * 24 * 3_600_000L;
 
   /// The record number under which the current leader is stored.
   private static final long LEADER = 0;
@@ -32,12 +32,12 @@ final class FormerLeaders {
   private final LatestRecords open;
 
   /// The periods of former leaders that have lost their disk, by the index of the reporting entry.
-  private final LatestRecords gone;
+  private final LatestRecords lostDisks;
 
   FormerLeaders(PartitionDescriptor descriptor) {
     this.descriptor = descriptor;
     this.open = new LatestRecords(descriptor, "former", NODES_MAX);
-    this.gone = new LatestRecords(descriptor, "gone", GONE_MAX);
+    this.lostDisks = new LatestRecords(descriptor, "gone", LOST_DISKS_MAX);
   }
 
   /// Applies an entry in which a replica joins the leader's term.
@@ -45,17 +45,17 @@ final class FormerLeaders {
   /// @param before the position of the preceding entry
   void joined(LogEntry.Joined joined, LogEntry entry, AppliedPosition before, Store.Batch batch) {
     if (entry.term() != before.term()) {
-      lead(joined, entry, before, batch);
+      leaderChanged(joined, entry, before, batch);
     }
     Bytes range = open.remove(joined.node().value(), batch);
     if (range != null && joined.hasLostLog() && !Defect.FORGET_LOST_DISK.isPlanted()) {
-      gone.put(entry.index(), range, batch);
+      lostDisks.put(entry.index(), range, batch);
     }
   }
 
   /// Records a change of leader. Any voter may have led in a term that is missing from the log. A
   /// former leader may also be the only one to know the losses that its predecessors reported.
-  private void lead(
+  private void leaderChanged(
       LogEntry.Joined next, LogEntry entry, AppliedPosition before, Store.Batch batch) {
     Bytes leader = open.remove(LEADER, batch);
     long own = Math.max(before.time().millis(), next.known().millis());
@@ -64,16 +64,16 @@ final class FormerLeaders {
             .mapToLong(each -> range(each).afterMillis())
             .reduce(own, Math::min);
     if (leader != null && !Defect.FORGET_FORMER_LEADER.isPlanted()) {
-      doubt(range(leader).node(), after, entry, batch);
+      openRange(range(leader).node(), after, entry, batch);
     }
     if (entry.term() > before.term() + 1) {
       List<NodeId> voters = next.voters().isEmpty() ? descriptor.replicas() : next.voters();
-      voters.forEach(node -> doubt(node, after, entry, batch));
+      voters.forEach(node -> openRange(node, after, entry, batch));
     }
     open.put(LEADER, encode(next.node(), 0, 0), batch);
   }
 
-  private void doubt(NodeId former, long afterMillis, LogEntry until, Store.Batch batch) {
+  private void openRange(NodeId former, long afterMillis, LogEntry until, Store.Batch batch) {
     if (!open.all().containsKey((long) former.value())) {
       open.put(former.value(), encode(former, afterMillis, until.time().millis()), batch);
     }
@@ -100,9 +100,9 @@ final class FormerLeaders {
         ranges.add(range(record.getValue()));
       }
     }
-    for (Bytes record : gone.all().values()) {
+    for (Bytes record : lostDisks.all().values()) {
       LossRange range = range(record).asGone();
-      if (range.untilMillis() > nowMillis - GONE_KEPT_MILLIS) {
+      if (range.untilMillis() > nowMillis - LOST_DISK_RETENTION_MILLIS) {
         ranges.add(range);
       }
     }
@@ -110,7 +110,7 @@ final class FormerLeaders {
   }
 
   /// Returns whether any former leader has yet to report.
-  boolean areAway() {
+  boolean awaitsReport() {
     return open.all().size() > (open.all().containsKey(LEADER) ? 1 : 0);
   }
 
@@ -119,12 +119,12 @@ final class FormerLeaders {
   boolean mayHaveWritten(HybridTime time) {
     return Stream.concat(
             open.all().entrySet().stream().filter(record -> record.getKey() != LEADER),
-            gone.all().entrySet().stream())
+            lostDisks.all().entrySet().stream())
         .anyMatch(record -> range(record.getValue()).afterMillis() <= time.millis());
   }
 
   /// Returns all records of this state.
   List<LatestRecords> records() {
-    return List.of(open, gone);
+    return List.of(open, lostDisks);
   }
 }

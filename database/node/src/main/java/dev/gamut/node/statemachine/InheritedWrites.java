@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// tokens. Outcomes are encoded by [DeduplicationTable#writeFrom].
 public final class InheritedWrites {
   /// Exceeds the lifetime of a client id, because leaderless replicas do not know when one expires.
-  private static final long KEPT_MILLIS = 2 * 86_400_000L;
+  private static final long RETENTION_MILLIS = 2 * 86_400_000L;
 
   /// The client whose write numbers are the expiry times of the IDs that a table may have evicted.
   /// They are thus stored, exchanged and migrated like any other numbers.
@@ -47,7 +47,7 @@ public final class InheritedWrites {
   static void writeEvictions(DeduplicationTable outcomes, HybridTime now, ByteWriter out) {
     if (outcomes.grantedMillis() > 0) {
       ClientOutcomes evicted = new ClientOutcomes(EVICTED_IDS);
-      evicted.expiresAt(HybridTime.ofMillis(now.millis() + KEPT_MILLIS));
+      evicted.expiresAt(HybridTime.ofMillis(now.millis() + RETENTION_MILLIS));
       evicted.forgetBelow(outcomes.grantedMillis() + 1, _ -> {});
       long _ = evicted.write(out.varint(EVICTED_IDS), 0, 1, _ -> true, _ -> 0);
     }
@@ -110,7 +110,7 @@ public final class InheritedWrites {
       TableSpec table,
       Paging paging) {
     DeduplicationTable remembered = new DeduplicationTable(Bytes.EMPTY);
-    HybridTime expires = HybridTime.ofMillis(paging.nowMillis() + KEPT_MILLIS);
+    HybridTime expires = HybridTime.ofMillis(paging.nowMillis() + RETENTION_MILLIS);
     recent.forEach(caller -> remembered.adopt(caller, write -> outcome(write, table), expires));
     List<Bytes> pages = new ArrayList<>();
     for (DeduplicationTable each :

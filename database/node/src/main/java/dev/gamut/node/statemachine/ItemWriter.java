@@ -34,11 +34,11 @@ public final class ItemWriter {
   /// Returns whether [#write] needs the old item. This can differ between replicas, so replicated
   /// state must not depend on it.
   boolean needsOld() {
-    return indexes.needOld() || keepsChanges();
+    return indexes.needOld() || hasChangeFeed();
   }
 
   /// Returns whether the change feed records values. The log determines this, so replicas agree.
-  boolean keepsChanges() {
+  boolean hasChangeFeed() {
     return changes != null && changes.isKept();
   }
 
@@ -58,15 +58,15 @@ public final class ItemWriter {
       Bytes encodedKey,
       @Nullable Item before,
       @Nullable Item after,
-      long judgedMillis,
+      long evaluatedMillis,
       Store.Batch batch) {
-    boolean wasGone = before != null && before.deadlineMillis() <= judgedMillis;
-    if (changes != null && wasGone && after != null) {
+    boolean hadExpired = before != null && before.deadlineMillis() <= evaluatedMillis;
+    if (changes != null && hadExpired && after != null) {
       changes.changed(encodedKey, before, null);
     }
     store(encodedKey, before, after, batch);
     if (changes != null) {
-      changes.changed(encodedKey, wasGone && after != null ? null : before, after);
+      changes.changed(encodedKey, hadExpired && after != null ? null : before, after);
     }
   }
 

@@ -135,9 +135,9 @@ final class LatestRecords {
   }
 
   private void load(List<Store.Entry> found) {
-    int begin = StoreKeys.state(descriptor, prefix).length();
+    int start = StoreKeys.state(descriptor, prefix).length();
     for (Store.Entry record : found) {
-      String number = record.key().slice(begin, record.key().length()).toUtf8();
+      String number = record.key().slice(start, record.key().length()).toUtf8();
       records.put(Long.parseUnsignedLong(number, 16), record.value());
       values.merge(record.value(), 1, Integer::sum);
     }

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// `docs/internals/formats/store.md`.
 final class LossEvidence {
   private static final Limit TERMS_MAX = new Limit("state.recent-terms", 1_000, 1, 2);
-  private static final Limit REPEATED_MAX = new Limit("state.recent-retries", 10_000, 1, 4);
-  private static final Limit NOTED_MAX = new Limit("state.recent-reports", 100_000, 0, 1);
+  private static final Limit RETRIES_MAX = new Limit("state.recent-retries", 10_000, 1, 4);
+  private static final Limit REPORTS_MAX = new Limit("state.recent-reports", 100_000, 0, 1);
 
   /// Allows for clock offsets and delayed requests after a change of leader.
   private static final long MARGIN_MILLIS = 10 * 60_000;
@@ -42,10 +42,10 @@ final class LossEvidence {
   private final LatestRecords terms;
 
   /// The ids of applied writes that a former leader may also have received.
-  private final LatestRecords repeated;
+  private final LatestRecords retries;
 
   /// The index and term of each reported write.
-  private final LatestRecords noted;
+  private final LatestRecords reports;
 
   /// The spilled records of the current batch.
   private final Map<Bytes, Bytes> unwritten = new HashMap<>();
@@ -70,8 +70,8 @@ final class LossEvidence {
     this.store = store;
     this.stateKey = StoreKeys.state(descriptor, "spilled");
     this.terms = new LatestRecords(descriptor, "term", (int) TERMS_MAX.production());
-    this.repeated = new LatestRecords(descriptor, "repeated/0", (int) REPEATED_MAX.production());
-    this.noted = new LatestRecords(descriptor, "noted", (int) NOTED_MAX.production());
+    this.retries = new LatestRecords(descriptor, "repeated/0", (int) RETRIES_MAX.production());
+    this.reports = new LatestRecords(descriptor, "noted", (int) REPORTS_MAX.production());
   }
 
   void joined(LogEntry.Joined joined, HybridTime time, Store.Batch batch) {
@@ -94,11 +94,11 @@ final class LossEvidence {
   }
 
   void addReport(long index, LogEntry reported, Store.Batch batch) {
-    noted.put(
+    reports.put(
         index,
         encode(reported.index(), reported.term()),
         batch,
-        count -> spills(REPORT) && NOTED_MAX.isExceededBy(count),
+        count -> spills(REPORT) && REPORTS_MAX.isExceededBy(count),
         position -> spill(REPORT, position, Bytes.EMPTY, batch));
   }
 
@@ -108,12 +108,12 @@ final class LossEvidence {
   void addWrite(long index, Command command, boolean isInDoubt, Store.Batch batch) {
     OperationId id = command.id();
     boolean isCandidate = isInDoubt && id.client() != 0;
-    if (command.isRepeated() || (isCandidate && !repeated.isFullFrom(terms.last()))) {
-      repeated.put(
+    if (command.isRepeated() || (isCandidate && !retries.isFullFrom(terms.last()))) {
+      retries.put(
           index,
           encode(id.client(), id.sequence()),
           batch,
-          count -> spills(WRITE) && REPEATED_MAX.isExceededBy(count),
+          count -> spills(WRITE) && RETRIES_MAX.isExceededBy(count),
           name -> spill(WRITE, name, Bytes.EMPTY, batch));
     } else if (isCandidate && mayBeUnmarkedRetry(id)) {
       spill(WRITE, encode(id.client(), id.sequence()), Bytes.EMPTY, batch);
@@ -133,7 +133,7 @@ final class LossEvidence {
     isInLog(
         reported,
         isInLog -> {
-          if (isInLog || noted.contains(position)) {
+          if (isInLog || reports.contains(position)) {
             done.accept(true);
           } else {
             find(REPORT, position, found -> done.accept(found != null));
@@ -154,7 +154,7 @@ final class LossEvidence {
   /// Determines whether [#addWrite] has recorded an id.
   void hasWrite(OperationId id, Consumer<Boolean> done) {
     Bytes name = encode(id.client(), id.sequence());
-    if (repeated.contains(name)) {
+    if (retries.contains(name)) {
       done.accept(true);
     } else {
       find(WRITE, name, found -> done.accept(found != null));
@@ -265,7 +265,7 @@ final class LossEvidence {
   }
 
   List<LatestRecords> records() {
-    return List.of(terms, repeated, noted);
+    return List.of(terms, retries, reports);
   }
 
   /// Returns the keys of everything except the [#records].

@@ -23,10 +23,10 @@ public final class MigrationMarks {
   private static final int FORMAT = 1;
   private static final String RECORD = "copy";
 
-  private static final Result.Refused OVERTAKEN =
+  private static final Result.Refused STALE_STEP =
       Result.Refused.of(Result.Reason.FENCED, "the migration has already advanced past this step");
 
-  private static final Result.Refused IN_PLACE =
+  private static final Result.Refused ALREADY_CUT_OVER =
       Result.Refused.of(Result.Reason.BAD_REQUEST, "the cutover may already have completed");
 
   private final PartitionDescriptor descriptor;
@@ -118,12 +118,12 @@ public final class MigrationMarks {
     boolean isStale = copier.token() < token || (copier.token() == token && copier.step() < step);
     if (isStale && !Defect.ACCEPT_STALE_COPY_STEP.isPlanted()) {
       DefensiveBranch.STALE_COPY_STEP_REJECTED.taken();
-      return OVERTAKEN;
+      return STALE_STEP;
     }
-    boolean isOfCutover =
+    boolean isCutoverStep =
         request instanceof MigrationRequest.Open || request instanceof MigrationRequest.Announce;
-    if (openedFor > copier.catalogVersion() && !isOfCutover) {
-      return IN_PLACE;
+    if (openedFor > copier.catalogVersion() && !isCutoverStep) {
+      return ALREADY_CUT_OVER;
     }
     token = copier.token();
     step = copier.step();
@@ -132,10 +132,10 @@ public final class MigrationMarks {
   }
 
   /// Stores the given progress unless it is empty, and returns the latest progress.
-  public Bytes note(MigrationRequest.NoteProgress noted) {
-    if (!noted.progress().isEmpty()) {
-      figures = noted.figures();
-      progress = noted.progress();
+  public Bytes note(MigrationRequest.NoteProgress request) {
+    if (!request.progress().isEmpty()) {
+      figures = request.figures();
+      progress = request.progress();
     }
     return progress;
   }

@@ -47,7 +47,7 @@ public final class MigrationSteps {
           Operation.ReadChanges.FROM_NOW);
 
   private final PartitionDescriptor descriptor;
-  private final AppliedItems held;
+  private final AppliedItems items;
   private final ItemWriter writer;
   private final DeduplicationTable outcomes;
   private final Fences fences;
@@ -56,19 +56,19 @@ public final class MigrationSteps {
 
   /// See [TableState#completeFromAttempt]. It comes from this node's catalog, and is not
   /// replicated.
-  private long wholeFrom;
+  private long completeFromAttempt;
 
   private Function<HybridTime, LossSummary> losses = _ -> LossSummary.NONE;
 
   MigrationSteps(
       PartitionDescriptor descriptor,
-      AppliedItems held,
+      AppliedItems items,
       ItemWriter writer,
       DeduplicationTable outcomes,
       Fences fences,
       Transactions transactions) {
     this.descriptor = descriptor;
-    this.held = held;
+    this.items = items;
     this.writer = writer;
     this.outcomes = outcomes;
     this.fences = fences;
@@ -78,19 +78,19 @@ public final class MigrationSteps {
 
   /// Updates the table's specification from the catalog.
   public void follow(TableSpec table) {
-    wholeFrom = TableState.of(table).completeFromAttempt();
+    completeFromAttempt = TableState.of(table).completeFromAttempt();
     transactions.retries().setTable(table);
   }
 
   /// Returns whether this is a target table before its cutover. It must not change items on its
   /// own, because no change feed consumer would see that.
   public boolean isBeingFilled() {
-    return wholeFrom == Long.MAX_VALUE;
+    return completeFromAttempt == Long.MAX_VALUE;
   }
 
   /// Returns whether clients may see the state. A target table is incomplete while it is filled.
   public boolean isWhole() {
-    return marks.writtenOpenedFor() >= wholeFrom;
+    return marks.writtenOpenedFor() >= completeFromAttempt;
   }
 
   /// Returns whether this replica may serve a read. Reading changes after a position needs no
@@ -135,14 +135,14 @@ public final class MigrationSteps {
 
   void apply(MigrationRequest request, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
     Result.Refused refused =
-        request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
+        request instanceof MigrationRequest.ForTarget targetStep ? marks.admit(targetStep) : null;
     if (refused != null) {
       done.result(refused);
       return;
     }
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     switch (request) {
-      case MigrationRequest.LockAll asked -> done.result(lock(asked, version));
+      case MigrationRequest.LockAll step -> done.result(lock(step, version));
       case MigrationRequest.Converge _, MigrationRequest.Backfill _ ->
           done.result(new Result.Missing());
       case MigrationRequest.UnlockAll(long attempt) -> {
@@ -168,25 +168,25 @@ public final class MigrationSteps {
         done.result(new Result.Missing());
       }
       case MigrationRequest.Announce(_, List<Bytes> keys) ->
-          held.visitAll(
+          items.visitAll(
               batch,
               new ArrayList<@Nullable Bytes>(keys),
-              (place, item) -> writer.announce(keys.get(place), item),
+              (position, item) -> writer.announce(keys.get(position), item),
               () -> done.result(new Result.MigrationState(Bytes.EMPTY, version)));
-      case MigrationRequest.ReadOutcomes asked -> done.result(read(asked, version));
+      case MigrationRequest.ReadOutcomes step -> done.result(read(step, version));
       case MigrationRequest.MergeFences merge -> {
         fences.adopt(merge.tokens(), batch);
         done.result(new Result.MigrationState(Bytes.EMPTY, version));
       }
-      case MigrationRequest.ReadFences asked ->
+      case MigrationRequest.ReadFences step ->
           fences.read(
-              asked,
+              step,
               new Position(entry.term(), entry.index()),
               page -> done.result(new Result.MigrationState(page.encode(), version)));
       case MigrationRequest.ReadLosses() ->
           done.result(new Result.MigrationState(losses.apply(entry.time()).encode(), version));
-      case MigrationRequest.NoteProgress noted ->
-          done.result(new Result.MigrationState(marks.note(noted), version));
+      case MigrationRequest.NoteProgress progress ->
+          done.result(new Result.MigrationState(marks.note(progress), version));
       case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
         writer.watch().recordUntil(watchUntilMillis, batch);
         marks.open(attempt, entry.index());
@@ -195,8 +195,8 @@ public final class MigrationSteps {
     }
   }
 
-  private Result lock(MigrationRequest.LockAll asked, Version version) {
-    long attempt = asked.attempt();
+  private Result lock(MigrationRequest.LockAll step, Version version) {
+    long attempt = step.attempt();
     if (attempt <= marks.unlocked()) {
       return TAKEN_BACK;
     }
@@ -208,16 +208,16 @@ public final class MigrationSteps {
       DefensiveBranch.CUTOVER_AWAITS_TRANSACTIONS.taken();
       return UNFINISHED;
     }
-    ByteWriter out = new ByteWriter().bytes(asked.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
+    ByteWriter out = new ByteWriter().bytes(step.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
     InheritedWrites.writeEvictions(outcomes, version.time(), out);
-    WriteName next = outcomes.writeFrom(asked.from(), asked.sizeMax(), _ -> true, out);
+    WriteName next = outcomes.writeFrom(step.from(), step.sizeMax(), _ -> true, out);
     return new Result.MigrationState(out.take(), next, version);
   }
 
   /// Omits the prepares that can still be released, because the target table would retain their
   /// outcomes. The reported index precedes them, so that the read under the lock includes those
   /// that remain.
-  private Result read(MigrationRequest.ReadOutcomes asked, Version version) {
+  private Result read(MigrationRequest.ReadOutcomes step, Version version) {
     Set<Outcome> omitted = new HashSet<>();
     long index = version.dot().sequence();
     for (Prepared each : transactions.prepared()) {
@@ -231,9 +231,9 @@ public final class MigrationSteps {
     InheritedWrites.writeEvictions(outcomes, version.time(), out);
     WriteName next =
         outcomes.writeFrom(
-            asked.from(),
-            asked.sizeMax(),
-            each -> mayBeAfter(asked.afterIndex(), each) && !omitted.contains(each),
+            step.from(),
+            step.sizeMax(),
+            each -> mayBeAfter(step.afterIndex(), each) && !omitted.contains(each),
             out);
     Version complete = new Version(version.time(), new Dot(descriptor.origin(), index));
     return new Result.MigrationState(out.take(), next, complete);
@@ -270,11 +270,11 @@ public final class MigrationSteps {
 
   private void adopt(List<Adopted> adopted, LogEntry entry, Store.Batch batch, Runnable then) {
     boolean needsOld = writer.needsOld();
-    held.visitAll(
+    items.visitAll(
         batch,
         adopted.stream().<@Nullable Bytes>map(each -> needsOld ? each.encodedKey() : null).toList(),
-        (place, old) -> {
-          Adopted each = adopted.get(place);
+        (position, old) -> {
+          Adopted each = adopted.get(position);
           writer.write(each.encodedKey(), old, each.item(), entry.time().millis(), batch);
         },
         then);

@@ -39,7 +39,7 @@ public final class RequestFingerprints {
 
   /// Set in a client id to obtain the id under which its fingerprints are stored. No granted id is
   /// negative.
-  private static final long OF_CLIENT = Long.MIN_VALUE;
+  private static final long FINGERPRINT_CLIENT_BIT = Long.MIN_VALUE;
 
   /// The fingerprints of ids from here on would sort after all outcomes, see [StoreKeys]. Only a
   /// caller that makes up its id has such an id.
@@ -85,7 +85,7 @@ public final class RequestFingerprints {
 
   /// Returns an operation without what was added from the table's settings, which may be altered
   /// before a retry.
-  static Operation asAsked(Operation operation) {
+  static Operation withoutTableSettings(Operation operation) {
     return switch (operation) {
       case Operation.Write write ->
           switch (write) {
@@ -123,12 +123,12 @@ public final class RequestFingerprints {
     return checksum == NONE ? 1 : checksum;
   }
 
-  static boolean areKept(long client) {
+  static boolean areStored(long client) {
     return client > 0 && client < CLIENT_END;
   }
 
   static long client(long client) {
-    return client | OF_CLIENT;
+    return client | FINGERPRINT_CLIENT_BIT;
   }
 
   /// Returns the sequence number of the group that stores a write's fingerprint.
@@ -141,21 +141,21 @@ public final class RequestFingerprints {
   /// @param group the outcome stored under its [#number]; null if there is none
   static int find(@Nullable Outcome group, long sequence) {
     long[] words = words(group);
-    int place = (int) (sequence % GROUP);
-    return (int) (words[place / 2] >>> shift(place));
+    int slot = (int) (sequence % GROUP);
+    return (int) (words[slot / 2] >>> shift(slot));
   }
 
   /// Returns a group in which the fingerprint of one write is set.
   static Outcome with(@Nullable Outcome group, long sequence, int fingerprint) {
     long[] words = words(group);
-    int place = (int) (sequence % GROUP);
-    words[place / 2] &= ~(0xffff_ffffL << shift(place));
-    words[place / 2] |= (fingerprint & 0xffff_ffffL) << shift(place);
+    int slot = (int) (sequence % GROUP);
+    words[slot / 2] &= ~(0xffff_ffffL << shift(slot));
+    words[slot / 2] |= (fingerprint & 0xffff_ffffL) << shift(slot);
     return new Outcome.Rejected(new Version(new HybridTime(words[0]), new Dot(words[1], words[2])));
   }
 
-  private static int shift(int place) {
-    return Integer.SIZE * (place % 2);
+  private static int shift(int slot) {
+    return Integer.SIZE * (slot % 2);
   }
 
   private static long[] words(@Nullable Outcome group) {

@@ -52,7 +52,7 @@ public final class RetryMatcher {
     }
     Operation translated = translate(operation);
     if (command.hasRevisedRules()) {
-      return RequestFingerprints.of(RequestFingerprints.asAsked(translated));
+      return RequestFingerprints.of(RequestFingerprints.withoutTableSettings(translated));
     }
     // Most writes end here, and need not be encoded again.
     return translated.equals(operation)
@@ -121,16 +121,16 @@ public final class RetryMatcher {
     }
     Operation translated = translate(operation);
     candidates.add(RequestFingerprints.of(translated));
-    candidates.add(RequestFingerprints.of(RequestFingerprints.asAsked(translated)));
+    candidates.add(RequestFingerprints.of(RequestFingerprints.withoutTableSettings(translated)));
     if (identity != null) {
-      candidates.addAll(ofEarlierTables(operation, translated));
+      candidates.addAll(earlierLayoutFingerprints(operation, translated));
     }
     return candidates;
   }
 
   /// Returns the fingerprints that were stored if the table was leaderless, or the transaction
   /// spanned several partitions.
-  private List<Integer> ofEarlierTables(Operation operation, Operation translated) {
+  private List<Integer> earlierLayoutFingerprints(Operation operation, Operation translated) {
     if (translated instanceof Operation.OfTransaction(TransactionRequest.Decide alone)) {
       return RequestFingerprints.ofTransaction(alone.steps());
     }
@@ -138,17 +138,17 @@ public final class RetryMatcher {
       return List.of();
     }
     return switch (write) {
-      case Operation.Put put -> ofLeaderless(put.encodedKey(), put.value());
-      case Operation.Delete delete -> ofLeaderless(delete.encodedKey(), Value.TOMBSTONE);
+      case Operation.Put put -> leaderlessFingerprints(put.encodedKey(), put.value());
+      case Operation.Delete delete -> leaderlessFingerprints(delete.encodedKey(), Value.TOMBSTONE);
       case Operation.Update update
           when update.asAsked().change().isOneAmount()
               && update.change().steps().getFirst() instanceof DocumentChange.Add add ->
-          ofLeaderless(update.encodedKey(), CounterTotal.amount(add.amount()));
+          leaderlessFingerprints(update.encodedKey(), CounterTotal.amount(add.amount()));
       case Operation.Update _ -> List.of();
     };
   }
 
-  private List<Integer> ofLeaderless(Bytes encodedKey, Value value) {
+  private List<Integer> leaderlessFingerprints(Bytes encodedKey, Value value) {
     List<Integer> fingerprints = new ArrayList<>();
     for (PartitionBy earlier : PartitionBy.values()) {
       int keyHash = TableIdentity.reencode(encodedKey, order, earlier).hashCode();

@@ -97,7 +97,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     List<LossRange> ranges = acknowledgement.canLose() ? lossRanges(now.millis()) : List.of();
     return new LossSummary(
         ranges.stream().filter(range -> !range.isGone()).map(LossRange::node).toList(),
-        ranges.isEmpty() ? ledger.keepMillis() : FormerLeaders.GONE_KEPT_MILLIS);
+        ranges.isEmpty() ? ledger.keepMillis() : FormerLeaders.LOST_DISK_RETENTION_MILLIS);
   }
 
   public Acknowledgement acknowledgement() {
@@ -106,8 +106,8 @@ public final class SingleLeaderStateMachine implements StateMachine {
 
   /// Responds with a page of lost writes. If a key was deleted later, the winner is the time of the
   /// delete without a dot, because the table itself no longer shows the delete.
-  public void readLosses(Operation.GetConflicts asked, Consumer<Result> answer) {
-    ledger.read(asked, result -> answer.accept(withDeletes(result)));
+  public void readLosses(Operation.GetConflicts request, Consumer<Result> answer) {
+    ledger.read(request, result -> answer.accept(withDeletes(result)));
   }
 
   private Result withDeletes(Result result) {
@@ -187,11 +187,11 @@ public final class SingleLeaderStateMachine implements StateMachine {
         formerLeaders.joined(joined, entry, before, batch);
         done.result(new Result.Missing());
       } else {
-        examine(entry, requireNonNull(lost), batch, () -> done.result(new Result.Missing()));
+        examineReport(entry, requireNonNull(lost), batch, () -> done.result(new Result.Missing()));
       }
       return;
     }
-    boolean isInDoubt = formerLeaders.areAway();
+    boolean isInDoubt = formerLeaders.awaitsReport();
     if (entry.payload().isEmpty()
         || !acknowledgement.canLose()
         || (!isInDoubt && ledger.isEmpty() && !Command.isRepeated(entry))) {
@@ -203,7 +203,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
         batch,
         result -> {
           if (result instanceof Result.Written(Outcome outcome) && outcome.written() != null) {
-            tookEffect(entry, isInDoubt, batch);
+            recordApplied(entry, isInDoubt, batch);
           }
           done.result(result);
         });
@@ -225,7 +225,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
   }
 
   /// Records what later shows that a reported write is not lost, or that its key has been deleted.
-  private void tookEffect(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
+  private void recordApplied(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
     Command command = Command.of(entry);
     evidence.addWrite(entry.index(), command, isInDoubt, batch);
     if (command.operation() instanceof Operation.Write write && isDelete(write)) {
@@ -271,7 +271,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
     }
   }
 
-  private void examine(LogEntry by, LogEntry lost, Store.Batch batch, Runnable done) {
+  private void examineReport(LogEntry report, LogEntry lost, Store.Batch batch, Runnable done) {
     Command command = lost.isCommand() ? Command.of(lost) : null;
     if (command == null
         || !(command.operation() instanceof Operation.Write write)
@@ -288,22 +288,22 @@ public final class SingleLeaderStateMachine implements StateMachine {
             done.run();
             return;
           }
-          evidence.addReport(by.index(), lost, batch);
+          evidence.addReport(report.index(), lost, batch);
           evidence.hasWrite(
               command.id(),
               wasApplied -> {
-                note(by, lost, command, wasApplied, batch);
+                recordLoss(report, lost, command, wasApplied, batch);
                 done.run();
               });
         });
   }
 
-  private void note(
-      LogEntry by, LogEntry lost, Command command, boolean wasApplied, Store.Batch batch) {
+  private void recordLoss(
+      LogEntry report, LogEntry lost, Command command, boolean wasApplied, Store.Batch batch) {
     Operation.Write write = (Operation.Write) command.operation();
-    Outcome known = table.outcomes().find(command.id(), by.time());
-    boolean isOfAnother = table.transactions().retries().isReused(command);
-    boolean isSaved = !isOfAnother && (known instanceof Outcome.Applied || wasApplied);
+    Outcome known = table.outcomes().find(command.id(), report.time());
+    boolean isIdReused = table.transactions().retries().isReused(command);
+    boolean isSaved = !isIdReused && (known instanceof Outcome.Applied || wasApplied);
     if (isSaved) {
       return;
     }
@@ -318,9 +318,9 @@ public final class SingleLeaderStateMachine implements StateMachine {
           case Operation.Update _ -> throw Invariant.unreachable("acknowledged once committed");
         };
     Version version = new Version(lost.time(), new Dot(descriptor.origin(), lost.index()));
-    Version winner = new Version(by.time(), new Dot(descriptor.origin(), by.index()));
+    Version winner = new Version(report.time(), new Dot(descriptor.origin(), report.index()));
     Item.Sibling sibling = new Item.Sibling(version, value, WriteName.NONE);
-    onLost.lost(version, by.term(), formerLeaders.mayHaveWritten(lost.time()));
+    onLost.lost(version, report.term(), formerLeaders.mayHaveWritten(lost.time()));
     ledger.add(List.of(new LostValue(write.encodedKey(), sibling, winner)), true, batch);
   }
 

@@ -46,7 +46,7 @@ public final class TableStateMachine implements StateMachine {
   private final ItemWriter writer;
   private final AppliedItems items;
   private final Transactions transactions;
-  private final MigrationSteps copying;
+  private final MigrationSteps migration;
   private final RedisLocks redisLocks;
 
   public TableStateMachine(Store store, PartitionDescriptor descriptor, LocalIndexes indexes) {
@@ -67,14 +67,14 @@ public final class TableStateMachine implements StateMachine {
     this.fences = new Fences(store, descriptor, limits.fencedLocks());
     this.transactions = new Transactions(descriptor, items, writer, outcomes, fences, limits);
     this.retries = transactions.retries();
-    this.copying = new MigrationSteps(descriptor, items, writer, outcomes, fences, transactions);
+    this.migration = new MigrationSteps(descriptor, items, writer, outcomes, fences, transactions);
     this.redisLocks = new RedisLocks(descriptor, items, fences);
-    changes.beginBehind(copying.marks()::openedAt);
+    changes.beginBehind(migration.marks()::openedAt);
   }
 
   @Override
   public void apply(LogEntry entry, Store.Batch batch, Done done) {
-    carryOut(
+    applyEntry(
         entry,
         batch,
         result -> {
@@ -83,7 +83,7 @@ public final class TableStateMachine implements StateMachine {
         });
   }
 
-  private void carryOut(LogEntry entry, Store.Batch batch, Done done) {
+  private void applyEntry(LogEntry entry, Store.Batch batch, Done done) {
     outcomes.timeIs(entry.time());
     writer.watch().advance(entry.time(), batch);
     if (entry.payload().isEmpty() || Command.opensView(entry)) {
@@ -91,11 +91,11 @@ public final class TableStateMachine implements StateMachine {
       return;
     }
     Command command = Command.of(entry);
-    fences.fetch(command, entry, batch, () -> carryOut(command, entry, batch, done));
+    fences.fetch(command, entry, batch, () -> applyEntry(command, entry, batch, done));
   }
 
-  private void carryOut(Command command, LogEntry entry, Store.Batch batch, Done done) {
-    transactions.noteFormat(command, batch);
+  private void applyEntry(Command command, LogEntry entry, Store.Batch batch, Done done) {
+    transactions.recordFormat(command, batch);
     transactions.pinPrepared(command, batch);
     if (command.operation() instanceof Operation.KeepChanges(long millis, boolean isKeysOnly)) {
       if (millis > 0 && !isKeysOnly && transactions.locks().isMuchReplaced()) {
@@ -111,10 +111,10 @@ public final class TableStateMachine implements StateMachine {
       return;
     }
     if (command.operation() instanceof Operation.MigrationOperation(MigrationRequest request)) {
-      copying.apply(request, entry, batch, done);
+      migration.apply(request, entry, batch, done);
       return;
     }
-    Result settled = settled(command, entry);
+    Result settled = resultWithoutExecuting(command, entry);
     if (settled != null) {
       done.result(settled);
       return;
@@ -163,7 +163,7 @@ public final class TableStateMachine implements StateMachine {
 
   /// Returns the result of an entry that is a duplicate or is misrouted, or null if it must be
   /// executed.
-  private @Nullable Result settled(Command command, LogEntry entry) {
+  private @Nullable Result resultWithoutExecuting(Command command, LogEntry entry) {
     Outcome known = outcomes.find(command, entry.time());
     if (known instanceof Outcome.Unknown) {
       known = transactions.committed(command, known);
@@ -174,10 +174,10 @@ public final class TableStateMachine implements StateMachine {
           ? Result.Refused.idReused(command.id())
           : new Result.Written(known);
     }
-    boolean isElsewhere =
+    boolean isMisrouted =
         command.operation() instanceof Operation.Write write
             && !descriptor.holds(write.encodedKey());
-    return command.epoch() != descriptor.epoch() || isElsewhere
+    return command.epoch() != descriptor.epoch() || isMisrouted
         ? Result.Refused.of(Result.Reason.STALE_EPOCH, "the partition changed concurrently")
         : null;
   }
@@ -190,7 +190,7 @@ public final class TableStateMachine implements StateMachine {
       return;
     }
     if (write.condition() instanceof Condition.Fenced(String lock, long token, _)) {
-      String fault = fences.pass(lock, token, batch);
+      String fault = fences.checkToken(lock, token, batch);
       if (fault != null && !Defect.IGNORE_FENCES.isPlanted()) {
         done.result(Result.Refused.of(Result.Reason.FENCED, fault));
         return;
@@ -198,7 +198,7 @@ public final class TableStateMachine implements StateMachine {
     }
     if (readsItem(write)) {
       items.read(
-          batch, write.encodedKey(), held -> perform(write, held, command, entry, batch, done));
+          batch, write.encodedKey(), old -> perform(write, old, command, entry, batch, done));
     } else {
       perform(write, null, command, entry, batch, done);
     }
@@ -210,20 +210,20 @@ public final class TableStateMachine implements StateMachine {
 
   private void perform(
       Operation.Write write,
-      @Nullable Item held,
+      @Nullable Item old,
       Command command,
       LogEntry entry,
       Store.Batch batch,
       Done done) {
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     long millis = entry.time().millis();
-    JudgedWrite judged = JudgedWrite.of(write, held, millis, version, command.comparesJson());
+    JudgedWrite judged = JudgedWrite.of(write, old, millis, version, command.comparesJson());
     if (judged.isStored()) {
-      writer.write(write.encodedKey(), held, judged.next(), millis, batch);
+      writer.write(write.encodedKey(), old, judged.next(), millis, batch);
       if (judged.next() == null) {
         // A rejected write removes only an expired value.
         Version last =
-            held != null && judged.outcome().written() == null ? held.single().version() : version;
+            old != null && judged.outcome().written() == null ? old.single().version() : version;
         writer.watch().removed(write.encodedKey(), last, batch);
       }
     }
@@ -249,7 +249,7 @@ public final class TableStateMachine implements StateMachine {
               case Operation.OfTransaction(var request) ->
                   transactions.itemsToRead(request, command);
               case Operation.MigrationOperation(MigrationRequest.Adopt adopt) ->
-                  copying.itemsToRead(adopt.items());
+                  migration.itemsToRead(adopt.items());
               default -> List.of();
             });
     List<Bytes> tokens = fences.keysToRead(Fences.locksOf(command.operation()));
@@ -258,7 +258,7 @@ public final class TableStateMachine implements StateMachine {
 
   @Override
   public @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
-    return outcomes.refusal(id, unappliedMax, unapplied);
+    return outcomes.rejection(id, unappliedMax, unapplied);
   }
 
   ReplicaLimits limits() {
@@ -288,7 +288,7 @@ public final class TableStateMachine implements StateMachine {
 
   @Override
   public MigrationSteps copying() {
-    return copying;
+    return migration;
   }
 
   @Override
@@ -300,7 +300,7 @@ public final class TableStateMachine implements StateMachine {
   public void save(Store.Batch batch) {
     outcomes.save(batch);
     changes.save(batch);
-    copying.marks().save(batch);
+    migration.marks().save(batch);
   }
 
   @Override
@@ -308,7 +308,7 @@ public final class TableStateMachine implements StateMachine {
     items.written();
     fences.written();
     transactions.locks().written();
-    copying.marks().written();
+    migration.marks().written();
   }
 
   @Override
@@ -325,7 +325,7 @@ public final class TableStateMachine implements StateMachine {
                     transactions.load(
                         store,
                         () ->
-                            copying.load(
+                            migration.load(
                                 store,
                                 () -> writer.indexes().load(store, () -> changes.load(done))))));
   }
@@ -342,7 +342,7 @@ public final class TableStateMachine implements StateMachine {
     transactions.prepared().forEach(each -> open.bytes(each.encode()));
     transactions.decided().forEach(each -> open.bytes(each.encode()));
     parts.put("transactions", open.take());
-    parts.put("conversion state", copying.marks().encode());
+    parts.put("conversion state", migration.marks().encode());
     return parts;
   }
 
@@ -364,7 +364,7 @@ public final class TableStateMachine implements StateMachine {
       ranges.add(outcomes.range());
     }
     ranges.add(fences.range());
-    ranges.add(copying.marks().range());
+    ranges.add(migration.marks().range());
     ranges.addAll(changes.ranges());
     return ranges;
   }

@@ -54,7 +54,7 @@ public final class TransactionLocks {
   private final Set<TransactionId> replacingMuch = new TreeSet<>();
 
   /// The holder of the lock on all keys, which is also in `holders`; null if there is none.
-  private @Nullable TransactionId ofAll;
+  private @Nullable TransactionId tableLockHolder;
 
   private final List<JudgedStep> unlocked = new ArrayList<>();
   private final Set<TransactionId> gone = new TreeSet<>();
@@ -105,16 +105,16 @@ public final class TransactionLocks {
 
   /// Locks all keys against reads and writes, for the cutover of a migration.
   void lockAll(TransactionId holder) {
-    if (ofAll != null) {
-      holders.remove(ofAll);
+    if (tableLockHolder != null) {
+      holders.remove(tableLockHolder);
     }
-    ofAll = holder;
+    tableLockHolder = holder;
     holders.add(holder);
   }
 
   /// Returns whether the table is locked for a cutover. A replaced table stays locked.
   public boolean isAllLocked() {
-    return ofAll != null && !gone.contains(ofAll);
+    return tableLockHolder != null && !gone.contains(tableLockHolder);
   }
 
   /// Releases a transaction's locks for later entries. Readers still wait until [#written].
@@ -139,8 +139,8 @@ public final class TransactionLocks {
             return locks.isEmpty() ? null : locks;
           });
     }
-    if (ofAll != null && gone.contains(ofAll)) {
-      ofAll = null;
+    if (tableLockHolder != null && gone.contains(tableLockHolder)) {
+      tableLockHolder = null;
     }
     holders.removeAll(gone);
     replacingMuch.removeAll(gone);
@@ -151,7 +151,7 @@ public final class TransactionLocks {
 
   void clear() {
     keys.clear();
-    ofAll = null;
+    tableLockHolder = null;
     holders.clear();
     replacingMuch.clear();
     gone.clear();
@@ -211,8 +211,8 @@ public final class TransactionLocks {
 
   /// Adds the transactions whose locks on a key would block an entry that is proposed now.
   public void addHolders(Bytes encodedKey, boolean isForWriting, Set<TransactionId> into) {
-    if (ofAll != null && isAllLocked()) {
-      into.add(ofAll);
+    if (tableLockHolder != null && isAllLocked()) {
+      into.add(tableLockHolder);
     }
     long millis = readersMillis.getAsLong() + ENTRY_MILLIS_MAX;
     for (Lock lock : keys.getOrDefault(encodedKey, List.of())) {
@@ -229,11 +229,11 @@ public final class TransactionLocks {
       return Set.of();
     }
     Set<TransactionId> found = new TreeSet<>();
-    boolean isOfItems =
+    boolean readsItems =
         !(operation instanceof Operation.ReadChanges
             || operation instanceof Operation.SnapshotOperation);
-    if (ofAll != null && (isOfItems || operation.equals(FeedEnd.REQUEST))) {
-      found.add(ofAll);
+    if (tableLockHolder != null && (readsItems || operation.equals(FeedEnd.REQUEST))) {
+      found.add(tableLockHolder);
     }
     switch (operation) {
       case Operation.Get(Bytes encodedKey) -> find(keys.getOrDefault(encodedKey, List.of()), found);
@@ -258,8 +258,8 @@ public final class TransactionLocks {
   private void find(Operation.Scan scan, Set<TransactionId> into) {
     Bytes to = scan.to();
     Bytes prefix = Key.encodedPrefix(scan.prefix());
-    SortedMap<Bytes, List<Lock>> behind = keys.tailMap(scan.from());
-    for (Map.Entry<Bytes, List<Lock>> key : behind.entrySet()) {
+    SortedMap<Bytes, List<Lock>> tail = keys.tailMap(scan.from());
+    for (Map.Entry<Bytes, List<Lock>> key : tail.entrySet()) {
       if (to != null && key.getKey().compareTo(to) >= 0) {
         return;
       }

@@ -27,15 +27,15 @@ final class TransactionSteps {
   private final AppliedItems items;
   private final ItemWriter writer;
   private final ReplicaLimits limits;
-  private final Format1Transactions earlier;
+  private final Format1Transactions format1;
   private final String tooMuchReplaced;
 
   TransactionSteps(
-      AppliedItems items, ItemWriter writer, ReplicaLimits limits, Format1Transactions earlier) {
+      AppliedItems items, ItemWriter writer, ReplicaLimits limits, Format1Transactions format1) {
     this.items = items;
     this.writer = writer;
     this.limits = limits;
-    this.earlier = earlier;
+    this.format1 = format1;
     this.tooMuchReplaced =
         "with it the transaction would replace more than "
             + limits.replacedBytes()
@@ -51,9 +51,9 @@ final class TransactionSteps {
       Version version,
       Store.Batch batch,
       Consumer<TransactionJudgement> then) {
-    if (!command.isJudgedAlike()) {
+    if (!command.isRevisedTransaction()) {
       TransactionJudgement judgement = Format1Transactions.judgement(steps, version);
-      visit(steps, earlier::reads, judgement, batch, () -> then.accept(judgement));
+      visit(steps, format1::reads, judgement, batch, () -> then.accept(judgement));
       return;
     }
     TransactionJudgement judgement =
@@ -82,7 +82,8 @@ final class TransactionSteps {
   }
 
   private List<Bytes> itemsToJudge(List<Step> steps, Command command) {
-    boolean readsOld = writer.needsOld() || (command.isJudgedAlike() && isReplacedCounted(command));
+    boolean readsOld =
+        writer.needsOld() || (command.isRevisedTransaction() && isReplacedCounted(command));
     return steps.stream()
         .filter(
             step -> TransactionJudgement.dependsOnItem(step) || (readsOld && step.write() != null))
@@ -101,14 +102,14 @@ final class TransactionSteps {
   private boolean isReplacedCounted(Command command) {
     return Defect.COUNT_BY_OWN_INDEXES.isPlanted()
         ? writer.needsOld()
-        : writer.keepsChanges()
+        : writer.hasChangeFeed()
             || command.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare _);
   }
 
   private TransactionJudgement.Bounds bounds() {
     return new TransactionJudgement.Bounds(
         limits.transactionBytes(),
-        writer.keepsChanges() || Defect.COUNT_BY_OWN_INDEXES.isPlanted()
+        writer.hasChangeFeed() || Defect.COUNT_BY_OWN_INDEXES.isPlanted()
             ? limits.replacedBytes()
             : Long.MAX_VALUE,
         tooMuchReplaced);
@@ -130,11 +131,11 @@ final class TransactionSteps {
 
   /// Evaluates a transaction that was prepared in command format 1 again, and writes it.
   void judgeAgain(TransactionId id, Version version, Store.Batch batch, Runnable then) {
-    List<Step> steps = earlier.steps(id);
-    TransactionJudgement judgement = earlier.finish(id, version);
+    List<Step> steps = format1.steps(id);
+    TransactionJudgement judgement = format1.finish(id, version);
     visit(
         steps,
-        earlier::reads,
+        format1::reads,
         judgement,
         batch,
         () -> {
@@ -167,8 +168,8 @@ final class TransactionSteps {
     items.visitAll(
         batch,
         keys,
-        (place, old) -> {
-          JudgedStep step = written.get(place);
+        (position, old) -> {
+          JudgedStep step = written.get(position);
           Value next = step.next();
           Version stamp =
               next != null && next.expires() ? new Version(ttlStart, version.dot()) : version;

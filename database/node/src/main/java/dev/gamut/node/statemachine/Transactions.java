@@ -53,7 +53,7 @@ public final class Transactions {
   private final Fences fences;
   private final ReplicaLimits limits;
   private final RecentRemovals removals;
-  private final Format1Transactions earlier;
+  private final Format1Transactions format1;
   private final TransactionLocks locks = new TransactionLocks();
   private final TreeMap<TransactionId, Prepared> prepared = new TreeMap<>();
   private final TreeMap<TransactionId, CommitRecord> decided = new TreeMap<>();
@@ -74,8 +74,8 @@ public final class Transactions {
     this.fences = fences;
     this.limits = limits;
     this.removals = writer.watch().recent;
-    this.earlier = new Format1Transactions(writer);
-    this.steps = new TransactionSteps(items, writer, limits, earlier);
+    this.format1 = new Format1Transactions(writer);
+    this.steps = new TransactionSteps(items, writer, limits, format1);
   }
 
   /// Returns the history by which readers validate missing keys.
@@ -119,7 +119,7 @@ public final class Transactions {
   }
 
   /// Records the format of a command that is being applied.
-  void noteFormat(Command command, Store.Batch batch) {
+  void recordFormat(Command command, Store.Batch batch) {
     if (command.hasRevisedRules() && !isFormatKnown) {
       isFormatKnown = true;
       batch.put(StoreKeys.state(descriptor, KNOWN), new ByteWriter(1).u8(OPEN).take());
@@ -241,7 +241,7 @@ public final class Transactions {
             done.result(new Result.Written(judgement.fault()));
             return;
           }
-          keep(request, judgement, command, entry, batch);
+          storePrepared(request, judgement, command, entry, batch);
           Version version = version(entry);
           if (!Defect.FORGET_WHAT_WAS_PREPARED.isPlanted()) {
             // Without a timestamp it never replaces the decision, see InheritedOutcome.
@@ -254,7 +254,7 @@ public final class Transactions {
         });
   }
 
-  private void keep(
+  private void storePrepared(
       TransactionRequest.Prepare request,
       TransactionJudgement judgement,
       Command command,
@@ -270,12 +270,12 @@ public final class Transactions {
             judgement.steps(),
             request.attempt());
     Bytes record =
-        command.isJudgedAlike()
+        command.isRevisedTransaction()
             ? next.encode()
-            : earlier.prepare(command.id(), entry.time(), request);
+            : format1.prepare(command.id(), entry.time(), request);
     batch.put(key(PREPARED, next.id()), record);
     add(
-        command.isJudgedAlike()
+        command.isRevisedTransaction()
             ? next
             : Format1Transactions.locking(command.id(), entry.time(), request));
   }
@@ -330,7 +330,7 @@ public final class Transactions {
   }
 
   private boolean isLocked(List<Step> steps, Command command, LogEntry entry) {
-    return locks.isLocked(steps, command.isJudgedAlike() ? entry.time().millis() : -1);
+    return locks.isLocked(steps, command.isRevisedTransaction() ? entry.time().millis() : -1);
   }
 
   /// Aborts a transaction unless it is already decided. A commit stands even if the client's
@@ -343,7 +343,7 @@ public final class Transactions {
       return new Result.Written(new Outcome.Applied(record.version()));
     }
     Outcome known = outcomes.find(command, entry.time());
-    if (known == null || isForWantOfRoom(known)) {
+    if (known == null || isOverCapacity(known)) {
       outcomes.remember(command.id(), why, retries.fingerprint(command, entry));
       return new Result.Written(why);
     }
@@ -352,7 +352,7 @@ public final class Transactions {
         : new Result.Written(known);
   }
 
-  private static boolean isForWantOfRoom(Outcome known) {
+  private static boolean isOverCapacity(Outcome known) {
     return known.equals(new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED));
   }
 
@@ -376,9 +376,9 @@ public final class Transactions {
           done.result(new Result.Missing());
         };
     if (!isCommitted) {
-      earlier.forget(id);
+      format1.forget(id);
       unlock.run();
-    } else if (earlier.has(id)) {
+    } else if (format1.has(id)) {
       steps.judgeAgain(id, version(entry), batch, unlock);
     } else {
       HybridTime ttlStart = Command.countsTtlFromPrepare(entry) ? known.time() : entry.time();
@@ -398,7 +398,7 @@ public final class Transactions {
     for (Step step : steps) {
       Operation.Write write = step.write();
       if (write != null && write.condition() instanceof Condition.Fenced(var lock, long token, _)) {
-        String fault = fences.pass(lock, token, batch);
+        String fault = fences.checkToken(lock, token, batch);
         if (fault != null) {
           return new Outcome.Aborted(step.number(), fault);
         }
@@ -437,7 +437,7 @@ public final class Transactions {
     removals.clear();
     prepared.clear();
     decided.clear();
-    earlier.clear();
+    format1.clear();
     isFormatKnown = false;
     isClosed = false;
     isLoading = true;
@@ -466,7 +466,7 @@ public final class Transactions {
       int format = in.u8();
       add(
           switch (format) {
-            case Format1Transactions.FORMAT -> earlier.load(in);
+            case Format1Transactions.FORMAT -> format1.load(in);
             case Prepared.FORMAT, Prepared.FORMAT_RELEASABLE -> Prepared.read(format, in);
             default -> throw unknown(format);
           });

@@ -218,6 +218,6 @@ final class DeduplicationTableTest {
         new Outcome.Unknown(Outcome.Cause.FORGOTTEN),
         merged.outcomes.find(new OperationId(1, last - each, 1, LATER), now));
     assertNull(merged.outcomes.find(new OperationId(1, last + 1, 1, LATER), now));
-    assertNull(merged.outcomes.refusal(new OperationId(1, last + 1, 1, LATER), 0, () -> 0));
+    assertNull(merged.outcomes.rejection(new OperationId(1, last + 1, 1, LATER), 0, () -> 0));
   }
 }

@@ -178,17 +178,17 @@ final class OutcomeWindowTest {
     DeduplicationTable few = new DeduplicationTable(PREFIX, 8);
     Outcome refusal = unknown(Outcome.Cause.TOO_MANY_UNFINISHED);
     long sequence = 1;
-    while (few.refusal(name(1, sequence, 1), 0, () -> 0) == null) {
+    while (few.rejection(name(1, sequence, 1), 0, () -> 0) == null) {
       few.remember(name(1, sequence, 1), applied(sequence));
       sequence++;
     }
     assertEquals(7, sequence);
-    assertNull(few.refusal(name(1, 1, 1), 2, () -> 2), "a repetition of a known one");
-    assertNull(few.refusal(name(1, sequence, sequence), 1, () -> 1));
-    assertEquals(refusal, few.refusal(name(1, sequence, sequence), 2, () -> 2));
+    assertNull(few.rejection(name(1, 1, 1), 2, () -> 2), "a repetition of a known one");
+    assertNull(few.rejection(name(1, sequence, sequence), 1, () -> 1));
+    assertEquals(refusal, few.rejection(name(1, sequence, sequence), 2, () -> 2));
     assertNull(few.find(name(1, sequence, sequence), NOW));
     few.remember(name(1, sequence, sequence), applied(sequence));
-    assertNull(few.refusal(name(1, sequence + 1, sequence), 0, () -> 0));
+    assertNull(few.rejection(name(1, sequence + 1, sequence), 0, () -> 0));
   }
 
   @Test
@@ -201,13 +201,13 @@ final class OutcomeWindowTest {
       int admitted = 0;
       for (int sequence = applied + 1; sequence <= 20; sequence++) {
         int unapplied = admitted;
-        admitted += few.refusal(name(1, sequence, 1), unapplied, () -> unapplied) == null ? 1 : 0;
+        admitted += few.rejection(name(1, sequence, 1), unapplied, () -> unapplied) == null ? 1 : 0;
       }
       assertEquals(6, applied + admitted);
       for (int sequence = applied + 1; sequence <= applied + admitted; sequence++) {
         few.remember(name(1, sequence, 1), applied(sequence));
       }
-      assertNull(few.refusal(name(1, 21, 21), 0, () -> 0));
+      assertNull(few.rejection(name(1, 21, 21), 0, () -> 0));
       assertNull(few.find(name(1, 21, 21), NOW));
     }
   }
@@ -215,8 +215,8 @@ final class OutcomeWindowTest {
   @Test
   void unappliedWritesOfOtherClientsAndWritesWithoutAnIdTakeNoRoom() {
     DeduplicationTable few = new DeduplicationTable(PREFIX, 8);
-    assertNull(few.refusal(name(1, 1, 1), 100, () -> 0));
-    assertNull(few.refusal(OperationId.NONE, 100, () -> 100));
+    assertNull(few.rejection(name(1, 1, 1), 100, () -> 0));
+    assertNull(few.rejection(OperationId.NONE, 100, () -> 100));
   }
 
   @Test
