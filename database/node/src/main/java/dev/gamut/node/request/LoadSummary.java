@@ -26,7 +26,7 @@ public final class LoadSummary {
   ///
   /// @param answered the requests served in the last complete second
   /// @param refused the requests rejected in that second
-  /// @param refusedInAll the requests rejected since the node started
+  /// @param refusedTotal the requests rejected since the node started
   /// @param times the recent latencies; null if there are none
   record TableSum(long answered, long refused, long refusedTotal, @Nullable RecentTimes times) {
     private TableSum with(TableSum other) {

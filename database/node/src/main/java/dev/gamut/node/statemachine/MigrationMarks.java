@@ -14,8 +14,8 @@ import dev.gamut.wire.Result;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A replica's stored state of an online migration ([TableCopy]), in either the source or the
-/// target table. Every strategy uses it.
+/// A replica's stored state of an online migration ([dev.gamut.model.TableCopy]), in either the
+/// source or the target table. Every strategy uses it.
 ///
 /// It is one record: `1 u8 · locked for LEB128 · unlocked LEB128 · opened for LEB128 · opened at
 /// LEB128 · token LEB128 · step LEB128 · hash i64 · figures · progress bytes`.
