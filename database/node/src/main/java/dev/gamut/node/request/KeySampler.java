@@ -11,23 +11,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Notes the key of about every 64th request that one loop answers, and keeps it for ten seconds.
-/// Plain fields of that loop.
+/// Samples the key of about every 64th request that one event loop serves, and retains it for ten
+/// seconds. Confined to that loop.
 ///
-/// The other 63 requests cost a subtraction and allocate nothing, and idle partitions have no
-/// memory here. How many requests lie between two samples is drawn by lot: else a client that sends
-/// 64 requests in turn would always have the same one noted.
+/// The other requests cost a subtraction and allocate nothing, and idle partitions use no memory.
+/// The distance between samples is random; otherwise a client that cycles through 64 requests would
+/// always have the same one sampled.
 ///
-/// Of each partition and second a fair sample is kept, however many keys were noted (reservoir
-/// sampling, Vitter's algorithm R). So a burst does not push out what came before it.
+/// A uniform sample of bounded size is retained for each partition and second (reservoir sampling,
+/// Vitter's algorithm R), so a burst does not displace earlier samples.
 final class KeySampler {
   /// The mean number of requests from one sample to the next.
   static final int DISTANCE = 64;
 
   static final int SECONDS = 10;
-  static final int KEPT_A_SECOND = 16;
+  static final int SAMPLES_PER_SECOND = 16;
 
-  /// The least busy one gives way to the next.
+  /// Beyond this limit, a new partition replaces the least busy one.
   private static final Limit PARTITIONS_MAX = new Limit("request.sampled-partitions", 64, 1, 3);
 
   /// A partition keeps only [#LONG_KEYS_MAX] distinct keys above this size, which bounds the memory
@@ -38,22 +38,21 @@ final class KeySampler {
 
   private final RandomSource random = RandomSource.seeded(1);
   private final Map<PartitionId, Window> windows = new TreeMap<>();
-  private int left = 1;
+  private int untilNextSample = 1;
 
   /// A sampled request.
   ///
   /// @param encodedKey empty if the request has no key, or its key was not retained
-  record Noted(Bytes encodedKey, boolean isWrite) {}
+  record Sample(Bytes encodedKey, boolean isWrite) {}
 
-  /// What was noted of a partition in one second.
+  /// The samples of one partition in one second.
   private static final class Second {
     private final long number;
 
-    /// Below it lie nine of ten keys that were written in the seconds before; empty if there are
-    /// none.
+    /// The 90th percentile of the keys written in the preceding seconds; empty if there are none.
     private final Bytes highest;
 
-    private final List<Noted> kept = new ArrayList<>(KEPT_A_SECOND);
+    private final List<Sample> samples = new ArrayList<>(SAMPLES_PER_SECOND);
     private int seen;
     private int written;
     private int appended;
@@ -67,7 +66,7 @@ final class KeySampler {
   private static final class Window {
     private final Deque<Second> seconds = new ArrayDeque<>();
 
-    private void forget(long now) {
+    private void expire(long now) {
       while (!seconds.isEmpty() && seconds.getFirst().number <= now - SECONDS) {
         seconds.removeFirst();
       }
@@ -75,7 +74,7 @@ final class KeySampler {
 
     private Second at(long now) {
       if (seconds.isEmpty() || seconds.getLast().number != now) {
-        forget(now);
+        expire(now);
         seconds.addLast(new Second(now, highest()));
       }
       return seconds.getLast();
@@ -84,9 +83,9 @@ final class KeySampler {
     private Bytes highest() {
       List<Bytes> written =
           seconds.stream()
-              .flatMap(second -> second.kept.stream())
-              .filter(Noted::isWrite)
-              .map(Noted::encodedKey)
+              .flatMap(second -> second.samples.stream())
+              .filter(Sample::isWrite)
+              .map(Sample::encodedKey)
               .sorted()
               .toList();
       return written.isEmpty() ? Bytes.EMPTY : written.get(written.size() * 9 / 10);
@@ -99,8 +98,8 @@ final class KeySampler {
       }
       List<Bytes> longKeys =
           seconds.stream()
-              .flatMap(second -> second.kept.stream())
-              .map(Noted::encodedKey)
+              .flatMap(second -> second.samples.stream())
+              .map(Sample::encodedKey)
               .filter(key -> KEY_SIZE_MAX.isExceededBy(key.length()))
               .distinct()
               .toList();
@@ -116,39 +115,41 @@ final class KeySampler {
     }
   }
 
-  /// Whether the key of this request is to be noted. To be asked once for each.
-  boolean isNext() {
-    left--;
-    if (left > 0) {
+  /// Returns whether to sample the current request. Call it once per request.
+  boolean shouldSample() {
+    untilNextSample--;
+    if (untilNextSample > 0) {
       return false;
     }
-    left = 1 + random.below(2 * DISTANCE - 1);
+    untilNextSample = 1 + random.below(2 * DISTANCE - 1);
     return true;
   }
 
-  /// @param encodedKey empty for a request that has none
-  /// @param second of the monotonic clock
-  void note(PartitionId partition, Bytes encodedKey, boolean isWrite, long second) {
+  /// Records a sample.
+  ///
+  /// @param encodedKey empty if the request has no key
+  /// @param second the current second of the monotonic clock
+  void addSample(PartitionId partition, Bytes encodedKey, boolean isWrite, long second) {
     Window known = windows.get(partition);
-    Window window = known == null ? begin(partition, second) : known;
+    Window window = known == null ? addWindow(partition, second) : known;
     Second now = window.at(second);
     now.seen++;
     if (isWrite && !now.highest.isEmpty()) {
       now.written++;
       now.appended += encodedKey.compareTo(now.highest) > 0 ? 1 : 0;
     }
-    if (now.kept.size() < KEPT_A_SECOND) {
-      now.kept.add(new Noted(window.retain(encodedKey), isWrite));
+    if (now.samples.size() < SAMPLES_PER_SECOND) {
+      now.samples.add(new Sample(window.retain(encodedKey), isWrite));
       return;
     }
-    int place = random.below(now.seen);
-    if (place < KEPT_A_SECOND) {
-      now.kept.set(place, new Noted(window.retain(encodedKey), isWrite));
+    int slot = random.below(now.seen);
+    if (slot < SAMPLES_PER_SECOND) {
+      now.samples.set(slot, new Sample(window.retain(encodedKey), isWrite));
     }
   }
 
-  private Window begin(PartitionId partition, long second) {
-    forget(second);
+  private Window addWindow(PartitionId partition, long second) {
+    expire(second);
     if (PARTITIONS_MAX.isReachedBy(windows.size())) {
       PartitionId idlest = partition;
       int least = Integer.MAX_VALUE;
@@ -161,26 +162,26 @@ final class KeySampler {
       }
       windows.remove(idlest);
     }
-    Window begun = new Window();
-    windows.put(partition, begun);
-    return begun;
+    Window created = new Window();
+    windows.put(partition, created);
+    return created;
   }
 
-  private void forget(long second) {
-    windows.values().forEach(window -> window.forget(second));
+  private void expire(long second) {
+    windows.values().forEach(window -> window.expire(second));
     windows.values().removeIf(window -> window.seconds.isEmpty());
   }
 
-  /// What was noted in the last ten seconds, by partition.
+  /// Returns the samples of the last ten seconds, by partition.
   Map<PartitionId, KeySamples> samples(long second) {
-    forget(second);
+    expire(second);
     Map<PartitionId, KeySamples> all = new TreeMap<>();
     windows.forEach(
         (partition, window) -> {
           KeySamples samples = new KeySamples(second + 1 - window.seconds.getFirst().number);
           for (Second each : window.seconds) {
-            double requests = (double) DISTANCE * each.seen / each.kept.size();
-            each.kept.forEach(noted -> samples.add(noted, requests));
+            double requests = (double) DISTANCE * each.seen / each.samples.size();
+            each.samples.forEach(sample -> samples.add(sample, requests));
             samples.addWrites(each.written, each.appended);
           }
           all.put(partition, samples);

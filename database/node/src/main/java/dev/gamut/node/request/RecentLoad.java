@@ -14,19 +14,19 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What one loop was asked for in the last seconds, by partition and by table. Plain fields of that
-/// loop. A request that was passed on counts at the node that has answered it.
+/// Measures the recent request load of one event loop, by partition and by table. Confined to that
+/// loop. A forwarded request is counted by the node that serves it.
 ///
-/// Requests count for the second in which they are answered; the figures are those of the second
-/// before it. There is no timer: the first request or look in a later second turns the counters.
-/// Tables and partitions are found by their numbers, because every request looks them up.
+/// A request counts for the second in which it completes, and a summary reports the last complete
+/// second. There is no timer: the first request or summary in a later second rotates the counters.
+/// Tables and partitions are indexed by id, because every request looks them up.
 public final class RecentLoad {
   private static final long SECOND = 1_000_000_000L;
 
-  /// Times are counted for so long before their histogram is the earlier one of two.
+  /// The period after which the current latency histogram replaces the previous one.
   private static final int TIMES_SECONDS = 5;
 
-  /// The present second of the monotonic clock.
+  /// The current second of the monotonic clock.
   private long second;
 
   private int[] answered = new int[0];
@@ -40,21 +40,21 @@ public final class RecentLoad {
     private int answeredBefore;
     private int refused;
     private int refusedBefore;
-    private long refusedInAll;
+    private long refusedTotal;
 
-    /// Null while nothing was counted, since most tables are idle.
+    /// Null until a latency is recorded, because most tables are idle.
     private @Nullable RecentTimes times;
 
     private @Nullable RecentTimes timesBefore;
 
-    void turn(boolean isNext) {
+    void rotate(boolean isNext) {
       answeredBefore = isNext ? answered : 0;
       refusedBefore = isNext ? refused : 0;
       answered = 0;
       refused = 0;
     }
 
-    void turnTimes(boolean isNext) {
+    void rotateTimes(boolean isNext) {
       timesBefore = isNext ? times : null;
       times = null;
     }
@@ -70,20 +70,20 @@ public final class RecentLoad {
 
     LoadSummary.TableSum sum() {
       return new LoadSummary.TableSum(
-          answeredBefore, refusedBefore, refusedInAll, RecentTimes.sum(times, timesBefore));
+          answeredBefore, refusedBefore, refusedTotal, RecentTimes.sum(times, timesBefore));
     }
   }
 
-  /// Whether people and programs ask it of tables: nodes and commands ask other things of each
-  /// other.
+  /// Returns whether an operation counts as application load, rather than as internal or
+  /// administrative traffic.
   public static boolean isOfTable(OperationKind kind) {
-    return kind == OperationKind.LOCK || TableTimes.COUNTED.contains(kind);
+    return kind == OperationKind.LOCK || TableTimes.TIMED_KINDS.contains(kind);
   }
 
-  /// A request has its answer.
+  /// Records a completed request.
   ///
-  /// @param table that it asked; null where it is not known, as that of the catalog
-  /// @param nanos that it took
+  /// @param table null if the table is unknown, or the request is for the catalog
+  /// @param nanos the latency of the request
   public void answered(
       @Nullable TableId table, Request request, Result result, long nanos, long nowNanos) {
     if (result instanceof Result.Refused refused) {
@@ -94,15 +94,15 @@ public final class RecentLoad {
     if (table == null || !isOfTable(kind)) {
       return;
     }
-    turn(nowNanos);
+    rotate(nowNanos);
     count(request.envelope().partition());
-    TableWindow of = of(table);
-    of.answered++;
-    if (TableTimes.COUNTED.contains(kind)) {
-      of.add(nanos);
-      if (keys.isNext()) {
+    TableWindow window = windowOf(table);
+    window.answered++;
+    if (TableTimes.TIMED_KINDS.contains(kind)) {
+      window.add(nanos);
+      if (keys.shouldSample()) {
         Operation operation = request.operation();
-        keys.note(
+        keys.addSample(
             request.envelope().partition(),
             RequestKey.of(table, operation),
             operation.changes(),
@@ -112,7 +112,7 @@ public final class RecentLoad {
   }
 
   private void count(PartitionId partition) {
-    // Its table is known, so that the catalog has it.
+    // The table is known, so the catalog assigned this id and the arrays remain small.
     int number = (int) partition.value();
     if (number >= answered.length) {
       answered = Arrays.copyOf(answered, number + number / 2 + 1);
@@ -121,9 +121,9 @@ public final class RecentLoad {
     answered[number]++;
   }
 
-  /// A request was refused, by whichever part of the node.
+  /// Records a request that any component of the node has rejected.
   ///
-  /// @param table that it asked; null where it is not known, as that of the catalog
+  /// @param table null if the table is unknown, or the request is for the catalog
   public void refused(
       @Nullable TableId table, Request request, Result.Refused refused, long nowNanos) {
     if (table == null
@@ -131,45 +131,45 @@ public final class RecentLoad {
         || !isFailure(request.envelope(), refused)) {
       return;
     }
-    turn(nowNanos);
-    TableWindow of = of(table);
-    of.refused++;
-    of.refusedInAll++;
+    rotate(nowNanos);
+    TableWindow window = windowOf(table);
+    window.refused++;
+    window.refusedTotal++;
   }
 
-  /// Whether the request was right, and might have been carried out at another time. Callers that
-  /// are only shown the way ask again there at once.
-  private static boolean isFailure(Envelope asked, Result.Refused refused) {
+  /// Returns whether a valid request was rejected that could have succeeded at another time. A
+  /// redirect is not a failure, because the client immediately retries elsewhere.
+  private static boolean isFailure(Envelope envelope, Result.Refused refused) {
     return switch (refused.reason()) {
       case STALE_EPOCH -> false;
-      case NOT_LEADER -> refused.leader() == null || asked.passOn();
+      case NOT_LEADER -> refused.leader() == null || envelope.passOn();
       default -> refused.reason().refusal().retry() == Refusal.Retry.LATER;
     };
   }
 
-  private TableWindow of(TableId table) {
+  private TableWindow windowOf(TableId table) {
     int number = table.value();
     TableWindow known = number < tables.size() ? tables.get(number) : null;
-    return known == null ? begin(number) : known;
+    return known == null ? addWindow(number) : known;
   }
 
-  private TableWindow begin(int number) {
+  private TableWindow addWindow(int number) {
     while (tables.size() <= number) {
       tables.add(null);
     }
-    TableWindow begun = new TableWindow();
-    tables.set(number, begun);
-    return begun;
+    TableWindow created = new TableWindow();
+    tables.set(number, created);
+    return created;
   }
 
-  private void turn(long nowNanos) {
+  private void rotate(long nowNanos) {
     long now = Math.floorDiv(nowNanos, SECOND);
     if (now != second) {
-      turnTo(now);
+      rotateTo(now);
     }
   }
 
-  private void turnTo(long now) {
+  private void rotateTo(long now) {
     boolean isNext = now == second + 1;
     int[] free = answeredBefore;
     answeredBefore = answered;
@@ -181,9 +181,9 @@ public final class RecentLoad {
     long passed = Math.floorDiv(now, TIMES_SECONDS) - Math.floorDiv(second, TIMES_SECONDS);
     for (TableWindow table : tables) {
       if (table != null) {
-        table.turn(isNext);
+        table.rotate(isNext);
         if (passed != 0) {
-          table.turnTimes(passed == 1);
+          table.rotateTimes(passed == 1);
         }
       }
     }
@@ -191,17 +191,17 @@ public final class RecentLoad {
   }
 
   /// Forgets tables that were dropped.
-  public void keep(Set<TableId> kept) {
+  public void keep(Set<TableId> existing) {
     for (int i = 0; i < tables.size(); i++) {
-      if (tables.get(i) != null && !kept.contains(new TableId(i))) {
+      if (tables.get(i) != null && !existing.contains(new TableId(i))) {
         tables.set(i, null);
       }
     }
   }
 
-  /// The figures as they are now.
+  /// Returns the current metrics.
   public LoadSummary summary(long nowNanos) {
-    turn(nowNanos);
+    rotate(nowNanos);
     LoadSummary summary = new LoadSummary();
     for (int i = 0; i < answeredBefore.length; i++) {
       if (answeredBefore[i] != 0) {

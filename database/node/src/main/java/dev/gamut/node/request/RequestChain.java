@@ -2,18 +2,21 @@ package dev.gamut.node.request;
 
 import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.base.ByteWriter;
+import dev.gamut.base.MalformedException;
 import dev.gamut.io.Caller;
 import dev.gamut.model.Condition;
 import dev.gamut.model.Key;
 import dev.gamut.model.Limit;
 import dev.gamut.model.Limits;
 import dev.gamut.model.Priority;
+import dev.gamut.model.SessionNeed;
 import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableId;
 import dev.gamut.node.admission.Admission;
 import dev.gamut.node.admission.RefusalCounters;
 import dev.gamut.resilience.SharedCapacity;
 import dev.gamut.wire.CatalogChange;
+import dev.gamut.wire.Envelope;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
@@ -23,13 +26,13 @@ import dev.gamut.wire.TransactionRequest.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The request chain: authorize, check, admit. One ordered list of stages for every interface and
-/// every mode; what passes it all is routed to a replica. Refusals happen here, before anything is
-/// proposed, and say when to come back.
+/// Authorizes, validates and admits requests. Every interface and every mode uses the same ordered
+/// list of stages, and a request that passes all of them is routed to a replica. Requests are
+/// rejected here before anything is proposed; a retryable error specifies when to retry.
 ///
-/// The budget counts the bytes of requests that are under way in the whole node.
+/// Each event loop has one chain, whose budget limits the bytes of its requests in flight.
 public final class RequestChain {
-  /// Bytes a request weighs beside its key and value: what the node keeps while it is under way.
+  /// The memory that a request in flight uses in addition to its key and value, in bytes.
   private static final long REQUEST_OVERHEAD = 512;
 
   /// The least that a held request is charged, which limits their number.
@@ -37,18 +40,18 @@ public final class RequestChain {
 
   private static final long RETRY_AFTER_MILLIS = 50;
 
-  private static final Result.Refused NAMELESS =
+  private static final Result.Refused MISSING_OPERATION_ID =
       Result.Refused.of(
           Result.Reason.BAD_REQUEST, "a write requires an operation id: request a client id first");
 
   private static final Result.Refused LOST =
-      later(Result.Reason.DRAINING, "the node was declared lost: use another node");
+      retryLater(Result.Reason.DRAINING, "the node was declared lost: use another node");
 
   private static final RarePath EARLY_CHARGE = new RarePath("admission.early-table-charge");
   private static final RarePath BUDGET_FULL = new RarePath("admission.budget-full");
 
   private final List<Stage> stages =
-      List.of(this::authorize, this::checkLoad, this::checkForm, this::checkMode, this::admit);
+      List.of(this::authorize, this::checkLoad, this::validate, this::checkMode, this::admit);
   private final long budgetBytes;
   private final Admission admission;
   private Access access;
@@ -59,29 +62,30 @@ public final class RequestChain {
   private long heldBytes;
   private int briefCount;
 
-  /// What tables have under way beyond the part of the budget that needs no bound.
+  /// The bytes in flight per table, for the requests admitted once an eighth of the budget was
+  /// used.
   private final SharedCapacity<TableId> tables;
 
-  /// Whose request was admitted last; null when nobody is charged for it.
+  /// The table that was charged for the last admitted request; null if none was.
   private @Nullable TableId charged;
 
   private long refusedCount;
 
-  /// A check that every request passes before anything is done for it.
+  /// A check that every request must pass before it is executed.
   private interface Stage {
-    /// Null lets the request pass.
+    /// Returns why a request is rejected, or null to let it pass.
     Result.@Nullable Refused check(Request request, Arrival arrival);
 
-    /// The circumstances of a request, which it does not say itself.
+    /// The context in which a request arrived.
     ///
-    /// @param caller who is at the other end of its connection
-    /// @param sizeBytes what it weighs in the node's budget
+    /// @param caller the peer of the request's connection
+    /// @param sizeBytes the request's charge against the budget
     record Arrival(Caller caller, Mode mode, long sizeBytes) {}
   }
 
-  /// @param budgetBytes of requests under way; the share of each priority class is cut from it
-  /// @param admission refuses what the node is too busy for
-  /// @param access before any catalog is known
+  /// @param budgetBytes the limit for requests in flight; each priority may use a fraction of it
+  /// @param admission rejects requests while the node is overloaded
+  /// @param access applies until the first catalog is applied
   public RequestChain(long budgetBytes, Admission admission, Access access) {
     this.budgetBytes = budgetBytes;
     this.access = access;
@@ -128,10 +132,10 @@ public final class RequestChain {
     return refusedCount;
   }
 
-  /// The weight of a request.
+  /// Returns the number of bytes that a request is charged against the budget.
   public static long weigh(Request request) {
     Operation operation = request.operation();
-    // All partitions are asked for as much as a query's page has, and most find little.
+    // A query requests a full page from every partition, but most of them return little.
     long size = operation instanceof Operation.Query ? 0 : operation.size();
     return REQUEST_OVERHEAD + size + expectedValueBytes(operation);
   }
@@ -158,9 +162,10 @@ public final class RequestChain {
     return REQUEST_OVERHEAD + encoded.size();
   }
 
-  /// Null when the request may pass; it then counts against the budget until [#release].
+  /// Returns why a request is rejected, or null if it is admitted. An admitted request counts
+  /// against the budget until [#release].
   ///
-  /// @param caller who is at the other end of its connection
+  /// @param caller the peer of the request's connection
   public Result.@Nullable Refused admit(Caller caller, Request request) {
     long size = weigh(request);
     Stage.Arrival arrival = new Stage.Arrival(caller, mode, size);
@@ -201,22 +206,24 @@ public final class RequestChain {
     heldBytes -= Math.max(HELD_SIZE_MIN, bytes);
   }
 
-  /// Whether one more request may wait until the node is less busy.
+  /// Returns whether another request may be held until the node is less busy.
   public boolean hasRoomToHold() {
     return usedBytes + heldBytes < budgetBytes / 2;
   }
 
-  /// The table that a request asks; null for the catalog, and one that is not known yet.
+  /// Returns the table that a request addresses; null for the catalog or an unknown table.
   public @Nullable TableId tableOf(Request request) {
     return admission.tableOf(request.envelope().partition());
   }
 
-  /// The table that the request admitted last is charged to, until it is released; null for none.
+  /// Returns the table that was charged for the last admitted request, or null if none was.
   public @Nullable TableId charged() {
     return charged;
   }
 
-  /// @param chargedTo what [#charged] said when it was admitted
+  /// Returns the charge of a completed request to the budget.
+  ///
+  /// @param chargedTo the result of [#charged] right after the request was admitted
   public void release(Request request, @Nullable TableId chargedTo) {
     long size = weigh(request);
     usedBytes -= size;
@@ -235,28 +242,29 @@ public final class RequestChain {
     if (arrival.mode() == Mode.LOST && !(arrival.caller() instanceof Caller.Anybody)) {
       return LOST;
     }
-    // A node that starts does not know its users yet, or not their newest rights.
+    // A recovering node may not know all users yet, or their latest privileges.
     boolean mayLackUsers = arrival.mode() == Mode.RECOVERING || isCatalogRecovering;
     return mayLackUsers && !(arrival.caller() instanceof Caller.Anybody)
-        ? later(Result.Reason.RECOVERING, "the node is recovering; retry shortly")
+        ? retryLater(Result.Reason.RECOVERING, "the node is recovering; retry shortly")
         : access.response(request, refused);
   }
 
-  /// Before the request is looked at more closely: refusing must stay cheap.
+  /// Runs before validation, so that rejecting requests under overload remains cheap.
   private Result.@Nullable Refused checkLoad(Request request, Stage.Arrival arrival) {
     return admission.check(request.envelope());
   }
 
-  private Result.@Nullable Refused checkForm(Request request, Stage.Arrival arrival) {
-    String fault = Sessions.fault(request.envelope());
+  private Result.@Nullable Refused validate(Request request, Stage.Arrival arrival) {
+    String fault = sessionFault(request.envelope());
     if (fault != null) {
-      return bad(fault);
+      return badRequest(fault);
     }
     return switch (request.operation()) {
       case Operation.Write write -> checkItem(request, write);
-      case Operation.OfTransaction(TransactionRequest asked) -> checkTransaction(request, asked);
+      case Operation.OfTransaction(TransactionRequest transactionRequest) ->
+          checkTransaction(request, transactionRequest);
       case Operation.Get get -> checkKey(get.encodedKey().length());
-      case CatalogChange.AlterTable(_, TableAlteration altered) -> bad(altered.fault());
+      case CatalogChange.AlterTable(_, TableAlteration altered) -> badRequest(altered.fault());
       case Operation.PagedRead _,
           Operation.ReadChanges _,
           Operation.SnapshotOperation _,
@@ -270,15 +278,28 @@ public final class RequestChain {
     };
   }
 
+  /// Returns why the session token of a request is invalid, or null.
+  private static @Nullable String sessionFault(Envelope envelope) {
+    try {
+      if (!envelope.session().isEmpty()) {
+        SessionNeed.decode(envelope.session());
+      }
+      return null;
+    } catch (MalformedException e) {
+      return "invalid session token: " + e.getMessage();
+    }
+  }
+
   private static Result.@Nullable Refused checkTransaction(
-      Request request, TransactionRequest asked) {
-    String fault = WriteCheck.fault(asked, request.envelope().use());
-    if (fault != null || !(asked instanceof TransactionRequest.Submitted transaction)) {
-      return bad(fault);
+      Request request, TransactionRequest transactionRequest) {
+    String fault = WriteCheck.fault(transactionRequest, request.envelope().use());
+    if (fault != null
+        || !(transactionRequest instanceof TransactionRequest.Submitted transaction)) {
+      return badRequest(fault);
     }
     if (request.envelope().operation().client() == 0) {
-      // Its partitions know it by that, even if it only reads.
-      return NAMELESS;
+      // Participants identify a transaction by its operation id, even if it only reads.
+      return MISSING_OPERATION_ID;
     }
     for (Step step : transaction.steps()) {
       Operation.Write write = step.write();
@@ -292,15 +313,15 @@ public final class RequestChain {
   }
 
   private static Result.@Nullable Refused checkItem(Request request, Operation.Write write) {
-    Result.Refused wrong = checkWrite(request, write);
-    if (wrong != null) {
-      return wrong;
+    Result.Refused rejection = checkWrite(request, write);
+    if (rejection != null) {
+      return rejection;
     }
     return switch (write) {
       case Operation.Put put -> checkValue(put);
       case Operation.Delete _ -> null;
       case Operation.Update update ->
-          bad(
+          badRequest(
               Limit.CHANGE.fault(
                   Math.max(update.sizeMax(), update.size() - update.encodedKey().length())));
     };
@@ -308,25 +329,25 @@ public final class RequestChain {
 
   private static Result.@Nullable Refused checkWrite(Request request, Operation.Write write) {
     if (request.envelope().operation().client() == 0) {
-      return NAMELESS;
+      return MISSING_OPERATION_ID;
     }
     String fault =
         write.condition().ofItem() instanceof Condition.ValueIs(var value) ? value.fault() : null;
     return fault != null
-        ? bad("the expected value is " + fault)
+        ? badRequest("the expected value is " + fault)
         : checkKey(write.encodedKey().length());
   }
 
-  /// A place is a little longer than its key; the exact size is checked where the key is decoded.
+  /// An encoded key is longer than its key. The exact size is checked where the key is decoded.
   private static Result.@Nullable Refused checkKey(int length) {
     return length <= 2 * Limits.KEY_SIZE_MAX + Key.PLACE_OVERHEAD
         ? null
-        : bad(Limit.KEY.exceededBy("the key"));
+        : badRequest(Limit.KEY.exceededBy("the key"));
   }
 
   private static Result.@Nullable Refused checkValue(Operation.Put put) {
     if (put.value().isTombstone()) {
-      return bad("a put requires a value: to remove the item, delete it");
+      return badRequest("a put requires a value: to remove the item, delete it");
     }
     int size = put.value().bytes().length();
     if (put.condition().ofItem() instanceof Condition.ValueIs(var expected)) {
@@ -334,19 +355,19 @@ public final class RequestChain {
     }
     String tooLarge = Limit.VALUE.fault(size);
     if (tooLarge != null) {
-      return bad(tooLarge);
+      return badRequest(tooLarge);
     }
     String fault = put.value().fault();
-    return fault == null ? null : bad("the value is " + fault);
+    return fault == null ? null : badRequest("the value is " + fault);
   }
 
-  /// @param fault what is wrong with a request; null when nothing is
-  private static Result.@Nullable Refused bad(@Nullable String fault) {
+  /// Returns a `BAD_REQUEST` error with the given message, or null if the message is null.
+  private static Result.@Nullable Refused badRequest(@Nullable String fault) {
     return fault == null ? null : Result.Refused.of(Result.Reason.BAD_REQUEST, fault);
   }
 
   private Result.Refused readOnly() {
-    return later(
+    return retryLater(
         Result.Reason.READ_ONLY,
         journalFault.isEmpty()
             ? "the node's disk is full: it accepts only reads and deletes until space is freed"
@@ -364,15 +385,15 @@ public final class RequestChain {
       case RECOVERING ->
           request.operation() instanceof Operation.NodeRead
               ? null
-              : later(Result.Reason.RECOVERING, "the node is recovering; retry shortly");
+              : retryLater(Result.Reason.RECOVERING, "the node is recovering; retry shortly");
       case DRAINING ->
           request.operation() instanceof Operation.NodeRead
               ? null
-              : later(Result.Reason.DRAINING, "the node is shutting down");
+              : retryLater(Result.Reason.DRAINING, "the node is shutting down");
     };
   }
 
-  /// A status names keys, so a node with outdated users shows it to none of them.
+  /// A status contains keys, so a node with outdated users does not show it to any of them.
   private static boolean isStatusForOperator(Request request, Caller caller) {
     return request.operation() instanceof Operation.GetStatus
         && !(caller instanceof Caller.User)
@@ -394,13 +415,13 @@ public final class RequestChain {
     long needed = Math.min(arrival.sizeBytes(), share / 2);
     if (usedBytes + needed > share || BUDGET_FULL.isTaken()) {
       admission.refused().add(priority, RefusalCounters.Cause.MEMORY, 1);
-      return later(Result.Reason.OVERLOADED, "the node has too many requests in flight");
+      return retryLater(Result.Reason.OVERLOADED, "the node has too many requests in flight");
     }
     return chargeTable(request, arrival.sizeBytes());
   }
 
-  /// One table whose requests hang must not take all the room. While most of it is free nobody is
-  /// charged, which costs nothing.
+  /// Prevents a table whose requests hang from using the whole budget. While most of the budget is
+  /// free, no table is charged, which avoids the cost of accounting.
   private Result.@Nullable Refused chargeTable(Request request, long sizeBytes) {
     charged = null;
     Priority priority = request.envelope().priority();
@@ -413,13 +434,13 @@ public final class RequestChain {
     }
     if (!tables.tryTake(table, sizeBytes)) {
       admission.refused().add(priority, RefusalCounters.Cause.TABLE_MEMORY, 1);
-      return later(Result.Reason.OVERLOADED, "this table has too many requests in flight");
+      return retryLater(Result.Reason.OVERLOADED, "this table has too many requests in flight");
     }
     charged = table;
     return null;
   }
 
-  private static Result.Refused later(Result.Reason reason, String message) {
+  private static Result.Refused retryLater(Result.Reason reason, String message) {
     return new Result.Refused(reason, message, RETRY_AFTER_MILLIS, null);
   }
 }

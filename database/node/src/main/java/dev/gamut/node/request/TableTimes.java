@@ -2,9 +2,10 @@ package dev.gamut.node.request;
 
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.base.DurationHistogram;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
+import dev.gamut.wire.Operation;
 import dev.gamut.wire.OperationKind;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.SlowDetails;
@@ -20,13 +21,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How long the requests of each table took, and the slowest of the last ten minutes. Plain fields
-/// of one loop.
+/// Records the request latencies of each table, and the slowest requests of the last ten minutes.
+/// Confined to one event loop.
 public final class TableTimes {
-  /// Those that come later are counted together: each is a histogram in every scrape.
+  /// Further tables share [#OTHERS], because each histogram appears in every scrape.
   private static final Limit TABLES_MAX = new Limit("request.timed-tables", 50, 0, 2);
 
-  /// The others, together. No table has this number.
+  /// Stands for all tables beyond the limit. No table has this id.
   public static final TableId OTHERS = new TableId(Integer.MAX_VALUE);
 
   /// Slow requests retained per table, so that one table cannot hide the others.
@@ -34,18 +35,18 @@ public final class TableTimes {
 
   private static final int SLOW_MAX = 50;
 
-  /// What takes less is not slow.
+  /// The minimum latency of a slow request.
   public static final long SLOW_NANOS_MIN = 10_000_000;
 
-  private static final Limit SLOW_KEPT_NANOS =
+  private static final Limit SLOW_RETENTION_NANOS =
       new Limit(
           "request.slow-retention",
           Duration.ofSeconds(600),
           Duration.ofSeconds(1),
           Duration.ofSeconds(10));
 
-  /// Others wait for something, or are about no item.
-  static final Set<OperationKind> COUNTED =
+  /// The operations that are timed. The others wait for an event, or do not access items.
+  static final Set<OperationKind> TIMED_KINDS =
       EnumSet.of(
           OperationKind.GET,
           OperationKind.PUT,
@@ -57,8 +58,8 @@ public final class TableTimes {
 
   private final Map<TableId, DurationHistogram> times = new TreeMap<>();
 
-  /// Where each table counts, at the place of its number: every request looks it up.
-  private final List<@Nullable DurationHistogram> found = new ArrayList<>();
+  /// The histogram of each table, indexed by table id because every request looks it up.
+  private final List<@Nullable DurationHistogram> byTableId = new ArrayList<>();
 
   private final List<Slow> slowest = new ArrayList<>(SLOW_MAX);
 
@@ -68,7 +69,9 @@ public final class TableTimes {
 
   private Map<TableId, TableSpec> specs = Map.of();
 
-  /// @param endedNanos when it was answered, by the monotonic clock
+  /// A slow request.
+  ///
+  /// @param endedNanos when it completed, on the monotonic clock
   public record Slow(
       TableId id,
       SlowTable table,
@@ -77,41 +80,52 @@ public final class TableTimes {
       long nanos,
       long endedNanos) {}
 
-  /// @param table null where it is not known, as that of the catalog
+  /// @param table null if the table is unknown, or the request is for the catalog
   void answered(@Nullable TableId table, Request request, long nanos) {
-    if (table == null || !COUNTED.contains(request.operation().kind())) {
+    if (table == null || !isTimed(request.operation())) {
       return;
     }
     int number = table.value();
-    DurationHistogram known = number < found.size() ? found.get(number) : null;
+    DurationHistogram known = number < byTableId.size() ? byTableId.get(number) : null;
     (known == null ? find(table) : known).add(nanos);
+  }
+
+  /// Returns whether the kind of an operation is in [#TIMED_KINDS]. The switch is exhaustive, so
+  /// that a new write does not compile until it is considered here and in that set.
+  private static boolean isTimed(Operation operation) {
+    if (operation instanceof Operation.Write write) {
+      return switch (write) {
+        case Operation.Put _, Operation.Delete _, Operation.Update _ -> true;
+      };
+    }
+    return TIMED_KINDS.contains(operation.kind());
   }
 
   private DurationHistogram find(TableId table) {
     boolean isOwn = times.containsKey(table) || !TABLES_MAX.isReachedBy(times.size());
     DurationHistogram known =
         times.computeIfAbsent(isOwn ? table : OTHERS, _ -> new DurationHistogram());
-    while (found.size() <= table.value()) {
-      found.add(null);
+    while (byTableId.size() <= table.value()) {
+      byTableId.add(null);
     }
-    found.set(table.value(), known);
+    byTableId.set(table.value(), known);
     return known;
   }
 
-  /// Notes a request that took [#SLOW_NANOS_MIN] or more.
+  /// Records a request that took at least [#SLOW_NANOS_MIN].
   ///
-  /// @param table null where it is not known, as that of the catalog
+  /// @param table null if the table is unknown, or the request is for the catalog
   public void slow(
       @Nullable TableId table,
       Request request,
       SlowDetails details,
-      long begunNanos,
+      long startNanos,
       long nowNanos) {
     TableSpec spec = table == null ? null : specs.get(table);
-    if (table == null || spec == null || !COUNTED.contains(request.operation().kind())) {
+    if (table == null || spec == null || !isTimed(request.operation())) {
       return;
     }
-    long nanos = nowNanos - begunNanos;
+    long nanos = nowNanos - startNanos;
     forgetSlow(nowNanos);
     if (nanos <= evictedNanos.getOrDefault(table, 0L)) {
       return;
@@ -133,7 +147,7 @@ public final class TableTimes {
 
   /// A request that waited for a cutover is answered when its table already has an internal name.
   private String visibleName(TableSpec table) {
-    TableId successor = TableCopy.replacedBy(table);
+    TableId successor = TableState.of(table).successor();
     TableSpec current = successor == null ? null : specs.get(successor);
     return current == null ? table.name() : visibleName(current);
   }
@@ -157,7 +171,7 @@ public final class TableTimes {
   }
 
   public void forgetSlow(long nowNanos) {
-    if (slowest.removeIf(slow -> SLOW_KEPT_NANOS.isExceededBy(nowNanos - slow.endedNanos))) {
+    if (slowest.removeIf(slow -> SLOW_RETENTION_NANOS.isExceededBy(nowNanos - slow.endedNanos))) {
       evictedNanos.clear();
     }
   }
@@ -166,7 +180,7 @@ public final class TableTimes {
   public void keep(Map<TableId, TableSpec> tables) {
     specs = tables;
     times.keySet().removeIf(table -> !table.equals(OTHERS) && !tables.containsKey(table));
-    found.clear();
+    byTableId.clear();
   }
 
   void add(TableTimes other) {

@@ -1,8 +1,8 @@
 package dev.gamut.node.request;
 
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import dev.gamut.wire.Result;
@@ -45,33 +45,33 @@ public final class TableUses {
     }
   }
 
-  /// Records a request unless it was rejected: a conversion cannot break what fails already.
+  /// Records a request unless it was rejected: a migration cannot break what fails already.
   public void answered(@Nullable TableId table, Request request, Result result, long atNanos) {
     long code = table == null || result instanceof Result.Refused ? 0 : TableUse.codeOf(request);
     if (table == null || code == 0) {
       return;
     }
     if (request.operation() instanceof Operation.OfTransaction(TransactionRequest.Commit commit)) {
-      commit.steps().forEach(step -> of(step.table()).record(code, atNanos));
+      commit.steps().forEach(step -> usesOf(step.table()).record(code, atNanos));
     } else if (request.operation()
         instanceof Operation.OfTransaction(TransactionRequest.Batch batch)) {
-      of(batch.steps().getFirst().table()).record(code, atNanos);
+      usesOf(batch.steps().getFirst().table()).record(code, atNanos);
     } else {
-      of(table).record(code, atNanos);
+      usesOf(table).record(code, atNanos);
     }
   }
 
-  private LastUses of(TableId table) {
+  private LastUses usesOf(TableId table) {
     return tables.computeIfAbsent(table, _ -> new LastUses());
   }
 
-  /// Moves the uses of each converted table to the table that replaced it.
+  /// Moves the uses of each migrated table to the table that replaced it.
   public void follow(Map<TableId, TableSpec> specs) {
     specs.forEach(
         (id, spec) -> {
-          LastUses earlier = tables.remove(TableCopy.replaced(spec));
+          LastUses earlier = tables.remove(TableState.of(spec).predecessor());
           for (int i = 0; earlier != null && i < earlier.codes.length; i++) {
-            of(id).record(earlier.codes[i], earlier.nanos[i]);
+            usesOf(id).record(earlier.codes[i], earlier.nanos[i]);
           }
         });
   }

@@ -7,32 +7,32 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A map of partitions: walked in the order of their ids, and found in one step, since every
-/// message looks its replica up, mostly in cold memory.
+/// A map from partition ids to values that iterates in id order. A lookup is a single array access,
+/// because every message looks up its replica, usually in cold memory.
 public final class ByPartition<T> {
   private final TreeMap<PartitionId, T> all = new TreeMap<>();
 
-  /// At the place of its id each: the catalog gives them out one after the other.
-  private final List<@Nullable T> found = new ArrayList<>();
+  /// The values, indexed by partition id. The catalog assigns ids consecutively.
+  private final List<@Nullable T> byId = new ArrayList<>();
 
-  /// Null for a partition that is not here, whatever its id.
+  /// Returns the value of a partition, or null if there is none. Accepts any id.
   public @Nullable T get(PartitionId partition) {
     long id = partition.value();
-    return id < found.size() ? found.get((int) id) : null;
+    return id < byId.size() ? byId.get((int) id) : null;
   }
 
-  void put(PartitionId partition, T of) {
-    all.put(partition, of);
-    while (found.size() <= partition.value()) {
-      found.add(null);
+  void put(PartitionId partition, T value) {
+    all.put(partition, value);
+    while (byId.size() <= partition.value()) {
+      byId.add(null);
     }
-    found.set((int) partition.value(), of);
+    byId.set((int) partition.value(), value);
   }
 
   public @Nullable T remove(PartitionId partition) {
     T removed = all.remove(partition);
     if (removed != null) {
-      found.set((int) partition.value(), null);
+      byId.set((int) partition.value(), null);
     }
     return removed;
   }
@@ -41,7 +41,7 @@ public final class ByPartition<T> {
     return all.size();
   }
 
-  /// In the order of the partitions' ids.
+  /// Returns the values in the order of their partition ids.
   public Collection<T> values() {
     return all.values();
   }

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Asks every shard for its figures and answers with all of them, on the first loop. Begins there
-/// too. Counting costs the loops a plain addition; only this looks at all of it.
+/// Collects the metrics of all shards. It starts and reports its result on the first loop. The
+/// loops only increment plain counters, which are read here.
 public final class MetricsCollector {
   private final Shards shards;
   private final Consumer<List<ShardMetrics>> answer;
@@ -38,16 +38,16 @@ public final class MetricsCollector {
     for (int i = 0; i < shards.all().size(); i++) {
       int index = i;
       Shard shard = shards.all().get(i);
-      shard.run(() -> ask(index, shard));
+      shard.run(() -> collect(index, shard));
     }
   }
 
-  private void ask(int index, Shard shard) {
+  private void collect(int index, Shard shard) {
     ShardMetrics metrics = metricsOf(shard);
-    shards.first().run(() -> take(index, metrics));
+    shards.first().run(() -> addResult(index, metrics));
   }
 
-  /// On the shard's loop.
+  /// Runs on the shard's loop.
   private static ShardMetrics metricsOf(Shard shard) {
     RequestChain chain = shard.chain();
     RequestCounters requests = shard.counters().requests();
@@ -105,7 +105,7 @@ public final class MetricsCollector {
     return figures;
   }
 
-  private void take(int index, ShardMetrics metrics) {
+  private void addResult(int index, ShardMetrics metrics) {
     parts.set(index, metrics);
     missing--;
     if (missing == 0) {

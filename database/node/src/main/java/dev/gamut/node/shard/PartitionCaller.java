@@ -8,8 +8,8 @@ import dev.gamut.model.OperationId;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Priority;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableIdentity;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.request.WriteCheck;
 import dev.gamut.node.statemachine.RequestFingerprints;
 import dev.gamut.node.strategy.replica.OtherPartitions;
@@ -30,8 +30,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Takes requests of one partition's replica to the leaders of others, by way of the first loop:
-/// the catalog lives there, and so does what passes requests on.
+/// Sends the transaction requests of a replica to the leaders of other partitions. It goes through
+/// the first loop, which owns the catalog and forwards requests.
 final class PartitionCaller implements OtherPartitions {
   private static final RarePath PARTITION_UNKNOWN = new RarePath("shard.partition-unknown");
 
@@ -58,9 +58,9 @@ final class PartitionCaller implements OtherPartitions {
           Catalog catalog = node.catalog().get();
           PartitionDescriptor to = node.catalog().partition(partition);
           if (to == null || PARTITION_UNKNOWN.isTaken()) {
-            boolean wasThere = to == null && partition.value() < catalog.counters().partition();
+            boolean wasDropped = to == null && partition.value() < catalog.counters().partition();
             answer.accept(
-                wasThere
+                wasDropped
                     ? DROPPED
                     : Result.Refused.forNow(
                         Result.Reason.RECOVERING, partition + " is not known to this node yet"));
@@ -92,7 +92,7 @@ final class PartitionCaller implements OtherPartitions {
     SortedMap<PartitionId, List<Step>> parts = new TreeMap<>();
     List<Step> translated = new ArrayList<>();
     Set<TableIdentity> identities = new LinkedHashSet<>();
-    boolean isConverted = false;
+    boolean isMigrated = false;
     boolean isOutdated = false;
     Set<PartitionId> inCutover = new TreeSet<>();
     for (Step step : steps) {
@@ -105,13 +105,14 @@ final class PartitionCaller implements OtherPartitions {
       TableIdentity identity = TableIdentity.of(table);
       identities.add(identity);
       translated.add(step.translate(table.spec().partitionBy(), identity));
-      isConverted |= TableIdentity.recorded(table.spec()) != null;
-      isOutdated |= TableCopy.isReplaced(table.spec());
-      if (TableCopy.switching(table.spec()) != 0) {
+      isMigrated |= TableIdentity.recorded(table.spec()) != null;
+      TableState state = TableState.of(table);
+      isOutdated |= state.isReplaced();
+      if (state.isCuttingOver()) {
         inCutover.add(table.locate(step.encodedKey()).id());
       }
     }
-    return isConverted && !Defect.FINGERPRINT_BY_TABLE_ID.isPlanted()
+    return isMigrated && !Defect.FINGERPRINT_BY_TABLE_ID.isPlanted()
         ? new Located(
             parts,
             RequestFingerprints.ofTransaction(translated, identities),

@@ -50,9 +50,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// An event loop with its replicas and connections. During a turn everything gathers; at its end
-/// replicas propose, then the journal, peers and clients get a batch each: followers work while it
-/// syncs.
+/// An event loop with its replicas and client connections.
+///
+/// Output accumulates during a turn (one iteration of the loop). At its end, the replicas propose,
+/// and then the journal, the peers and the clients each receive one batch. Followers therefore work
+/// while the journal syncs.
 public final class Shard implements ConnectionHost {
   private final int index;
   private final ShardOwner owner;
@@ -61,13 +63,13 @@ public final class Shard implements ConnectionHost {
   private final ShardJournal journal;
   private final LoadSampler load;
   private final RequestChain chain;
-  private final BufferingStore gathering;
+  private final BufferingStore bufferingStore;
   private final ShardCounters counters = new ShardCounters();
   private final PeerReleases releases;
   private final PeerReachability reachability = new PeerReachability();
   private final ShardStore store;
   private final OpenViews views = new OpenViews(this::monotonicNanos);
-  private final DiskSpaceMonitor room;
+  private final DiskSpaceMonitor diskSpace;
   private final CachedClock time;
   private final OutgoingMessages outgoing;
   private final ByPartition<Replica> replicas = new ByPartition<>();
@@ -84,23 +86,25 @@ public final class Shard implements ConnectionHost {
 
   private final long startedNanos;
   private long flushedAtBytes;
-  private boolean turnEndAsked;
+  private boolean isTurnEndScheduled;
 
-  /// The services of the node that a shard needs; from its own loop.
+  /// The services of the node that a shard needs. They are called on the shard's loop.
   public interface ShardOwner {
-    /// How busy a shard's loop is, which its others must know.
+    /// Reports the load of a shard's loop, which the node's other loops need to know.
     void loadChanged(Shard shard, LoopLoad load);
 
     void route(NodeCall call, Shard from);
 
-    /// Records of a replica were lost in the journal.
+    /// Rebuilds a replica whose journal records were lost.
     void rebuild(Shard shard, PartitionId partition);
 
-    /// @param why which of the shard's files has no room; empty when all have
+    /// Reports a change in the disk space available to a shard.
+    ///
+    /// @param why which files are out of space; empty if none are
     /// @param isFault whether the cause is an I/O error other than a full disk
     void diskSpaceChanged(Shard shard, String why, boolean isFault);
 
-    /// Whether replicas of the shard take over what they lost.
+    /// Reports whether any replica of the shard is recovering lost data.
     void recoveringChanged(Shard shard, boolean recovering);
   }
 
@@ -112,8 +116,8 @@ public final class Shard implements ConnectionHost {
     this.owner = owner;
     this.world = world;
     this.loop = world.loops().get(index);
-    this.gathering = settings.gathering(world.stores().get(index));
-    this.store = new ShardStore(gathering, loop, () -> load().monitor().disk());
+    this.bufferingStore = settings.gathering(world.stores().get(index));
+    this.store = new ShardStore(bufferingStore, loop, () -> load().monitor().disk());
     this.load =
         new LoadSampler(
             loop,
@@ -130,14 +134,14 @@ public final class Shard implements ConnectionHost {
             now -> owner.loadChanged(this, now));
     Appender appender = world.recovered().journal().appender(loop, new Listener());
     this.journal =
-        new ShardJournal(appender, world.clock(), load.monitor().disk(), this::askTurnEnd);
+        new ShardJournal(appender, world.clock(), load.monitor().disk(), this::scheduleTurnEnd);
     this.chain =
         new RequestChain(
             settings.requestBudgetBytes() / loops,
             load.admission(),
             new Access(settings.isOpen(), settings.firstCatalog(), List.of()));
     this.pressure = new ResourcePressure(settings.dotLogBytes() / loops);
-    this.room =
+    this.diskSpace =
         new DiskSpaceMonitor(
             appender,
             why -> {
@@ -148,8 +152,8 @@ public final class Shard implements ConnectionHost {
     this.recovery =
         new RecoveryMonitor(replicas, recovering -> owner.recoveringChanged(this, recovering));
     this.outgoing = new OutgoingMessages(world.network());
-    this.time = new CachedClock(world.clock(), loop, this::askTurnEnd);
-    store.onCondition(room::storeIs);
+    this.time = new CachedClock(world.clock(), loop, this::scheduleTurnEnd);
+    store.onCondition(diskSpace::onStoreCondition);
   }
 
   public int index() {
@@ -161,7 +165,7 @@ public final class Shard implements ConnectionHost {
     return loop;
   }
 
-  /// Runs a task on this shard's loop: at once when that is the present one.
+  /// Runs a task on this shard's loop, immediately if called on that loop.
   public void run(Runnable task) {
     if (loop.isCurrent()) {
       task.run();
@@ -170,14 +174,15 @@ public final class Shard implements ConnectionHost {
     }
   }
 
-  /// How much the journal had written when the store was flushed last.
+  /// Returns the number of bytes that the journal had written at the last [#flushStore].
   long flushedAtBytes() {
     return flushedAtBytes;
   }
 
-  /// The store lags behind what is applied by one round of housekeeping at the most.
+  /// Writes the buffered changes, so that the store lags the applied state by at most one
+  /// housekeeping interval.
   void flushStoreBuffer() {
-    gathering.flushBuffer();
+    bufferingStore.flushBuffer();
     if (!pressure.isEmpty()) {
       store.flush();
     }
@@ -243,11 +248,11 @@ public final class Shard implements ConnectionHost {
     return replicas;
   }
 
-  /// @param ofPartitions the table of each partition, by its number
+  /// @param partitionTables the table of each partition, indexed by partition id
   void applyCatalog(
       Catalog catalog,
       Map<TableId, TableSpec> changed,
-      List<@Nullable TableId> ofPartitions,
+      List<@Nullable TableId> partitionTables,
       Access access) {
     chain.access(access);
     views.retain(partition -> access.tableOrSuccessor(partition) != null);
@@ -259,8 +264,8 @@ public final class Shard implements ConnectionHost {
         trackingMillis == 0
             ? Set.of()
             : catalog.userTables().stream().map(Table::id).collect(Collectors.toSet());
-    counters.keep(changed);
-    load.admission().apply(ofPartitions);
+    counters.retainTables(changed);
+    load.admission().apply(partitionTables);
     load.degradations().apply(catalog);
   }
 
@@ -272,16 +277,16 @@ public final class Shard implements ConnectionHost {
     return tracked.contains(table) ? trackingMillis : 0;
   }
 
-  /// Null for a table that is gone, or that this node does not know yet.
+  /// Returns a table's specification, or null if it was dropped or this node does not know it yet.
   public @Nullable TableSpec specOf(TableId table) {
     return tables.get(table);
   }
 
-  /// A replica begins here.
+  /// Registers a replica that starts on this shard.
   public void add(Replica replica, PartitionHost host) {
     PartitionId partition = replica.descriptor().id();
-    recovery.begins(replica);
-    host.serve(replica);
+    recovery.replicaStarted(replica);
+    host.setReplica(replica);
     hosts.put(partition, host);
     replicas.put(partition, replica);
   }
@@ -298,7 +303,7 @@ public final class Shard implements ConnectionHost {
     return time;
   }
 
-  /// When its node began to run.
+  /// Returns when the node started, on the monotonic clock.
   long startedNanos() {
     return startedNanos;
   }
@@ -313,7 +318,7 @@ public final class Shard implements ConnectionHost {
     world.events().accept(what);
   }
 
-  /// The handler for the connections of clients that this loop owns.
+  /// Returns the handler of the client connections that this loop owns.
   public ClientConnections clients() {
     return clients;
   }
@@ -323,7 +328,7 @@ public final class Shard implements ConnectionHost {
     owner.route(call, this);
   }
 
-  /// Takes the message of a peer's replica. A message never creates a replica.
+  /// Delivers a message from a peer's replica. A message never creates a replica.
   public void receive(NodeId from, PartitionId partition, long epoch, Bytes message) {
     Replica replica = replicas.get(partition);
     if (replica == null || replica.epoch() != epoch || journal.isStuck()) {
@@ -340,23 +345,23 @@ public final class Shard implements ConnectionHost {
 
   public void send(NodeId to, PartitionId partition, long epoch, Consumer<ByteWriter> message) {
     outgoing.add(to, partition, epoch, message);
-    askTurnEnd();
+    scheduleTurnEnd();
   }
 
   void touch(PartitionHost host) {
     touched.add(host);
-    askTurnEnd();
+    scheduleTurnEnd();
   }
 
   @Override
   public void flushAtTurnEnd(ClientConnection session) {
     unflushed.add(session);
-    askTurnEnd();
+    scheduleTurnEnd();
   }
 
-  private void askTurnEnd() {
-    if (!turnEndAsked) {
-      turnEndAsked = true;
+  private void scheduleTurnEnd() {
+    if (!isTurnEndScheduled) {
+      isTurnEndScheduled = true;
       loop.atTurnEnd(this::endTurn);
     }
   }
@@ -382,18 +387,18 @@ public final class Shard implements ConnectionHost {
     List<ClientConnection> sessionsNow = unflushed;
     unflushed = new ArrayList<>();
     sessionsNow.forEach(ClientConnection::flush);
-    turnEndAsked = false;
+    isTurnEndScheduled = false;
     time.turnEnds();
     if (!touched.isEmpty() || !unflushed.isEmpty() || !journal.isEmpty()) {
-      askTurnEnd();
+      scheduleTurnEnd();
     }
   }
 
-  /// The listener to which the journal tells this loop's events.
+  /// Receives the journal's events for this loop.
   private final class Listener implements JournalListener {
     @Override
-    public void diskSpaceChanged(DiskSpace room) {
-      Shard.this.room.notifyNode();
+    public void diskSpaceChanged(DiskSpace space) {
+      Shard.this.diskSpace.notifyNode();
     }
 
     @Override
@@ -420,31 +425,30 @@ public final class Shard implements ConnectionHost {
   }
 
   boolean isStoreFull() {
-    return !room.storeFull.isEmpty();
+    return !diskSpace.storeFull.isEmpty();
   }
 
   public ResourcePressure pressure() {
     return pressure;
   }
 
-  /// Whether a shard can take what needs room: both the journal and the store must. On the shard's
-  /// loop.
+  /// Reports whether both the journal and the store have free space. Runs on the shard's loop.
   private static final class DiskSpaceMonitor {
     private final Appender appender;
     private final Consumer<String> changed;
     private final Consumer<Throwable> fatal;
 
-    /// Why the store has no room; empty when it has.
+    /// Why the store is full; empty if it is not.
     private String storeFull = "";
 
-    /// @param changed hears which files have no room; an empty text when all have
+    /// @param changed receives which files are out of space, or an empty string if none are
     DiskSpaceMonitor(Appender appender, Consumer<String> changed, Consumer<Throwable> fatal) {
       this.appender = appender;
       this.changed = changed;
       this.fatal = fatal;
     }
 
-    void storeIs(Store.Condition condition) {
+    void onStoreCondition(Store.Condition condition) {
       switch (condition) {
         case Store.Condition.Healthy _ -> storeFull = "";
         case Store.Condition.Full(String message) when Defect.EXIT_ON_FULL_STORE.isPlanted() ->
@@ -456,15 +460,16 @@ public final class Shard implements ConnectionHost {
       notifyNode();
     }
 
-    /// Tells the node how it is now.
+    /// Reports the current state to the node.
     void notifyNode() {
-      DiskSpace room = appender.room();
-      String why = room == DiskSpace.OPEN ? storeFull : "journal: " + room;
+      DiskSpace space = appender.room();
+      String why = space == DiskSpace.OPEN ? storeFull : "journal: " + space;
       changed.accept(appender.fault().isEmpty() ? why : "journal: " + appender.fault());
     }
   }
 
-  /// Tells the node whether any replica of a shard takes over what it lost: it says so as long.
+  /// Notifies the node when the first replica of a shard starts recovering lost data, and when the
+  /// last one has finished.
   static final class RecoveryMonitor {
     private final ByPartition<Replica> replicas;
     private final Consumer<Boolean> changed;
@@ -475,8 +480,8 @@ public final class Shard implements ConnectionHost {
       this.changed = changed;
     }
 
-    /// A replica begins here.
-    void begins(Replica replica) {
+    /// Accounts for a replica that starts on the shard.
+    void replicaStarted(Replica replica) {
       update(recovering || replica.isRecovering());
     }
 

@@ -12,25 +12,23 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads items as the applied entries have left them: from the changes that are not in the store
-/// yet, or else from the store.
+/// Reads items as of the last applied entry: from the pending batch, or else from the store.
 final class AppliedItems {
   private final Store store;
   private final TableId table;
 
-  /// The last change of each key in a batch that is not in the store yet. Only looked up, never
-  /// iterated. What was added to the batch since the last time is looked through when somebody
-  /// asks.
+  /// The last change to each key in the pending batch. Never iterated. Each lookup first indexes
+  /// the changes that were added since the previous one.
   private final Map<Bytes, Batch.Change> last = new HashMap<>();
 
-  private int known;
+  private int indexedCount;
 
   AppliedItems(Store store, TableId table) {
     this.store = store;
     this.table = table;
   }
 
-  /// Answers with what a key holds, at once or later; null for nothing.
+  /// Passes the item of a key, or null, to `done`, either immediately or later.
   void read(Batch batch, Bytes encodedKey, Consumer<@Nullable Item> done) {
     Bytes key = StoreKeys.item(table, encodedKey);
     Batch.Change pending = find(batch, key);
@@ -45,30 +43,29 @@ final class AppliedItems {
     return encodedKeys.stream().map(encodedKey -> StoreKeys.item(table, encodedKey)).toList();
   }
 
-  /// Takes items one after the other.
+  /// Receives items one at a time.
   interface Visitor {
-    /// @param place of its key among those that were asked for
-    void visit(int place, @Nullable Item item);
+    /// @param position the index of the item's key in the requested list
+    void visit(int position, @Nullable Item item);
   }
 
-  /// Reads what several keys hold, one after the other: together they may be more than fits into
-  /// memory.
+  /// Reads the items of several keys one at a time, because together they may not fit in memory.
   ///
-  /// @param encodedKeys null for one whose item does not matter, and is taken for nothing
+  /// @param encodedKeys a null element is not read, and is visited as a missing item
   void visitAll(Batch batch, List<@Nullable Bytes> encodedKeys, Visitor visitor, Runnable done) {
-    new Visit(batch, encodedKeys, visitor, done).goOn();
+    new Visit(batch, encodedKeys, visitor, done).proceed();
   }
 
-  /// Does not go deeper with each item, where the store answers at once.
+  /// Loops instead of recursing while the store responds immediately.
   private final class Visit {
     private final Batch batch;
     private final List<@Nullable Bytes> encodedKeys;
     private final Visitor visitor;
     private final Runnable done;
     private final ReadAhead readAhead;
-    private int place;
+    private int index;
     private boolean isReading;
-    private boolean isGoingOn;
+    private boolean isLooping;
 
     Visit(Batch batch, List<@Nullable Bytes> encodedKeys, Visitor visitor, Runnable done) {
       this.batch = batch;
@@ -83,23 +80,23 @@ final class AppliedItems {
       return encodedKey == null ? null : StoreKeys.item(table, encodedKey);
     }
 
-    void goOn() {
-      if (isGoingOn) {
+    void proceed() {
+      if (isLooping) {
         return;
       }
-      isGoingOn = true;
-      while (!isReading && place < encodedKeys.size()) {
-        Bytes encodedKey = encodedKeys.get(place);
+      isLooping = true;
+      while (!isReading && index < encodedKeys.size()) {
+        Bytes encodedKey = encodedKeys.get(index);
         if (encodedKey == null) {
-          visitor.visit(place++, null);
+          visitor.visit(index++, null);
         } else {
           isReading = true;
           read(batch, encodedKey, this::found);
         }
       }
-      isGoingOn = false;
+      isLooping = false;
       if (isReading) {
-        readAhead.waitingFor(place);
+        readAhead.waitingFor(index);
       } else {
         readAhead.close();
         done.run();
@@ -108,8 +105,8 @@ final class AppliedItems {
 
     private void found(@Nullable Item item) {
       isReading = false;
-      visitor.visit(place++, item);
-      goOn();
+      visitor.visit(index++, item);
+      proceed();
     }
   }
 
@@ -119,17 +116,17 @@ final class AppliedItems {
 
   private Batch.@Nullable Change find(Batch batch, Bytes key) {
     List<Batch.Change> changes = batch.changes();
-    for (; known < changes.size(); known++) {
-      last.put(changes.get(known).key(), changes.get(known));
+    for (; indexedCount < changes.size(); indexedCount++) {
+      last.put(changes.get(indexedCount).key(), changes.get(indexedCount));
     }
     return last.get(key);
   }
 
-  /// The batch is in the store, and the next one begins.
+  /// Called when the pending batch is in the store.
   void written() {
-    if (known > 0) {
+    if (indexedCount > 0) {
       last.clear();
-      known = 0;
+      indexedCount = 0;
     }
   }
 }

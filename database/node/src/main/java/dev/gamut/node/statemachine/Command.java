@@ -11,56 +11,65 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.TransactionRequest;
 
-/// A command in a partition's log, which its machine carries out.
+/// A command in a partition's log, which its state machine executes.
 ///
-/// `format u8 · epoch varint · operation id · operation`, the last two as on the wire. Replicas
-/// that apply an old log again must come to what they came to before: hence a format for each rule
-/// that was changed.
+/// The encoding is `format u8 · epoch varint · operation id · operation`, with the last two as on
+/// the wire. Replaying an old log must give the same result as before, so every change to the rules
+/// adds a format. The format constants and `docs/internals/formats/journal.md` list what each one
+/// added. Formats 4 and 5 are not commands, see [LogEntry].
 ///
-/// | format | holds |
-/// |---|---|
-/// | 1 | anything; an expected document is compared by its bytes |
-/// | 2 | a write whose condition expects a document, which is compared as JSON |
-/// | 3 | as 1, of a write to a single-leader table that an earlier leader may have had, too |
-/// | 4, 5 | no command, see [LogEntry] |
-/// | 6 | a change of a document, a step of a transaction, or the end of a table |
-/// | 7 | the start of a conversion whose copy records the table's identity |
-/// | 8 | as 6, of a prepare whose outcome is stored without a timestamp |
-/// | 9 | as 6 and 7, of a catalog change, when all nodes accept pending replicas |
-/// | 10 | as 6, of a finish whose TTLs count from the prepare, or a restartable decision |
-/// | 11 | the point at which every replica opens a view for a snapshot |
+/// A command of any format may contain a fencing token, which release 0.1.0 cannot read.
 ///
-/// In format 6 a repeated change is known whatever its table has become since, and a transaction is
-/// judged by the log and the items alone. [Format1Transactions] judges those in format 1. A dropped
-/// table is forgotten only when its transactions are finished, and not at once.
-///
-/// All may hold a fence, which release 0.1.0 cannot read.
-///
-/// @param epoch of the partition that the proposer served under; checked again when applied
+/// @param epoch the partition's epoch when the command was proposed; checked again when it is
+///   applied
 /// @param retainsFences see [#retainingFences]; adds 64 to the format
 public record Command(
     long epoch, OperationId id, Operation operation, int format, boolean retainsFences) {
-  private static final int RETAINS_FENCES = 64;
-  private static final int FORMAT = 1;
-  private static final int FORMAT_COMPARING_JSON = 2;
-  private static final int FORMAT_REPEATED = 3;
 
-  /// The last format that release 0.4.0 knows.
+  /// A flag in the format byte, see [#retainingFences].
+  private static final int RETAINS_FENCES = 64;
+
+  /// The original format, for any operation. An expected document is compared byte for byte.
+  private static final int FORMAT = 1;
+
+  /// A write whose condition expects a document, which is compared as JSON.
+  private static final int FORMAT_COMPARING_JSON = 2;
+
+  /// Like format 1, for a retried unconditional write to a single-leader table, which an earlier
+  /// leader may also have received.
+  private static final int FORMAT_RETRY = 3;
+
+  /// Revises three rules, and is the last format that release 0.4.0 supports.
+  ///
+  /// - The fingerprint of a document update omits what was added from the table's settings, so a
+  ///   retry is recognized after the table is altered.
+  /// - A transaction step is evaluated only against the log and the items. [Format1Transactions]
+  ///   evaluates those in format 1.
+  /// - A dropped table retains its partitions until their transactions finish.
   public static final int FORMAT_REVISED_RULES = 6;
 
-  /// See [dev.gamut.model.TableIdentity].
+  /// Starts an online migration in which the target table records the
+  /// [dev.gamut.model.TableIdentity], and the source table records the cutover state.
   public static final int FORMAT_IDENTITY = 7;
 
-  /// See [InheritedOutcome].
+  /// Like format 6, but the stored outcome of a prepare has timestamp 0. It therefore never
+  /// replaces the coordinator's outcome when a migration merges partitions, see [InheritedOutcome].
   public static final int FORMAT_UNTIMED_PREPARE = 8;
 
-  /// See [dev.gamut.model.PendingReplicas].
+  /// Like formats 6 and 7, for any catalog change. From the first such command on, the catalog
+  /// tracks [dev.gamut.model.PendingReplicas].
   public static final int FORMAT_PENDING_REPLICAS = 9;
 
+  /// Like format 6, but a finish step gives expiring values the timestamp of the prepare, and a
+  /// decide step with participants stores no abort if the partition is closed or locked for a
+  /// cutover. Requires cluster version 1.
   private static final int FORMAT_REVISED_STEP = 10;
+
+  /// Marks the log position at which every replica opens a view for a snapshot. Requires cluster
+  /// version 1.
   private static final int FORMAT_VIEW = 11;
 
-  /// The last format that this release knows.
+  /// The last format that this release supports.
   public static final int LAST_FORMAT = FORMAT_VIEW;
 
   public Command(long epoch, OperationId id, Operation operation) {
@@ -72,33 +81,32 @@ public record Command(
   }
 
   private static int format(Operation operation) {
-    if (operation instanceof Operation.SnapshotOperation) {
-      return FORMAT_VIEW;
-    }
-    if (operation instanceof CatalogChange.MigrateTable) {
-      return FORMAT_IDENTITY;
-    }
-    if (operation instanceof Operation.OfTransaction(TransactionRequest.Prepare _)) {
-      return FORMAT_UNTIMED_PREPARE;
-    }
-    return operation instanceof Operation.Update
-            || operation instanceof Operation.OfTransaction
-            || operation instanceof CatalogChange.DropTable
-        ? FORMAT_REVISED_RULES
-        : earlierFormat(operation);
+    return switch (operation) {
+      case Operation.Write write -> formatOfWrite(write);
+      case Operation.SnapshotOperation _ -> FORMAT_VIEW;
+      case CatalogChange.MigrateTable _ -> FORMAT_IDENTITY;
+      case Operation.OfTransaction(TransactionRequest.Prepare _) -> FORMAT_UNTIMED_PREPARE;
+      case Operation.OfTransaction _, CatalogChange.DropTable _ -> FORMAT_REVISED_RULES;
+      default -> FORMAT;
+    };
   }
 
-  private static int earlierFormat(Operation operation) {
-    return operation instanceof Operation.Write write
-            && write.condition().ofItem() instanceof Condition.ValueIs(Value expected)
-            && expected.kind() == Value.Kind.DOCUMENT
-        ? FORMAT_COMPARING_JSON
-        : FORMAT;
+  private static int formatOfWrite(Operation.Write write) {
+    return switch (write) {
+      case Operation.Put _, Operation.Delete _ ->
+          expectsDocument(write) ? FORMAT_COMPARING_JSON : FORMAT;
+      case Operation.Update _ -> FORMAT_REVISED_RULES;
+    };
   }
 
-  /// The same, of a write without a condition that an earlier leader may have had, too.
+  private static boolean expectsDocument(Operation.Write write) {
+    return write.condition().ofItem() instanceof Condition.ValueIs(Value expected)
+        && expected.kind() == Value.Kind.DOCUMENT;
+  }
+
+  /// Returns this unconditional write, marked as a retry that an earlier leader may have received.
   public Command repeated() {
-    return new Command(epoch, id, operation, FORMAT_REPEATED);
+    return new Command(epoch, id, operation, FORMAT_RETRY);
   }
 
   /// Returns whether this is a prepare whose outcome is stored without a timestamp.
@@ -151,33 +159,34 @@ public record Command(
     return format == FORMAT_PENDING_REPLICAS;
   }
 
-  /// Whether an expected document is compared as JSON, and not by its bytes.
+  /// Returns whether an expected document is compared as JSON, rather than byte for byte.
   public boolean comparesJson() {
     return format == FORMAT_COMPARING_JSON || hasRevisedRules();
   }
 
-  /// Whether an earlier leader may have had the write, too.
+  /// Returns whether an earlier leader may also have received this write.
   public boolean isRepeated() {
-    return format == FORMAT_REPEATED;
+    return format == FORMAT_RETRY;
   }
 
-  /// Returns whether an entry holds a repeated write, without decoding it.
+  /// Returns whether an entry contains a write that is marked as a retry, without decoding it.
   static boolean isRepeated(LogEntry entry) {
-    return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_REPEATED;
+    return !entry.payload().isEmpty() && entry.payload().get(0) == FORMAT_RETRY;
   }
 
-  /// Whether earlier releases do not know the format.
+  /// Returns whether the rules of [#FORMAT_REVISED_RULES] apply to this command.
   public boolean hasRevisedRules() {
     return format == FORMAT_REVISED_RULES || format >= FORMAT_UNTIMED_PREPARE;
   }
 
-  /// Returns whether an entry starts a conversion whose copy records the table's identity.
+  /// Returns whether an entry's format makes a migration that it starts record the table's
+  /// identity.
   public static boolean recordsIdentity(LogEntry entry) {
     int format = entry.payload().isEmpty() ? 0 : entry.payload().get(0);
     return format == FORMAT_IDENTITY || format == FORMAT_PENDING_REPLICAS;
   }
 
-  /// Returns whether a payload is an unconditional put or delete that is not marked as repeated.
+  /// Returns whether a payload is an unconditional put or delete that is not marked as a retry.
   public static boolean isPlainWrite(Bytes payload) {
     try {
       return !payload.isEmpty()
@@ -189,27 +198,28 @@ public record Command(
     }
   }
 
-  /// Whether it is of a transaction that is judged by the log and the items alone.
-  boolean isJudgedAlike() {
+  /// Returns whether this is a transaction step that is evaluated only against the log and the
+  /// items.
+  boolean isRevisedTransaction() {
     return hasRevisedRules() && operation instanceof Operation.OfTransaction;
   }
 
   public Bytes encode() {
-    int room =
+    int capacity =
         switch (operation) {
           case Operation.Put put -> 64 + put.encodedKey().length() + put.value().bytes().length();
           case Operation.OfTransaction(TransactionRequest request) -> 128 + request.size();
           default -> 64;
         };
     ByteWriter out =
-        new ByteWriter(room).u8(format | (retainsFences ? RETAINS_FENCES : 0)).varint(epoch);
+        new ByteWriter(capacity).u8(format | (retainsFences ? RETAINS_FENCES : 0)).varint(epoch);
     id.write(out);
     operation.write(out);
     return out.take();
   }
 
-  /// The command in an entry of the log. The checksums held, so one that cannot be read was
-  /// proposed as nonsense, and no replica may go on.
+  /// Decodes the command of a log entry. The checksums were valid, so an undecodable command was
+  /// malformed when it was proposed, and no replica may continue.
   public static Command of(LogEntry entry) {
     try {
       return decode(entry.payload());
@@ -224,7 +234,7 @@ public record Command(
     int format = first & ~RETAINS_FENCES;
     if (format < FORMAT
         || format > LAST_FORMAT
-        || (format > FORMAT_REPEATED && format < FORMAT_REVISED_RULES)) {
+        || (format > FORMAT_RETRY && format < FORMAT_REVISED_RULES)) {
       throw new MalformedException("command format " + first + " is not known here");
     }
     Command command =

@@ -27,108 +27,107 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The outcomes of writes that may still be asked for again: what makes a retry take effect once.
-/// It is replicated state, changed by applied entries only, kept in the store with them, and part
-/// of every snapshot.
+/// Stores the outcomes of writes that may still be retried, so that each write is applied exactly
+/// once. This is replicated state: only applied entries change it, it is stored in their batch, and
+/// every snapshot contains it.
 ///
-/// A client numbers its writes and says with each which is its lowest unfinished one; outcomes
-/// below that are dropped, and a write below it is never applied any more. A client whose id has
-/// expired is forgotten whole.
+/// A client numbers its writes, and sends its lowest unfinished number with each. Outcomes below
+/// that number are dropped, and a write below it is never applied. All state of a client is dropped
+/// when its id expires.
 ///
-/// What is compared to find that out comes from one clock, the catalog's log: when an id expires,
-/// and when the latest of those that wrote here was granted. So a partition whose own log has got
-/// ahead of that time, because a leader's clock was wrong, goes on to take writes.
+/// Expiry compares two times from the same clock, the catalog's log: when an id expires, and when
+/// the latest id that has written here was granted. A partition therefore continues to accept
+/// writes even if a leader's wrong clock has moved its own log time ahead.
 ///
-/// In the store, the newest 64 outcomes of a client lie in one record with what is known of the
-/// client itself. It is rewritten with each batch of applied entries, and a client that does not
-/// leave writes unfinished has no other: nothing is deleted while it goes on. Older outcomes,
-/// behind a number that stays unfinished, lie in records of 64 numbers each. A record is a function
-/// of what was applied, and not of which entries happened to be saved together, so that replicas
-/// hold the same bytes.
+/// One record stores the state of a client and its newest 64 outcomes, and is rewritten with each
+/// batch of applied entries. A client that leaves no writes unfinished has no other record, so its
+/// writes cause no deletes. Older outcomes, which follow a number that remains unfinished, are
+/// stored in chunks of 64 numbers. Records depend only on the applied entries, not on how they were
+/// batched, so all replicas store the same bytes.
 ///
-/// Beside an outcome lies a fingerprint of what was asked for ([RequestFingerprints]), so that
-/// another write with a used id is not taken for a repetition.
+/// Each outcome has a fingerprint of its request ([RequestFingerprints]), so that a different write
+/// with a reused id is not mistaken for a retry.
 public final class DeduplicationTable {
-  /// Unfinished writes of one client that a partition remembers.
+  /// The maximum number of outcomes that a partition retains for one client.
   public static final int PER_CLIENT_MAX = 65_536;
 
-  /// So many of them, or a quarter if that is less, only of writes that let earlier ones be
-  /// forgotten: see [#refusal].
+  /// The part of a client's capacity, at most a quarter, that is reserved for writes that release
+  /// earlier outcomes. See [#rejection].
   private static final int RESERVED_MAX = 64;
 
   static final int FORMAT = 2;
 
-  /// About what an outcome takes on its way to another partition.
+  /// The approximate size of an outcome that is encoded for another partition.
   private static final int WRITTEN_SIZE = 40;
 
-  /// What stands in the key of a newest record for the number of a chunk.
+  /// The chunk number in the key of a client's newest record.
   private static final long NEWEST = -1;
 
-  /// No client has this id. Its record says by its expiry how late an id was granted, at the
-  /// latest, that wrote here.
-  private static final long NOBODY = 0;
+  /// An id that no client has. The expiry field of its record stores [#grantedMillis].
+  private static final long NO_CLIENT = 0;
 
   private final Bytes prefix;
   private final int perClientMax;
   private final TreeMap<Long, ClientOutcomes> clients = new TreeMap<>();
 
-  /// The client whose write came last: often it is the next one's too.
+  /// Caches the last client that was looked up, because the next write often has the same one.
   private @Nullable ClientOutcomes lastUsed;
 
-  /// The log's time.
+  /// The log time of the last applied entry.
   private long logMillis;
 
-  /// When the latest id that wrote here was granted.
+  /// The latest grant time of any client id that has written to this partition.
   private long grantedMillis;
 
-  /// The last one whose newest record has changed, perhaps for being gone; each such client knows
-  /// the one before it. Mostly there is one.
+  /// The head of the linked list of clients whose newest record must be saved or deleted. The list
+  /// usually has one element.
   private @Nullable ClientOutcomes changed;
 
   private Set<Chunk> changedOlder = Set.of();
 
-  /// The effect of entries that are in the log and not applied yet, for whoever has to know ahead
-  /// of them what a later one will come to.
+  /// Summarizes the entries that are in the log but not yet applied, to predict the outcome of a
+  /// later entry.
   ///
-  /// @param grantedMillis when the latest id among theirs was granted
-  /// @param lowestUnfinished the greatest that the client names in them
-  /// @param count of the client's writes
+  /// @param grantedMillis the latest grant time of their client ids
+  /// @param lowestUnfinished the highest such number that the client has sent in them
+  /// @param count the number of the client's writes among them
   public record Ahead(long grantedMillis, long lowestUnfinished, int count) {
     static final Ahead NOTHING = new Ahead(0, 0, 0);
   }
 
-  /// @param prefix where the records lie: [StoreKeys#protocol]
+  /// @param prefix the key prefix of the records, see [StoreKeys#protocol]
   public DeduplicationTable(Bytes prefix) {
     this(prefix, PER_CLIENT_MAX);
   }
 
-  /// @param perClientMax unfinished writes of one client that are remembered: the same on every
-  ///   replica, at all times
+  /// @param perClientMax the maximum number of outcomes for one client, which must always be the
+  ///   same on all replicas
   DeduplicationTable(Bytes prefix, int perClientMax) {
     this.prefix = prefix;
     this.perClientMax = perClientMax;
   }
 
-  /// The known outcome of a write that is about to be applied at a log's time: null when it is to
-  /// be applied now.
+  /// Returns the outcome to report instead of applying a write at a given log time, or null if the
+  /// write must be applied.
   public @Nullable Outcome find(OperationId id, HybridTime now) {
     return find(id, now, Ahead.NOTHING);
   }
 
-  /// The same of a command. A transaction that is repeated has left a fingerprint: an outcome
-  /// without one is that of an earlier release's write, whose id was used twice.
+  /// Returns the outcome to report instead of applying a command, or null. A retried transaction
+  /// always finds a fingerprint. An outcome without one belongs to a write of an earlier release
+  /// whose id was reused, and is ignored.
   @Nullable Outcome find(Command command, HybridTime now) {
     Outcome known = find(command.id(), now);
-    boolean isOfWrite =
-        command.isJudgedAlike()
+    boolean belongsToOtherWrite =
+        command.isRevisedTransaction()
             && known != null
             && !(known instanceof Outcome.Unknown)
-            && RequestFingerprints.areKept(command.id().client())
+            && RequestFingerprints.areStored(command.id().client())
             && fingerprint(command.id()) == RequestFingerprints.NONE;
-    return isOfWrite ? null : known;
+    return belongsToOtherWrite ? null : known;
   }
 
-  /// The same of a write behind some that are not applied yet.
+  /// Predicts the outcome of a write that follows entries which are not yet applied.
   @Nullable Outcome find(OperationId id, HybridTime now, Ahead ahead) {
     if (id.client() == 0 || Defect.IGNORE_OUTCOMES.isPlanted()) {
       return null;
@@ -152,23 +151,23 @@ public final class DeduplicationTable {
     return known;
   }
 
-  /// What a write is answered with instead of getting into the log; null if it may.
+  /// Returns the outcome to report instead of appending a write to the log, or null to append it.
   ///
-  /// A client that has used up its room is told so by every write that is applied, even by one that
-  /// says that all others are finished: releases must apply a log alike, and the first ones do so.
-  /// Hence whoever orders the writes keeps the last of the room for those that make some.
+  /// Once a client has used up its capacity, every applied write of it fails, even one that reports
+  /// all others as finished. That cannot change, because all releases must apply a log identically.
+  /// The leader therefore reserves the last of the capacity for writes that release some.
   ///
   /// @param unappliedMax an upper bound of `unapplied`
-  /// @param unapplied how many of the client's writes are in the log and not applied; asked rarely
-  @Nullable Outcome refusal(OperationId id, int unappliedMax, IntSupplier unapplied) {
+  /// @param unapplied counts the client's unapplied writes in the log; rarely called
+  @Nullable Outcome rejection(OperationId id, int unappliedMax, IntSupplier unapplied) {
     ClientOutcomes client = clientOrNull(id.client());
     int free = perClientMax - (client == null ? 0 : client.count());
     int reserved = Math.min(RESERVED_MAX, perClientMax / 4);
-    if (id.client() == NOBODY || free - unappliedMax > reserved || stored(id) != null) {
+    if (id.client() == NO_CLIENT || free - unappliedMax > reserved || stored(id) != null) {
       return null;
     }
-    boolean makesRoom = client != null && client.isAnyBelow(id.lowestUnfinished());
-    return free - unapplied.getAsInt() > (makesRoom ? 0 : reserved)
+    boolean releasesOutcomes = client != null && client.isAnyBelow(id.lowestUnfinished());
+    return free - unapplied.getAsInt() > (releasesOutcomes ? 0 : reserved)
         ? null
         : new Outcome.Unknown(Outcome.Cause.TOO_MANY_UNFINISHED);
   }
@@ -181,16 +180,16 @@ public final class DeduplicationTable {
 
   /// Returns the fingerprint of that outcome, or [RequestFingerprints#NONE].
   int fingerprint(OperationId id) {
-    return RequestFingerprints.areKept(id.client()) && stored(id) != null
+    return RequestFingerprints.areStored(id.client()) && stored(id) != null
         ? fingerprint(id.client(), id.sequence())
         : RequestFingerprints.NONE;
   }
 
   private int fingerprint(long client, long number) {
-    ClientOutcomes requests = clients.get(RequestFingerprints.client(client));
-    return requests == null
+    ClientOutcomes fingerprints = clients.get(RequestFingerprints.client(client));
+    return fingerprints == null
         ? RequestFingerprints.NONE
-        : RequestFingerprints.find(requests.find(RequestFingerprints.number(number)), number);
+        : RequestFingerprints.find(fingerprints.find(RequestFingerprints.number(number)), number);
   }
 
   private @Nullable ClientOutcomes clientOrNull(long id) {
@@ -210,10 +209,10 @@ public final class DeduplicationTable {
     return client;
   }
 
-  /// Remembers what became of a write, and what that was.
+  /// Stores the outcome of a write, and the fingerprint of its request.
   void remember(OperationId id, Outcome outcome, int fingerprint) {
     remember(id, outcome);
-    if (RequestFingerprints.areKept(id.client())) {
+    if (RequestFingerprints.areStored(id.client())) {
       long number = RequestFingerprints.number(id.sequence());
       OperationId kept =
           new OperationId(
@@ -221,17 +220,17 @@ public final class DeduplicationTable {
               number,
               RequestFingerprints.number(id.lowestUnfinished()),
               id.expires());
-      ClientOutcomes requests = clients.computeIfAbsent(kept.client(), ClientOutcomes::new);
-      Outcome group = requests.find(number);
-      remember(requests, kept, RequestFingerprints.with(group, id.sequence(), fingerprint));
+      ClientOutcomes fingerprints = clients.computeIfAbsent(kept.client(), ClientOutcomes::new);
+      Outcome group = fingerprints.find(number);
+      remember(fingerprints, kept, RequestFingerprints.with(group, id.sequence(), fingerprint));
     }
   }
 
-  /// Remembers what became of a write.
+  /// Stores the outcome of a write.
   public void remember(OperationId id, Outcome outcome) {
     if (id.client() != 0) {
       remember(client(id.client()), id, outcome);
-      granted(OperationId.trustedMillis(id, clients.size()));
+      advanceGrantTime(OperationId.trustedMillis(id, clients.size()));
     }
   }
 
@@ -250,15 +249,15 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Nothing that a caller made up counts for later than the log's time, or it would have everybody
-  /// else forgotten.
-  private void granted(long millis) {
-    long credible = Math.min(millis, logMillis);
-    if (credible > grantedMillis) {
-      grantedMillis = credible;
-      ClientOutcomes nobody = client(NOBODY);
-      nobody.expiresAt(HybridTime.ofMillis(credible));
-      changed(nobody);
+  /// Advances the latest grant time, but not beyond the log time. Otherwise an id that a caller has
+  /// made up could expire all other clients.
+  private void advanceGrantTime(long millis) {
+    long capped = Math.min(millis, logMillis);
+    if (capped > grantedMillis) {
+      grantedMillis = capped;
+      ClientOutcomes noClient = client(NO_CLIENT);
+      noClient.expiresAt(HybridTime.ofMillis(capped));
+      changed(noClient);
     }
   }
 
@@ -277,13 +276,13 @@ public final class DeduplicationTable {
     changedOlder.add(new Chunk(client.id, number / ClientOutcomes.CHUNK));
   }
 
-  /// Writes what is known of clients, for [#adopt] in another partition.
+  /// Encodes a page of outcomes, for [#adopt] in another partition.
   ///
-  /// @param first where the page begins; none for the first
+  /// @param first the start of the page; [WriteName#NONE] for the first page
   /// @param wanted selects the outcomes to write
-  /// @return where the next one does; none when that was all
+  /// @return the start of the next page; [WriteName#NONE] after the last page
   WriteName writeFrom(WriteName first, int sizeMax, Predicate<Outcome> wanted, ByteWriter out) {
-    // Fingerprints lie under negative numbers, and say nothing elsewhere.
+    // Skips the negative ids, which store fingerprints. Those are written with their outcomes.
     for (ClientOutcomes client : clients.tailMap(Math.max(1, first.client()), true).values()) {
       long from = client.id == first.client() ? first.sequence() : 0;
       int countMax = Math.max(1, (sizeMax - out.size()) / WRITTEN_SIZE);
@@ -303,25 +302,25 @@ public final class DeduplicationTable {
     return WriteName.NONE;
   }
 
-  /// Takes over what a leaderless replica remembers of a caller.
+  /// Imports the writes of a client that a leaderless replica has recorded.
   void adopt(
       CallerWrites caller,
       Function<CallerWrites.Write, InheritedOutcome> outcome,
       HybridTime expires) {
     ClientOutcomes known = new ClientOutcomes(caller.client());
-    ClientOutcomes requests = new ClientOutcomes(RequestFingerprints.client(caller.client()));
+    ClientOutcomes fingerprints = new ClientOutcomes(RequestFingerprints.client(caller.client()));
     caller
         .writes()
-        .forEach((number, write) -> adopt(known, requests, number, outcome.apply(write)));
+        .forEach((number, write) -> adopt(known, fingerprints, number, outcome.apply(write)));
     forgetBelow(merge(known, expires), caller.lowestKnown());
-    merge(requests, expires);
+    merge(fingerprints, expires);
   }
 
-  /// Takes over what another partition knows.
+  /// Imports a page of outcomes from another partition.
   ///
-  /// Several partitions may know more of a client than one has room for. Then the oldest are
-  /// forgotten, and half of the room is left: to repeat such a write ends as unknown, and new ones
-  /// go on.
+  /// Several partitions together may have more outcomes of a client than one can retain. The oldest
+  /// are then dropped until half of the capacity is free. A retry of such a write has an unknown
+  /// outcome, and new writes succeed.
   void adopt(ByteReader in, InheritedWrites.Rule rule) throws MalformedException {
     for (long id = in.varint(); id != 0; id = in.varint()) {
       HybridTime expires = new HybridTime(in.i64());
@@ -329,7 +328,7 @@ public final class DeduplicationTable {
       int count = in.count(2);
       ClientOutcomes client = clientOrNull(id);
       ClientOutcomes adopted = new ClientOutcomes(id);
-      ClientOutcomes requests = new ClientOutcomes(RequestFingerprints.client(id));
+      ClientOutcomes fingerprints = new ClientOutcomes(RequestFingerprints.client(id));
       long number = 0;
       for (int i = 0; i < count; i++) {
         number += in.varint();
@@ -340,21 +339,21 @@ public final class DeduplicationTable {
             rule.combine(
                 known == null ? null : new InheritedOutcome(known, fingerprint(id, number)), sent);
         if (next != null && (client == null || number >= client.lowestUnfinished())) {
-          adopt(adopted, requests, number, next);
+          adopt(adopted, fingerprints, number, next);
         }
       }
       if (adopted.count() > 0 || lowest > (client == null ? 0 : client.lowestUnfinished())) {
-        granted(OperationId.catalogMillis(id, expires));
+        advanceGrantTime(OperationId.catalogMillis(id, expires));
         long kept = Math.max(lowest, merge(adopted, expires).lowestOfNewest(perClientMax / 2));
         forgetBelow(client(id), kept);
-        if (RequestFingerprints.areKept(id)) {
-          forgetBelow(merge(requests, expires), RequestFingerprints.number(kept));
+        if (RequestFingerprints.areStored(id)) {
+          forgetBelow(merge(fingerprints, expires), RequestFingerprints.number(kept));
         }
       }
     }
   }
 
-  /// What was taken over of a write; null if that says nothing of it.
+  /// Returns the imported outcome of a write, or null if nothing is known about it.
   public @Nullable Outcome adopted(WriteName name) {
     ClientOutcomes client = name.isOfCaller() ? clientOrNull(name.client()) : null;
     if (client == null) {
@@ -365,15 +364,18 @@ public final class DeduplicationTable {
         : client.find(name.sequence());
   }
 
-  /// Adds an outcome and its fingerprint to those that are taken over.
+  /// Adds an outcome and its fingerprint to those that are being imported.
   private void adopt(
-      ClientOutcomes adoptedOutcomes, ClientOutcomes requests, long number, InheritedOutcome next) {
+      ClientOutcomes adoptedOutcomes,
+      ClientOutcomes fingerprints,
+      long number,
+      InheritedOutcome next) {
     adoptedOutcomes.put(number, next.outcome(), _ -> {});
     long group = RequestFingerprints.number(number);
-    Outcome adopted = requests.find(group);
-    ClientOutcomes known = clients.get(requests.id);
+    Outcome adopted = fingerprints.find(group);
+    ClientOutcomes known = clients.get(fingerprints.id);
     Outcome before = adopted == null && known != null ? known.find(group) : adopted;
-    requests.put(group, RequestFingerprints.with(before, number, next.fingerprint()), _ -> {});
+    fingerprints.put(group, RequestFingerprints.with(before, number, next.fingerprint()), _ -> {});
   }
 
   private ClientOutcomes merge(ClientOutcomes adopted, HybridTime expires) {
@@ -388,8 +390,8 @@ public final class DeduplicationTable {
     client.forgetBelow(lowest, number -> changedOlder(client, number));
   }
 
-  /// The time of the entry that is about to be applied. The first of every minute lets clients
-  /// expire: a point that is the same on every replica.
+  /// Sets the time of the entry that is about to be applied. The first entry of each minute removes
+  /// the expired clients, which is the same log position on every replica.
   public void timeIs(HybridTime now) {
     long period = ClientOutcomes.EXPIRY_MILLIS.get();
     boolean isNextPeriod = now.millis() / period != logMillis / period;
@@ -399,17 +401,17 @@ public final class DeduplicationTable {
     }
   }
 
-  /// The time of the last entry that was applied.
+  /// Restores the time of the last applied entry.
   public void timeWas(HybridTime last) {
     logMillis = last.millis();
   }
 
-  /// Forgets the clients whose ids have expired at a log's time.
+  /// Removes the clients whose ids have expired at a given log time.
   public void expire(HybridTime now) {
     Iterator<ClientOutcomes> all = clients.values().iterator();
     while (all.hasNext()) {
       ClientOutcomes client = all.next();
-      if (client.id != NOBODY && isExpired(client.expires(), now, grantedMillis)) {
+      if (client.id != NO_CLIENT && isExpired(client.expires(), now, grantedMillis)) {
         changed(client);
         client.eachOlder(number -> changedOlder(client, number));
         all.remove();
@@ -431,7 +433,7 @@ public final class DeduplicationTable {
   }
 
   public int clientCount() {
-    return clients.tailMap(NOBODY, false).size();
+    return clients.tailMap(NO_CLIENT, false).size();
   }
 
   /// Adds the records that have changed since the last call to a batch.
@@ -461,13 +463,13 @@ public final class DeduplicationTable {
     }
   }
 
-  /// Where all records lie.
+  /// Returns the key range of all records.
   public Store.Range range() {
     Bytes clientsEnd = new ByteWriter(24).raw(prefix).u8(0xff).take();
     return new Store.Range(prefix, clientsEnd, Integer.MAX_VALUE, 1 << 20);
   }
 
-  /// Forgets everything in memory, before [#load].
+  /// Discards the state in memory, before [#load].
   public void clear() {
     clients.clear();
     grantedMillis = 0;
@@ -476,7 +478,7 @@ public final class DeduplicationTable {
     changedOlder = Set.of();
   }
 
-  /// Takes records read from the store.
+  /// Loads a page of records from the store.
   public void load(List<Store.Entry> records) throws MalformedException {
     for (Store.Entry record : records) {
       ByteReader in = new ByteReader(record.value());
@@ -493,7 +495,7 @@ public final class DeduplicationTable {
       }
       in.finish();
     }
-    ClientOutcomes nobody = clients.get(NOBODY);
-    grantedMillis = nobody == null ? 0 : nobody.expires().millis();
+    ClientOutcomes noClient = clients.get(NO_CLIENT);
+    grantedMillis = noClient == null ? 0 : noClient.expires().millis();
   }
 }

@@ -30,11 +30,11 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The highest fencing token that a partition has seen of each lock, which rejects the writes of a
+/// The highest fencing token that a partition has seen of each lock, used to reject the writes of a
 /// holder that was paused while its lock passed to another. This is replicated state.
 ///
 /// A partition retains the token of every lock in the store ([FenceRecords]), and caches some. An
-/// entry first calls [#fetch], and can then use [#pass] and [#adopt] without waiting.
+/// entry first calls [#fetch], and can then use [#checkToken] and [#adopt] without waiting.
 ///
 /// Replicas of release 0.5.0 instead have all tokens in memory. Beyond a limit they evict the
 /// lowest, which becomes the *floor* for all locks without a record. A partition does the same
@@ -58,7 +58,7 @@ public final class Fences {
 
   private Header header = Header.NONE;
 
-  /// Of the entry that is being applied.
+  /// The position of the entry that is being applied.
   private Position position = Position.START;
 
   /// The cache has every token that has changed after this entry; null before the first entry.
@@ -217,7 +217,7 @@ public final class Fences {
   }
 
   /// Records the token of a write and returns null, or returns why the write is rejected.
-  @Nullable String pass(String lock, long token, Store.Batch batch) {
+  @Nullable String checkToken(String lock, long token, Store.Batch batch) {
     Seen seen = locks.get(lock);
     if (token < (seen == null ? header.floor() : seen.token())) {
       DefensiveBranch.STALE_FENCING_TOKEN.taken();

@@ -10,9 +10,9 @@ import dev.gamut.base.Version;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.InheritedWrites.Rule;
 import dev.gamut.storage.Store;
 import dev.gamut.wire.FencePage.Position;
@@ -30,8 +30,8 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Applies what the log of a partition with one order of writes has of the replacement of a table
-/// by a copy, see [MigrationRequest]: of the original as of the copy.
+/// Applies the steps of an online migration ([MigrationRequest]) in a partition with totally
+/// ordered writes, of either the source or the target table.
 public final class MigrationSteps {
   private static final Result.Refused UNFINISHED =
       Result.Refused.forNow(
@@ -47,27 +47,28 @@ public final class MigrationSteps {
           Operation.ReadChanges.FROM_NOW);
 
   private final PartitionDescriptor descriptor;
-  private final AppliedItems held;
+  private final AppliedItems items;
   private final ItemWriter writer;
   private final DeduplicationTable outcomes;
   private final Fences fences;
   private final Transactions transactions;
   private final MigrationMarks marks;
 
-  /// See [TableCopy#wholeFrom]: as this node knows the table, and not part of the state.
-  private long wholeFrom;
+  /// See [TableState#completeFromAttempt]. It comes from this node's catalog, and is not
+  /// replicated.
+  private long completeFromAttempt;
 
   private Function<HybridTime, LossSummary> losses = _ -> LossSummary.NONE;
 
   MigrationSteps(
       PartitionDescriptor descriptor,
-      AppliedItems held,
+      AppliedItems items,
       ItemWriter writer,
       DeduplicationTable outcomes,
       Fences fences,
       Transactions transactions) {
     this.descriptor = descriptor;
-    this.held = held;
+    this.items = items;
     this.writer = writer;
     this.outcomes = outcomes;
     this.fences = fences;
@@ -75,33 +76,33 @@ public final class MigrationSteps {
     this.marks = new MigrationMarks(descriptor);
   }
 
-  /// The table is as the catalog says now.
+  /// Updates the table's specification from the catalog.
   public void follow(TableSpec table) {
-    wholeFrom = TableCopy.wholeFrom(table);
+    completeFromAttempt = TableState.of(table).completeFromAttempt();
     transactions.retries().setTable(table);
   }
 
-  /// Whether the table is a copy that has not taken the place yet: it does nothing by itself, since
-  /// nobody would hear of it.
+  /// Returns whether this is a target table before its cutover. It must not change items on its
+  /// own, because no change feed consumer would see that.
   public boolean isBeingFilled() {
-    return wholeFrom == Long.MAX_VALUE;
+    return completeFromAttempt == Long.MAX_VALUE;
   }
 
-  /// Whether the state is what callers may see: a copy that is filled has only a part.
+  /// Returns whether clients may see the state. A target table is incomplete while it is filled.
   public boolean isWhole() {
-    return marks.writtenOpenedFor() >= wholeFrom;
+    return marks.writtenOpenedFor() >= completeFromAttempt;
   }
 
-  /// Whether any replica may answer a read. Changes behind a position need no whole state, and the
-  /// index of a copy asks each replica for them while it is filled.
+  /// Returns whether this replica may serve a read. Reading changes after a position needs no
+  /// complete state, and a global index of a target table reads them while the table is filled.
   public boolean answers(Operation.Read read) {
     return isWhole()
         || (read instanceof Operation.ReadChanges changes
             && !NO_POSITIONS.contains(changes.after()));
   }
 
-  /// Whether the items were dropped, because a copy has the place of the table. The catalog of this
-  /// node may not say so yet.
+  /// Returns whether the items were deleted because another table has replaced this one. This
+  /// node's catalog may not show that yet.
   public boolean hasDroppedItems() {
     return marks.isDropped();
   }
@@ -111,12 +112,12 @@ public final class MigrationSteps {
     return outcomes.adopted(InheritedWrites.evictionOf(id)) != null && outcomes.stored(id) == null;
   }
 
-  /// Whether all keys are locked.
+  /// Returns whether all keys are locked.
   public boolean isLocked() {
     return marks.lockedFor() != 0;
   }
 
-  /// Adds how far the copy is, where that is noted.
+  /// Adds the progress of the migration to a node's metrics, if this replica stores it.
   public void addFigures(Map<String, Long> figures) {
     if (isBeingFilled()) {
       marks.addFigures(figures);
@@ -134,14 +135,14 @@ public final class MigrationSteps {
 
   void apply(MigrationRequest request, LogEntry entry, Store.Batch batch, StateMachine.Done done) {
     Result.Refused refused =
-        request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
+        request instanceof MigrationRequest.ForTarget targetStep ? marks.admit(targetStep) : null;
     if (refused != null) {
       done.result(refused);
       return;
     }
     Version version = new Version(entry.time(), new Dot(descriptor.origin(), entry.index()));
     switch (request) {
-      case MigrationRequest.LockAll asked -> done.result(lock(asked, version));
+      case MigrationRequest.LockAll step -> done.result(lock(step, version));
       case MigrationRequest.Converge _, MigrationRequest.Backfill _ ->
           done.result(new Result.Missing());
       case MigrationRequest.UnlockAll(long attempt) -> {
@@ -167,25 +168,25 @@ public final class MigrationSteps {
         done.result(new Result.Missing());
       }
       case MigrationRequest.Announce(_, List<Bytes> keys) ->
-          held.visitAll(
+          items.visitAll(
               batch,
               new ArrayList<@Nullable Bytes>(keys),
-              (place, item) -> writer.announce(keys.get(place), item),
+              (position, item) -> writer.announce(keys.get(position), item),
               () -> done.result(new Result.MigrationState(Bytes.EMPTY, version)));
-      case MigrationRequest.ReadOutcomes asked -> done.result(read(asked, version));
+      case MigrationRequest.ReadOutcomes step -> done.result(read(step, version));
       case MigrationRequest.MergeFences merge -> {
         fences.adopt(merge.tokens(), batch);
         done.result(new Result.MigrationState(Bytes.EMPTY, version));
       }
-      case MigrationRequest.ReadFences asked ->
+      case MigrationRequest.ReadFences step ->
           fences.read(
-              asked,
+              step,
               new Position(entry.term(), entry.index()),
               page -> done.result(new Result.MigrationState(page.encode(), version)));
       case MigrationRequest.ReadLosses() ->
           done.result(new Result.MigrationState(losses.apply(entry.time()).encode(), version));
-      case MigrationRequest.NoteProgress noted ->
-          done.result(new Result.MigrationState(marks.note(noted), version));
+      case MigrationRequest.NoteProgress progress ->
+          done.result(new Result.MigrationState(marks.note(progress), version));
       case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
         writer.watch().recordUntil(watchUntilMillis, batch);
         marks.open(attempt, entry.index());
@@ -194,8 +195,8 @@ public final class MigrationSteps {
     }
   }
 
-  private Result lock(MigrationRequest.LockAll asked, Version version) {
-    long attempt = asked.attempt();
+  private Result lock(MigrationRequest.LockAll step, Version version) {
+    long attempt = step.attempt();
     if (attempt <= marks.unlocked()) {
       return TAKEN_BACK;
     }
@@ -207,15 +208,16 @@ public final class MigrationSteps {
       DefensiveBranch.CUTOVER_AWAITS_TRANSACTIONS.taken();
       return UNFINISHED;
     }
-    ByteWriter out = new ByteWriter().bytes(asked.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
+    ByteWriter out = new ByteWriter().bytes(step.from().isNone() ? fences.toBytes() : Bytes.EMPTY);
     InheritedWrites.writeEvictions(outcomes, version.time(), out);
-    WriteName next = outcomes.writeFrom(asked.from(), asked.sizeMax(), _ -> true, out);
+    WriteName next = outcomes.writeFrom(step.from(), step.sizeMax(), _ -> true, out);
     return new Result.MigrationState(out.take(), next, version);
   }
 
-  /// Omits the prepares that can still be released, because the copy would keep their outcomes. The
-  /// reported index precedes them, so that the read under the lock includes those that remain.
-  private Result read(MigrationRequest.ReadOutcomes asked, Version version) {
+  /// Omits the prepares that can still be released, because the target table would retain their
+  /// outcomes. The reported index precedes them, so that the read under the lock includes those
+  /// that remain.
+  private Result read(MigrationRequest.ReadOutcomes step, Version version) {
     Set<Outcome> omitted = new HashSet<>();
     long index = version.dot().sequence();
     for (Prepared each : transactions.prepared()) {
@@ -229,9 +231,9 @@ public final class MigrationSteps {
     InheritedWrites.writeEvictions(outcomes, version.time(), out);
     WriteName next =
         outcomes.writeFrom(
-            asked.from(),
-            asked.sizeMax(),
-            each -> mayBeAfter(asked.afterIndex(), each) && !omitted.contains(each),
+            step.from(),
+            step.sizeMax(),
+            each -> mayBeAfter(step.afterIndex(), each) && !omitted.contains(each),
             out);
     Version complete = new Version(version.time(), new Dot(descriptor.origin(), index));
     return new Result.MigrationState(out.take(), next, complete);
@@ -268,18 +270,18 @@ public final class MigrationSteps {
 
   private void adopt(List<Adopted> adopted, LogEntry entry, Store.Batch batch, Runnable then) {
     boolean needsOld = writer.needsOld();
-    held.visitAll(
+    items.visitAll(
         batch,
         adopted.stream().<@Nullable Bytes>map(each -> needsOld ? each.encodedKey() : null).toList(),
-        (place, old) -> {
-          Adopted each = adopted.get(place);
+        (position, old) -> {
+          Adopted each = adopted.get(position);
           writer.write(each.encodedKey(), old, each.item(), entry.time().millis(), batch);
         },
         then);
   }
 
-  /// Forgets what is in memory, and reads it back from the store. After the transactions, whose
-  /// locks are cleared before.
+  /// Discards the state in memory, and reads it from the store. Call it after loading the
+  /// transactions, which clears all locks.
   void load(Store store, Runnable done) {
     marks.load(
         store,

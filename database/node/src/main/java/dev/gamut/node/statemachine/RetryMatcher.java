@@ -21,10 +21,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Distinguishes a retry from a different request that reuses its operation id, by comparing the
-/// request with the fingerprint that is stored beside the outcome.
+/// request with the fingerprint that is stored with the outcome.
 ///
-/// In a converted table the request is first translated to the table's [TableIdentity], so the
-/// comparison also holds for inherited outcomes, after any number of conversions.
+/// In a migrated table the request is first translated to the table's [TableIdentity], so the
+/// comparison also holds for inherited outcomes, after any number of migrations.
 public final class RetryMatcher {
   private final PartitionDescriptor descriptor;
   private final DeduplicationTable outcomes;
@@ -52,7 +52,7 @@ public final class RetryMatcher {
     }
     Operation translated = translate(operation);
     if (command.hasRevisedRules()) {
-      return RequestFingerprints.of(RequestFingerprints.asAsked(translated));
+      return RequestFingerprints.of(RequestFingerprints.withoutTableSettings(translated));
     }
     // Most writes end here, and need not be encoded again.
     return translated.equals(operation)
@@ -66,8 +66,8 @@ public final class RetryMatcher {
   }
 
   /// Returns the fingerprints for a participant's request to abort a transaction that it has
-  /// prepared: the one that it stored, unless that is the checksum. The home must store the same
-  /// one, because the checksum does not identify a retry after the next conversion.
+  /// prepared: the one that it stored, unless that is the checksum. The coordinator must store the
+  /// same one, because the checksum does not identify a retry after the next migration.
   public List<Integer> fingerprintsOf(Prepared prepared) {
     int stored = outcomes.fingerprint(prepared.operation());
     return stored == RequestFingerprints.NONE || stored == prepared.request()
@@ -96,8 +96,9 @@ public final class RetryMatcher {
         : InheritedTtls.forms(operation, descriptor.table(), identity.ttls());
   }
 
-  /// Whether a transaction was committed before a conversion by release 0.4.0. Its fingerprint
-  /// covers a table id that is no longer known, so only the operation id identifies a retry.
+  /// Returns whether a transaction was committed before a migration by release 0.4.0. Its
+  /// fingerprint covers a table id that is no longer known, so only the operation id identifies a
+  /// retry.
   private boolean isIncomparable(@Nullable Outcome outcome) {
     Version written = outcome == null ? null : outcome.written();
     if (written == null || written.dot().origin() == descriptor.origin()) {
@@ -120,30 +121,34 @@ public final class RetryMatcher {
     }
     Operation translated = translate(operation);
     candidates.add(RequestFingerprints.of(translated));
-    candidates.add(RequestFingerprints.of(RequestFingerprints.asAsked(translated)));
+    candidates.add(RequestFingerprints.of(RequestFingerprints.withoutTableSettings(translated)));
     if (identity != null) {
-      candidates.addAll(ofEarlierTables(operation, translated));
+      candidates.addAll(earlierLayoutFingerprints(operation, translated));
     }
     return candidates;
   }
 
-  /// What was stored if the table was leaderless, or the transaction spanned several partitions.
-  private List<Integer> ofEarlierTables(Operation operation, Operation translated) {
+  /// Returns the fingerprints that were stored if the table was leaderless, or the transaction
+  /// spanned several partitions.
+  private List<Integer> earlierLayoutFingerprints(Operation operation, Operation translated) {
     if (translated instanceof Operation.OfTransaction(TransactionRequest.Decide alone)) {
       return RequestFingerprints.ofTransaction(alone.steps());
     }
-    return switch (operation) {
-      case Operation.Put put -> ofLeaderless(put.encodedKey(), put.value());
-      case Operation.Delete delete -> ofLeaderless(delete.encodedKey(), Value.TOMBSTONE);
+    if (!(operation instanceof Operation.Write write)) {
+      return List.of();
+    }
+    return switch (write) {
+      case Operation.Put put -> leaderlessFingerprints(put.encodedKey(), put.value());
+      case Operation.Delete delete -> leaderlessFingerprints(delete.encodedKey(), Value.TOMBSTONE);
       case Operation.Update update
           when update.asAsked().change().isOneAmount()
               && update.change().steps().getFirst() instanceof DocumentChange.Add add ->
-          ofLeaderless(update.encodedKey(), CounterTotal.amount(add.amount()));
-      default -> List.of();
+          leaderlessFingerprints(update.encodedKey(), CounterTotal.amount(add.amount()));
+      case Operation.Update _ -> List.of();
     };
   }
 
-  private List<Integer> ofLeaderless(Bytes encodedKey, Value value) {
+  private List<Integer> leaderlessFingerprints(Bytes encodedKey, Value value) {
     List<Integer> fingerprints = new ArrayList<>();
     for (PartitionBy earlier : PartitionBy.values()) {
       int keyHash = TableIdentity.reencode(encodedKey, order, earlier).hashCode();

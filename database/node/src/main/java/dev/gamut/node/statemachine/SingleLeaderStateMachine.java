@@ -35,12 +35,12 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the log of a single-leader partition as that of any other table, and notes each write
-/// that an earlier leader may have acknowledged and that is not in this log: in a ledger with its
-/// value, for people to look at and to restore.
+/// Applies the log of a single-leader partition, and records lost writes. A write is lost if an
+/// earlier leader may have acknowledged it and this log does not contain it. Its value is stored in
+/// a [ConflictLedger], from which operators can inspect and restore it.
 ///
-/// Writes with a condition are never among them, since they are acknowledged only once they are
-/// committed. One whose caller got no answer, and repeated it, is not lost when that took effect.
+/// Conditional writes are never lost, because they are acknowledged only after they commit. Nor is
+/// a write whose retry was applied.
 public final class SingleLeaderStateMachine implements StateMachine {
   private static final Limit DELETES_MAX = new Limit("state.recent-deletes", 10_000, 1, 4);
 
@@ -65,10 +65,10 @@ public final class SingleLeaderStateMachine implements StateMachine {
   private long writtenIndex;
   private HybridTime logTime = HybridTime.ZERO;
 
-  /// Hears of each write that is noted as lost.
+  /// Receives each write that is recorded as lost.
   public interface LossListener {
-    /// @param term of the leader that noted it
-    /// @param wasExpected whether [#lossRanges] said that something of then may be lost
+    /// @param term the term of the leader that recorded the loss
+    /// @param wasExpected whether [#lossRanges] indicated that a write at that time might be lost
     void lost(Version version, long term, boolean wasExpected);
   }
 
@@ -97,17 +97,17 @@ public final class SingleLeaderStateMachine implements StateMachine {
     List<LossRange> ranges = acknowledgement.canLose() ? lossRanges(now.millis()) : List.of();
     return new LossSummary(
         ranges.stream().filter(range -> !range.isGone()).map(LossRange::node).toList(),
-        ranges.isEmpty() ? ledger.keepMillis() : FormerLeaders.GONE_KEPT_MILLIS);
+        ranges.isEmpty() ? ledger.keepMillis() : FormerLeaders.LOST_DISK_RETENTION_MILLIS);
   }
 
   public Acknowledgement acknowledgement() {
     return acknowledgement;
   }
 
-  /// Answers with a page of the writes that were lost. Of one whose key was deleted since, the
-  /// winner is a time without a dot: nothing in the table says that any more.
-  public void readLosses(Operation.GetConflicts asked, Consumer<Result> answer) {
-    ledger.read(asked, result -> answer.accept(withDeletes(result)));
+  /// Responds with a page of lost writes. If a key was deleted later, the winner is the time of the
+  /// delete without a dot, because the table itself no longer shows the delete.
+  public void readLosses(Operation.GetConflicts request, Consumer<Result> answer) {
+    ledger.read(request, result -> answer.accept(withDeletes(result)));
   }
 
   private Result withDeletes(Result result) {
@@ -127,12 +127,12 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return ledger.withLaterWrites(page, latest);
   }
 
-  /// The writes that may be lost, and who knows.
+  /// Returns the periods in which writes may have been lost, each with its former leader.
   public List<LossRange> lossRanges(long nowMillis) {
     return formerLeaders.ranges(nowMillis);
   }
 
-  /// Up to where the log is applied, and in the store.
+  /// Returns the index of the last entry that is applied and in the store.
   public long writtenIndex() {
     return writtenIndex;
   }
@@ -141,24 +141,24 @@ public final class SingleLeaderStateMachine implements StateMachine {
     onLost = listener;
   }
 
-  /// Has somebody hear when that goes on.
+  /// Sets the listener that is called whenever a batch of applied entries is in the store.
   public void onWritten(Runnable listener) {
     onWritten = listener;
   }
 
-  /// The outcome that a write will have behind others which are not applied yet; null if it will
-  /// take effect, unless its condition does not hold.
+  /// Predicts the outcome of a write that follows unapplied entries. Returns null if the write will
+  /// be applied, provided that its condition is satisfied.
   public @Nullable Outcome foresee(
       OperationId id, HybridTime time, DeduplicationTable.Ahead unapplied) {
     return table.outcomes().find(id, time, unapplied);
   }
 
-  /// Of the last entry that was applied.
+  /// Returns the time of the last applied entry.
   public HybridTime logTime() {
     return logTime;
   }
 
-  /// Whether everything that earlier leaders left in the log is applied.
+  /// Returns whether the last applied entry is of a term, so that all earlier terms are applied.
   public boolean isInTerm(long term) {
     return lastTerm == term;
   }
@@ -187,11 +187,11 @@ public final class SingleLeaderStateMachine implements StateMachine {
         formerLeaders.joined(joined, entry, before, batch);
         done.result(new Result.Missing());
       } else {
-        examine(entry, requireNonNull(lost), batch, () -> done.result(new Result.Missing()));
+        examineReport(entry, requireNonNull(lost), batch, () -> done.result(new Result.Missing()));
       }
       return;
     }
-    boolean isInDoubt = formerLeaders.areAway();
+    boolean isInDoubt = formerLeaders.awaitsReport();
     if (entry.payload().isEmpty()
         || !acknowledgement.canLose()
         || (!isInDoubt && ledger.isEmpty() && !Command.isRepeated(entry))) {
@@ -203,7 +203,7 @@ public final class SingleLeaderStateMachine implements StateMachine {
         batch,
         result -> {
           if (result instanceof Result.Written(Outcome outcome) && outcome.written() != null) {
-            tookEffect(entry, isInDoubt, batch);
+            recordApplied(entry, isInDoubt, batch);
           }
           done.result(result);
         });
@@ -224,23 +224,31 @@ public final class SingleLeaderStateMachine implements StateMachine {
     return table.refusal(id, unappliedMax, unapplied);
   }
 
-  /// Keeps what is needed to tell later that a write is not lost, or that nobody wants it back.
-  private void tookEffect(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
+  /// Records what later shows that a reported write is not lost, or that its key has been deleted.
+  private void recordApplied(LogEntry entry, boolean isInDoubt, Store.Batch batch) {
     Command command = Command.of(entry);
     evidence.addWrite(entry.index(), command, isInDoubt, batch);
-    if (command.operation() instanceof Operation.Delete delete) {
-      ByteWriter out = new ByteWriter().i64(entry.time().value()).raw(delete.encodedKey());
+    if (command.operation() instanceof Operation.Write write && isDelete(write)) {
+      ByteWriter out = new ByteWriter().i64(entry.time().value()).raw(write.encodedKey());
       deletes.put(entry.index(), out.take(), batch);
-      ledger.deleted(delete.encodedKey(), entry.time(), isInDoubt, batch);
+      ledger.deleted(write.encodedKey(), entry.time(), isInDoubt, batch);
     } else if (command.operation()
         instanceof Operation.OfTransaction(TransactionRequest.Decide(var steps, _, _, _))) {
       steps.stream()
-          .filter(step -> step.write() instanceof Operation.Delete)
+          .filter(step -> step.write() instanceof Operation.Write write && isDelete(write))
           .forEach(step -> ledger.deleted(step.encodedKey(), entry.time(), isInDoubt, batch));
     }
   }
 
-  /// What another replica had: of a leader that had noted it as lost itself, what that was.
+  private static boolean isDelete(Operation.Write write) {
+    return switch (write) {
+      case Operation.Delete _ -> true;
+      case Operation.Put _, Operation.Update _ -> false;
+    };
+  }
+
+  /// Returns the lost entry that an entry reports, or null. Unwraps nested reports, which arise if
+  /// the report of a loss was itself lost.
   private static @Nullable LogEntry lostBy(LogEntry entry) {
     try {
       LogEntry lost = entry.lost();
@@ -263,13 +271,13 @@ public final class SingleLeaderStateMachine implements StateMachine {
     }
   }
 
-  private void examine(LogEntry by, LogEntry lost, Store.Batch batch, Runnable done) {
+  private void examineReport(LogEntry report, LogEntry lost, Store.Batch batch, Runnable done) {
     Command command = lost.isCommand() ? Command.of(lost) : null;
     if (command == null
         || !(command.operation() instanceof Operation.Write write)
         || write.isConditional()
         || command.isRepeated()) {
-      // It was never acknowledged before it was committed.
+      // Such an entry is never acknowledged before it is committed.
       done.run();
       return;
     }
@@ -280,27 +288,27 @@ public final class SingleLeaderStateMachine implements StateMachine {
             done.run();
             return;
           }
-          evidence.addReport(by.index(), lost, batch);
+          evidence.addReport(report.index(), lost, batch);
           evidence.hasWrite(
               command.id(),
               wasApplied -> {
-                note(by, lost, command, wasApplied, batch);
+                recordLoss(report, lost, command, wasApplied, batch);
                 done.run();
               });
         });
   }
 
-  private void note(
-      LogEntry by, LogEntry lost, Command command, boolean wasApplied, Store.Batch batch) {
+  private void recordLoss(
+      LogEntry report, LogEntry lost, Command command, boolean wasApplied, Store.Batch batch) {
     Operation.Write write = (Operation.Write) command.operation();
-    Outcome known = table.outcomes().find(command.id(), by.time());
-    boolean isOfAnother = table.transactions().retries().isReused(command);
-    boolean isSaved = !isOfAnother && (known instanceof Outcome.Applied || wasApplied);
+    Outcome known = table.outcomes().find(command.id(), report.time());
+    boolean isIdReused = table.transactions().retries().isReused(command);
+    boolean isSaved = !isIdReused && (known instanceof Outcome.Applied || wasApplied);
     if (isSaved) {
       return;
     }
     if (known == null) {
-      // Should it be repeated only now, it must not be both here and lost.
+      // A later retry must not be applied, or the write would be both applied and lost.
       table.outcomes().remember(command.id(), new Outcome.Unknown(Outcome.Cause.LEADER_CHANGED));
     }
     Value value =
@@ -310,9 +318,9 @@ public final class SingleLeaderStateMachine implements StateMachine {
           case Operation.Update _ -> throw Invariant.unreachable("acknowledged once committed");
         };
     Version version = new Version(lost.time(), new Dot(descriptor.origin(), lost.index()));
-    Version winner = new Version(by.time(), new Dot(descriptor.origin(), by.index()));
+    Version winner = new Version(report.time(), new Dot(descriptor.origin(), report.index()));
     Item.Sibling sibling = new Item.Sibling(version, value, WriteName.NONE);
-    onLost.lost(version, by.term(), formerLeaders.mayHaveWritten(lost.time()));
+    onLost.lost(version, report.term(), formerLeaders.mayHaveWritten(lost.time()));
     ledger.add(List.of(new LostValue(write.encodedKey(), sibling, winner)), true, batch);
   }
 

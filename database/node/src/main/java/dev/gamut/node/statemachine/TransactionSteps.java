@@ -21,39 +21,39 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The steps of transactions and the items of their keys: reads what a [TransactionJudgement]
-/// needs, and writes what it has come to.
+/// Accesses the items of transaction steps: reads what a [TransactionJudgement] needs, and writes
+/// its result.
 final class TransactionSteps {
   private final AppliedItems items;
   private final ItemWriter writer;
   private final ReplicaLimits limits;
-  private final Format1Transactions earlier;
+  private final Format1Transactions format1;
   private final String tooMuchReplaced;
 
   TransactionSteps(
-      AppliedItems items, ItemWriter writer, ReplicaLimits limits, Format1Transactions earlier) {
+      AppliedItems items, ItemWriter writer, ReplicaLimits limits, Format1Transactions format1) {
     this.items = items;
     this.writer = writer;
     this.limits = limits;
-    this.earlier = earlier;
+    this.format1 = format1;
     this.tooMuchReplaced =
         "with it the transaction would replace more than "
             + limits.replacedBytes()
             + " bytes in one partition of a table that keeps its changes";
   }
 
-  /// Judges steps by what their keys hold.
+  /// Evaluates steps against their current items.
   ///
-  /// @param version of the entry
+  /// @param version the version of the log entry
   void judge(
       List<Step> steps,
       Command command,
       Version version,
       Store.Batch batch,
       Consumer<TransactionJudgement> then) {
-    if (!command.isJudgedAlike()) {
+    if (!command.isRevisedTransaction()) {
       TransactionJudgement judgement = Format1Transactions.judgement(steps, version);
-      visit(steps, earlier::reads, judgement, batch, () -> then.accept(judgement));
+      visit(steps, format1::reads, judgement, batch, () -> then.accept(judgement));
       return;
     }
     TransactionJudgement judgement =
@@ -82,7 +82,8 @@ final class TransactionSteps {
   }
 
   private List<Bytes> itemsToJudge(List<Step> steps, Command command) {
-    boolean readsOld = writer.needsOld() || (command.isJudgedAlike() && isReplacedCounted(command));
+    boolean readsOld =
+        writer.needsOld() || (command.isRevisedTransaction() && isReplacedCounted(command));
     return steps.stream()
         .filter(
             step -> TransactionJudgement.dependsOnItem(step) || (readsOld && step.write() != null))
@@ -96,24 +97,25 @@ final class TransactionSteps {
         : List.of();
   }
 
-  /// What is written only later is counted, too: changes may be kept by then.
+  /// Returns whether the size of the replaced items is counted. A prepare always counts it, because
+  /// the table may have a change feed by the time the transaction finishes.
   private boolean isReplacedCounted(Command command) {
     return Defect.COUNT_BY_OWN_INDEXES.isPlanted()
         ? writer.needsOld()
-        : writer.keepsChanges()
+        : writer.hasChangeFeed()
             || command.operation() instanceof Operation.OfTransaction(TransactionRequest.Prepare _);
   }
 
   private TransactionJudgement.Bounds bounds() {
     return new TransactionJudgement.Bounds(
         limits.transactionBytes(),
-        writer.keepsChanges() || Defect.COUNT_BY_OWN_INDEXES.isPlanted()
+        writer.hasChangeFeed() || Defect.COUNT_BY_OWN_INDEXES.isPlanted()
             ? limits.replacedBytes()
             : Long.MAX_VALUE,
         tooMuchReplaced);
   }
 
-  /// @param reads whether the item of a step is read; if not, it is taken for nothing
+  /// @param reads whether to read the item of a step; otherwise it is treated as missing
   private void visit(
       List<Step> steps,
       Predicate<Step> reads,
@@ -127,13 +129,13 @@ final class TransactionSteps {
     items.visitAll(batch, keys, (_, item) -> judgement.judge(item), done);
   }
 
-  /// Judges again what an earlier release has prepared, and writes it.
+  /// Evaluates a transaction that was prepared in command format 1 again, and writes it.
   void judgeAgain(TransactionId id, Version version, Store.Batch batch, Runnable then) {
-    List<Step> steps = earlier.steps(id);
-    TransactionJudgement judgement = earlier.finish(id, version);
+    List<Step> steps = format1.steps(id);
+    TransactionJudgement judgement = format1.finish(id, version);
     visit(
         steps,
-        earlier::reads,
+        format1::reads,
         judgement,
         batch,
         () -> {
@@ -142,10 +144,10 @@ final class TransactionSteps {
         });
   }
 
-  /// Writes what is settled. What the keys held until now is read for what is derived from it, and
-  /// changes nothing else.
+  /// Writes evaluated steps. The old items are read only to maintain derived data, and do not
+  /// affect the result.
   ///
-  /// @param judged when that was
+  /// @param judged when the steps were evaluated
   /// @param ttlStart the timestamp of the values that expire
   void write(
       List<JudgedStep> steps,
@@ -166,8 +168,8 @@ final class TransactionSteps {
     items.visitAll(
         batch,
         keys,
-        (place, old) -> {
-          JudgedStep step = written.get(place);
+        (position, old) -> {
+          JudgedStep step = written.get(position);
           Value next = step.next();
           Version stamp =
               next != null && next.expires() ? new Version(ttlStart, version.dot()) : version;
