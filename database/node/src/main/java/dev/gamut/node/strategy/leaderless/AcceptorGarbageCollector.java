@@ -19,8 +19,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Has the acceptor of a replica let go of the states of keys that nobody asks for any more:
-/// [AcceptorGarbageCollection] between this node's interfaces, paced by its housekeeping.
+/// Garbage-collects the acceptor states of idle keys. Connects [AcceptorGarbageCollection] to the
+/// replica's log, store and network, and drives it from periodic maintenance.
 final class AcceptorGarbageCollector {
   private static final Limit PAGE_BYTES_MAX =
       new Limit("paxos.collection-page-bytes", 256 << 10, 200, 600);
@@ -60,7 +60,7 @@ final class AcceptorGarbageCollector {
     collecting.reconfigure(others, !isWhole);
   }
 
-  /// Without room there is none to note what may go.
+  /// Does nothing while the disk is full, because collection must append to the log.
   void runMaintenance() {
     if (replica.machine().rules().replica() && host.hasDiskSpace()) {
       BallotFloor floor = replica.machine().acceptor().floor();

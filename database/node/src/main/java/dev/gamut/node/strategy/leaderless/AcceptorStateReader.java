@@ -19,21 +19,23 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the promised and accepted ballots of an acceptor for all keys, page by page.
+/// Reads the per-key states of an acceptor (promised and accepted ballots), page by page.
 ///
-/// In a frame, for one that joins: `id varint · next bytes · key count varint · (key · state) ·
-/// floor · seen`, with an empty `next` for the end.
+/// A page is sent to another replica as
+/// `id varint · next bytes · key count varint · (key · state) · floor · seen`. An empty `next`
+/// marks the last page.
 public final class AcceptorStateReader {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final LeaderlessStateMachine machine;
   private final int countMax;
 
-  /// @param next where to go on; null when that was all
-  /// @param floor what it promised of all keys when it had read them: whatever state of one of them
-  ///   it has dropped before, that is in there
-  /// @param seen all that the acceptor had seen when it had read them: whatever it calls decided is
-  ///   in that
+  /// One page of acceptor states.
+  ///
+  /// @param next the first key of the next page, or null if this is the last page
+  /// @param floor the acceptor's floor after the read, which covers every state that it has dropped
+  /// @param seen the replica's frontier after the read, which includes every write that the states
+  ///     report as decided
   record Page(long id, @Nullable Bytes next, List<Held> entries, BallotFloor floor, Frontier seen) {
     void write(ByteWriter out) {
       out.varint(id).bytes(next == null ? Bytes.EMPTY : next).varint(entries.size());

@@ -22,8 +22,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Defers a call while this replica asks the other nodes of the partition for what the call depends
-/// on: its earlier attempts ([UndatedWrites]), and then its session's past ([SessionPastReads]).
+/// Defers a call while this replica queries the other nodes of the partition for what the call
+/// depends on: its earlier attempts ([UndatedWrites]), and then its session's past
+/// ([SessionPastReads]).
 final class CallPreparation {
   private final LeaderlessStateMachine machine;
   private final ReplicaHost host;
@@ -133,8 +134,9 @@ final class CallPreparation {
             || pastReads.start(call));
   }
 
-  /// A write with an age must also be expired by the present clock, so that an eviction during a
-  /// clock jump does not block new clients.
+  /// Returns whether the client's write numbers may have been evicted. A write with an age must
+  /// also be expired by the current clock, so that an eviction during a clock jump does not block
+  /// new clients.
   private boolean isOfEvictedClient(NodeCall call) {
     OperationId id = call.request().envelope().operation();
     return WriteName.of(id).isOfCaller()
@@ -198,8 +200,8 @@ final class CallPreparation {
         && copiesAmong(withoutSurplusGuest(missing)) >= (own == 0 ? terms.copies() : own);
   }
 
-  /// The two nodes of a move never count toward the same quorum, and a joining node counts toward
-  /// none before the cutover.
+  /// Omits the joining or leaving node if it cannot add to a quorum. The two nodes of a move never
+  /// count toward the same quorum, and a joining node counts toward none before the cutover.
   private List<NodeId> withoutSurplusGuest(List<NodeId> nodes) {
     Move move = replica.terms().descriptor().peers().move();
     if (move == null || move.resizes() || machine.table().quorums().sloppy()) {
@@ -212,7 +214,7 @@ final class CallPreparation {
         : nodes;
   }
 
-  /// Returns how many of some nodes count toward one write quorum, in any site.
+  /// Returns the largest number of the given nodes that count toward the write quorum of one site.
   private long copiesAmong(List<NodeId> nodes) {
     List<NodeId> replicas = replica.terms().descriptor().replicas();
     int perSite = replica.terms().replicaCount();

@@ -23,7 +23,7 @@ final class ClockRedirect {
     if (peers.isEmpty()) {
       return false;
     }
-    // The choice varies, so that two affected replicas do not keep naming each other.
+    // The choice varies, so that two affected replicas do not keep redirecting to each other.
     LeaderlessScans.sendTo(
         peers.get(RandomSource.seeded(host.monotonicNanos()).below(peers.size())),
         "this replica stores a timestamp that is too far in the future: a node's clock is or was"

@@ -14,11 +14,11 @@ import dev.gamut.wire.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Evaluates a caller's operation on an item that may hold several values.
+/// Evaluates a client's operation on an item that may have several siblings, and builds its result.
 final class ConditionEvaluator {
   private ConditionEvaluator() {}
 
-  /// A retry whose first attempt took effect finds its own sibling.
+  /// Returns the version of the sibling that an earlier attempt of this write created, or null.
   static @Nullable Version earlier(@Nullable NodeCall call, Item merged) {
     if (call == null || !(call.request().operation() instanceof Operation.Write write)) {
       return null;
@@ -32,7 +32,7 @@ final class ConditionEvaluator {
     return null;
   }
 
-  /// Whether the item holds another write with the id of this one.
+  /// Returns whether the item contains a different value with this write's operation ID.
   static boolean isIdReused(NodeCall call, Item merged) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     return !name.isNone()
@@ -41,7 +41,8 @@ final class ConditionEvaluator {
             .anyMatch(each -> each.name().equals(name) && !each.value().equals(written(write)));
   }
 
-  /// What a write leaves in the place of the item.
+  /// Returns the value that a write stores: a tombstone for a delete, and the amount for an
+  /// increment.
   static Value written(Operation.Write write) {
     return switch (write) {
       case Operation.Put put -> put.value();
@@ -59,7 +60,8 @@ final class ConditionEvaluator {
         && holds(write.condition(), merged.shown().siblings());
   }
 
-  /// Of several values none is *the* version or *the* value.
+  /// Evaluates a condition on the live siblings. A version or value matches only if there is
+  /// exactly one sibling.
   private static boolean holds(Condition condition, List<Item.Sibling> live) {
     return switch (condition) {
       case Condition.Always(), Condition.Seen _ -> true;
@@ -73,7 +75,7 @@ final class ConditionEvaluator {
     };
   }
 
-  /// What a read found, or why a condition does not hold.
+  /// Returns the result of a read, or the rejection of a write whose condition is not satisfied.
   static Result seen(@Nullable NodeCall call, Item item) {
     List<Item.Sibling> live = item.shown().siblings();
     if (call != null && call.request().operation() instanceof Operation.Write) {
@@ -82,7 +84,7 @@ final class ConditionEvaluator {
     return live.isEmpty() ? new Result.Missing() : new Result.Found(new Item(live, item.context()));
   }
 
-  /// The latest version of several values; none of nothing.
+  /// Returns the highest version among the siblings, or [Version#NONE] if there are none.
   static Version latest(List<Item.Sibling> live) {
     Version latest = Version.NONE;
     for (Item.Sibling sibling : live) {
@@ -103,7 +105,8 @@ final class ConditionEvaluator {
             + " ms: read it at level regular";
   }
 
-  /// For a caller whose time is up.
+  /// Returns the result of a Paxos operation that has timed out. The outcome is unknown if it has
+  /// proposed a write.
   static Result late(boolean proposed) {
     return proposed
         ? new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED))
@@ -112,7 +115,7 @@ final class ConditionEvaluator {
             "the Paxos prepare phase did not reach a quorum in time");
   }
 
-  /// Why a write was not carried out.
+  /// Returns the error for a write that the protocol has rejected.
   static Result refused(NodeCall call, LeaderlessEffect.Reason reason) {
     return switch (reason) {
       case ID_REUSED -> Result.Refused.idReused(call.request().envelope().operation());

@@ -41,7 +41,7 @@ final class ConflictHandover {
   private long below = 1;
   private long end = 1;
 
-  /// The unacknowledged page; 0 for none.
+  /// The ID of the unacknowledged page, or 0 if there is none.
   private long pageId;
 
   private long pageFirst;
@@ -65,8 +65,9 @@ final class ConflictHandover {
     pendingFloor = reportableFloor;
   }
 
-  /// Returns the latest clock floor of a handoff node whose entries a replica has, and sends the
-  /// others. The replicas retain later tombstones, and can therefore still record those deletes.
+  /// Returns the latest clock floor of this handoff node whose conflict entries have reached a
+  /// replica, and sends the remaining entries. The replicas retain later tombstones, and can
+  /// therefore still record those deletes.
   HybridTime limit(HybridTime floor, List<NodeId> replicas) {
     if (!replicas.isEmpty() && isHandedOver(end, replicas)) {
       reportableFloor =

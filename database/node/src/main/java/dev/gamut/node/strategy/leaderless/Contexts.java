@@ -14,7 +14,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import java.util.Arrays;
 
-/// The rules for the contexts that reads return and writes present.
+/// Validates and builds the causal contexts that reads return and writes supply.
 final class Contexts {
   private Contexts() {}
 

@@ -14,9 +14,9 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import java.util.Map;
 
-/// Makes a counter replica's promises not to execute a write durable, for writes that applications
-/// number. Their first attempts can appear minutes old, because HTTP has no send time, so a
-/// restarted or new replica would otherwise reject them for that long.
+/// Persists a counter replica's promises not to execute a write, for writes with
+/// application-assigned IDs. Their first attempts can appear minutes old, because HTTP has no send
+/// time, so a restarted or new replica would otherwise reject them for that long.
 final class CounterPromises {
   private final ReplicaHost host;
   private final ReplicaMoveTask.Shared replica;
@@ -32,8 +32,8 @@ final class CounterPromises {
     this.areComplete = host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
   }
 
-  /// Returns whether a lookup gets no response yet, and if so, logs its promise. The sender repeats
-  /// the request.
+  /// Returns whether the response to a lookup must be withheld until its promise is durable, and if
+  /// so, logs the promise. The sender repeats the request.
   boolean withholds(LeaderlessMessage.RetryLookupRequest request) {
     WriteName name = request.name();
     if (!replica.machine().rules().counts()

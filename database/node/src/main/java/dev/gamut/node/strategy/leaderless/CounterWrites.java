@@ -6,7 +6,8 @@ import dev.gamut.model.Value;
 import dev.gamut.wire.Operation;
 import java.util.List;
 
-/// Converts the writes that a table of counters accepts, see [dev.gamut.wire.RequestRules].
+/// Extracts the amount from an update of a counter table. [dev.gamut.wire.RequestRules] rejects all
+/// other updates.
 final class CounterWrites {
   private CounterWrites() {}
 

@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps callers from a leaderless replica while another table may have the place of its own
-/// ([TableCopy]): from one that is locked for the switch to a copy, and from one of a copy until
-/// its node knows that it has the place. They wait for the catalog's word.
+/// Blocks requests to a leaderless replica around the cutover of a migration ([TableCopy]).
+///
+/// A replica of the source table is blocked while it is locked for the cutover, and a replica of
+/// the target table until its node learns that the cutover has completed. Requests wait until the
+/// catalog reports the outcome. A replaced table rejects them.
 final class CutoverGate {
   private static final Result.Refused SWITCHING =
       Result.Refused.forNow(
@@ -33,7 +35,7 @@ final class CutoverGate {
           "the table is being migrated, and this node has not yet learned from the catalog"
               + " whether the cutover completed");
 
-  /// A repeated write may say its age wrongly by so much, and clocks differ.
+  /// Allows for clock skew and for errors in the age that a retry reports.
   private static final long MARGIN_MILLIS = 2_000;
 
   private final ReplicaHost host;
@@ -44,15 +46,16 @@ final class CutoverGate {
   private boolean isBeingFilled;
   private boolean isReplaced;
 
-  /// The last attempt for which a lock is on its way into the log.
+  /// The latest cutover attempt for which a lock was requested. The lock may not be logged yet.
   private long locking;
 
   private List<Held> held = new ArrayList<>();
 
-  /// @param untilNanos when it is refused, so that its caller hears in time that nothing was done
+  /// @param untilNanos when the call is rejected, early enough for its client to learn that it was
+  ///     not executed
   private record Held(NodeCall call, long untilNanos) {}
 
-  /// @param again takes calls that have waited
+  /// @param redispatch receives the held calls when the table changes
   CutoverGate(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -67,7 +70,7 @@ final class CutoverGate {
     alter(table);
   }
 
-  /// The table is as the catalog says now.
+  /// Applies a new table definition from the catalog, and dispatches the held calls again.
   void alter(TableSpec changed) {
     table = changed;
     isBeingFilled = TableCopy.isCopy(changed);
@@ -81,7 +84,8 @@ final class CutoverGate {
     return table;
   }
 
-  /// Whether its replicas may differ for no reason that they know of, and so must not speak.
+  /// Returns whether the table is the target of a migration. Its replicas are filled independently,
+  /// outside the replication protocol, and must not exchange messages until the cutover.
   boolean isBeingFilled() {
     return isBeingFilled;
   }
@@ -105,7 +109,7 @@ final class CutoverGate {
     return !(isBeingFilled || isReplaced || isLocked());
   }
 
-  /// Whether a call waits, or is answered, instead of being carried out.
+  /// Holds or rejects a call that cannot be executed, or returns false.
   boolean stops(NodeCall call) {
     if (isOpen() && isDelayed(call) && mayMissEarlierOutcome(call)) {
       // The delay alone gives a first attempt an age, and only its client knows that it is one.
@@ -117,7 +121,7 @@ final class CutoverGate {
       return false;
     }
     if (isReplaced) {
-      // A write that was sent before has been looked up by now.
+      // The lookup of a retry precedes this check, so no earlier attempt was applied.
       boolean isRepeated = call.request().operation() instanceof Operation.Write && age(call) > 0;
       call.answer(isRepeated ? Result.Refused.NEVER_CARRIED_OUT : Refusals.REPLACED, null);
     } else {
@@ -141,7 +145,8 @@ final class CutoverGate {
     return call.ageNanos(host.monotonicNanos());
   }
 
-  /// What became of a write in the table whose place this one has taken; null if it was not there.
+  /// Returns the outcome that a write had in the table that this one replaced, or null if it was
+  /// not applied there. The outcome is unknown if this replica may not have inherited it.
   @Nullable Outcome earlierOutcome(NodeCall call) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (!name.isOfCaller() || !(call.request().operation() instanceof Operation.Write)) {
@@ -179,7 +184,7 @@ final class CutoverGate {
     return retries.isReused(call.request().envelope().operation(), call.request().operation());
   }
 
-  /// Refuses those who have waited for half of their time.
+  /// Rejects the held calls that have waited for half of their remaining time.
   void expire() {
     refuse(host.monotonicNanos());
   }

@@ -14,18 +14,19 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import org.jspecify.annotations.Nullable;
 
-/// The place of a leaderless replica that has lost part of what it had. What it acknowledged may be
-/// gone, and what it promised, and the dots that it would give may have been given before: so it
-/// says nothing and serves nobody, and asks the catalog for another replica in its place. It does
-/// not ask where the others may lack something that it has acknowledged: nobody but an operator can
-/// decide that.
+/// Stands in for a leaderless replica that has lost data.
+///
+/// The replica may have lost acknowledged writes and Paxos promises, and could assign a dot twice.
+/// It therefore sends no messages, serves no requests, and asks the catalog for a rebuild. If the
+/// other replicas may be missing a write that it acknowledged, it leaves that decision to an
+/// operator.
 public final class DamagedReplica extends SilentReplica {
   private final ReplicaHost host;
   private TableSpec table;
   private final boolean lost;
   private @Nullable String toldWhyNot;
 
-  /// @param lost no restart can bring back what it had: waiting would save nothing
+  /// @param lost whether the data is permanently lost, so that waiting for a restart cannot help
   public DamagedReplica(
       ReplicaHost host, PartitionDescriptor descriptor, TableSpec table, boolean lost, String why) {
     super(descriptor);
@@ -54,7 +55,7 @@ public final class DamagedReplica extends SilentReplica {
 
   private @Nullable String whyNotRebuilt() {
     if (TableCopy.isCopy(table)) {
-      // It has nothing that its table has not, and begins anew.
+      // All data of a migration target is also in the source table, so a rebuild is safe.
       return null;
     }
     return lost

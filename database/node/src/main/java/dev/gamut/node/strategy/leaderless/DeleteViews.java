@@ -23,8 +23,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Determines what a delete or counter reset without a context replaces. The coordinator may lack
-/// acknowledged writes, so it first reads a quorum, as Riak does.
+/// Determines what a delete or counter reset without a context replaces. The coordinator may be
+/// missing acknowledged writes, so it first reads a quorum, as Riak does. The result is the
+/// delete's *view*.
 ///
 /// While an attempt waits, another one can be acknowledged elsewhere, and the key can be written
 /// again. If the view has a value that may be later than the attempt, the coordinator therefore

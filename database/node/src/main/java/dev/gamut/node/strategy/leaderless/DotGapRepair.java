@@ -16,14 +16,14 @@ import dev.gamut.replication.paxos.AcceptorGarbageCollection.GarbageCollectionEv
 import dev.gamut.replication.paxos.AcceptorState;
 import java.util.List;
 
-/// Closes the gaps that a replica which is gone has left among its dots: writes that it began, and
-/// that nobody has who is left. While there is one, no base gets beyond it, and no tombstone behind
-/// it is collected.
+/// Closes the gaps in the dots of former replicas. A gap is a dot that such a replica assigned and
+/// that no remaining replica has. It stops the frontier's base from advancing, and so blocks the
+/// collection of later tombstones.
 ///
-/// Such a dot is void: it is in no item, and gets into none any more, unless it is part of a
-/// proposal that somebody has accepted and that may be decided yet. So the first replica hears what
-/// everybody has seen who takes part in this epoch, looks through all that acceptors are in doubt
-/// of, and then sees the dots that are nowhere, without a value. The others fetch that from it.
+/// Such a dot is in no item, and can enter one only if it is part of an accepted proposal that may
+/// still be decided. The partition's first replica therefore collects the frontiers of all
+/// participants in this epoch, scans the undecided proposals of all acceptors, and marks the dots
+/// that appear nowhere as seen, without a value. The other replicas fetch these marks from it.
 final class DotGapRepair {
   private final ReplicaHost host;
   private final Leaderless core;
@@ -32,12 +32,12 @@ final class DotGapRepair {
   private final PeerScan scan;
   private PartitionDescriptor descriptor;
 
-  /// What is looked for.
+  /// The gaps that the current scan checks, except those found in undecided proposals.
   private Frontier looked = Frontier.EMPTY;
 
   private Frontier closing = Frontier.EMPTY;
 
-  /// @param scan of all acceptors, this replica's too
+  /// @param scan reads the states of all acceptors, including the local one
   DotGapRepair(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -51,13 +51,13 @@ final class DotGapRepair {
     this.scan = scan;
   }
 
-  /// The catalog's next epoch has begun.
+  /// Abandons the current scan, because a new epoch has started.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     looked = Frontier.EMPTY;
   }
 
-  /// Now and then.
+  /// Starts or advances a scan, and closes the remaining gaps when it is complete.
   void runMaintenance() {
     Frontier all =
         isMine() && core.seen().coversAll(closing) ? core.antiEntropy().everybodys() : null;
@@ -83,7 +83,7 @@ final class DotGapRepair {
         && peers.rebuilding().isEmpty();
   }
 
-  /// Of replicas that are gone.
+  /// Returns the gaps that a frontier has in the origins of former replicas.
   private Frontier gaps(Frontier all) {
     Frontier gaps = Frontier.EMPTY;
     for (long origin : Origins.ownedBy(descriptor.peers().former(), all)) {
@@ -94,7 +94,7 @@ final class DotGapRepair {
     return gaps;
   }
 
-  /// What an acceptor holds.
+  /// Excludes the dots of a page's undecided proposals from the candidates.
   void handlePage(NodeId sender, AcceptorStateReader.Page page) {
     if (!scan.handlePage(sender, page)) {
       return;
@@ -107,7 +107,7 @@ final class DotGapRepair {
     scan.proceed();
   }
 
-  /// The writes in what an acceptor has accepted.
+  /// Returns the dots of the writes in an acceptor's accepted proposal.
   static Frontier dots(AcceptorState state) {
     return switch (PaxosRecord.proposal(state.proposal())) {
       case LogRecord.ReplicatedWrite(Write write) -> Frontier.of(write.dot());
@@ -117,7 +117,8 @@ final class DotGapRepair {
     };
   }
 
-  /// Noted with a place, though nothing is there, so that the others can fetch it.
+  /// Marks the gaps as seen. They are logged with an empty item under the partition's first key,
+  /// because other replicas can fetch only dots that have a key.
   private void close(Frontier gaps) {
     if (gaps.isEmpty()) {
       return;

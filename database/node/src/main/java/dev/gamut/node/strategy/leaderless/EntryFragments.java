@@ -30,7 +30,7 @@ final class EntryFragments implements Consumer<LogEntry> {
   private final ByteWriter assembled = new ByteWriter();
 
   /// @param lastIndex the end of the log
-  /// @param sink receives the entries, with whole records in place of fragments
+  /// @param sink receives the entries, with reassembled records instead of fragments
   EntryFragments(long lastIndex, Consumer<LogEntry> sink) {
     this.lastIndex = lastIndex;
     this.sink = sink;

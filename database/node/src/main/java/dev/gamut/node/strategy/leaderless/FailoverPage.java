@@ -58,7 +58,7 @@ final class FailoverPage {
   private final Result.ChangesResult page;
   private final FeedFloor floor;
 
-  /// The first records of the page, as far as they are below the floor.
+  /// The leading records of the page that are below the floor.
   private final List<ChangeRecord> records = new ArrayList<>();
 
   /// The records of writes that this replica coordinated after the failover.
@@ -75,7 +75,7 @@ final class FailoverPage {
   private final SortedSet<Bytes> redelivered = new TreeSet<>();
   private final boolean hasFloor;
 
-  /// @param page has at least one record
+  /// @param page a page with at least one record
   FailoverPage(
       FeedMarkers markers,
       LeaderlessStateMachine machine,
@@ -130,7 +130,8 @@ final class FailoverPage {
     return time.millis() - SKEW_MILLIS > floor.failoverMillis() && !isFuture(time);
   }
 
-  /// A newer write changes its key on every replica, after all positions from before the failover.
+  /// Returns whether a change may precede the failover. A newer write changes its key on every
+  /// replica, after all positions from before the failover.
   private boolean isOld(ChangeRecord.ItemChange change) {
     Item after = change.after();
     return after == null || !isNew(after.time());
@@ -208,7 +209,7 @@ final class FailoverPage {
     }
   }
 
-  /// A current state that does not fit into the page is redelivered instead.
+  /// Returns the corrected page. A key whose current state does not fit is redelivered instead.
   private Result corrected() {
     List<Result.EncodedChange> all = new ArrayList<>(page.records());
     long room = SIZE_MAX.getInt() - all.stream().mapToLong(each -> each.record().length()).sum();

@@ -48,7 +48,7 @@ final class FeedTransfer {
   private final ChangeFeed feed;
   private final PeerScan scan;
 
-  /// What precedes the feed that is being read, and the oldest one that has been read.
+  /// The frontiers at which the feed being read, and the oldest feed read so far, start.
   private @Nullable Frontier current;
 
   private @Nullable Frontier oldest;

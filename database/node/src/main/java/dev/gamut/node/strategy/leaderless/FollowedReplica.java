@@ -18,8 +18,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 
-/// The followers of the changes of a leaderless partition at this replica, and for how long it
-/// keeps them.
+/// Serves the change feed of a leaderless replica, and manages its retention.
 final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   private final ReplicaHost host;
   private final LeaderlessStateMachine machine;
@@ -54,7 +53,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     }
   }
 
-  /// The log is applied that the last process left, and nobody has written yet.
+  /// Starts to manage retention. Called after the log is replayed, and before the first new write.
   void begin() {
     isOpen = true;
     retention.check();
@@ -68,7 +67,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     retention.want(table.changesMillis());
   }
 
-  /// The catalog's next epoch has begun. It may complete the build that the feed waits for.
+  /// Enters a new epoch, which may complete the move or rebuild that the feed waits for.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     retention.check();
@@ -78,7 +77,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     retention.check();
   }
 
-  /// More of the log is applied.
+  /// Notifies waiting readers that more log entries have been applied.
   void applied() {
     reader.applied();
   }
@@ -116,7 +115,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
 
   private void answer(NodeCall call, Result result) {
     if (isClosed) {
-      // Its data may be gone.
+      // Its data may have been deleted during the read.
       call.refuse(Result.Reason.DRAINING, "the replica is stopping");
     } else {
       call.answer(result, null);

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One process of a leaderless replica. Chooses the origin of its dots, and maintains the
-/// [ReplicaMarker] from which the next process chooses.
+/// Represents one run of a leaderless replica, from start to shutdown. Chooses the origin of its
+/// dots, and maintains the [ReplicaMarker] from which the next process chooses.
 ///
 /// A disk that was reverted, or has lost synced writes, does not show which dots were assigned. A
 /// process therefore continues the previous origin only after a normal shutdown, and if every peer

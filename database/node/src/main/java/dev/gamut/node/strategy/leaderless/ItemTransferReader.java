@@ -23,13 +23,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads items of a leaderless partition in the form in which other replicas get them: with all
-/// that this replica has seen in their contexts.
+/// Reads the items of a leaderless replica for transfer to other replicas. The bases of the
+/// replica's frontier, which stored contexts omit, are added back to each context.
 final class ItemTransferReader {
-  /// Keys of one page: their items are read one after the other.
+  /// The maximum number of keys in a page. Their items are read sequentially.
   private static final int KEYS_MAX = 512;
 
-  /// The pages that are read for one response, however few of their items it contains.
+  /// The maximum number of pages read for one response, however few items they contribute.
   private static final Limit PAGES_MAX = new Limit("leaderless.window-pages", 32, 1, 2);
 
   private static final RarePath REREAD = new RarePath("leaderless.item-reread");
@@ -45,9 +45,9 @@ final class ItemTransferReader {
     this.machine = machine;
   }
 
-  /// An item shows what was seen when it was read, no less and no more: what it superseded is not
-  /// in its context any more but below what was seen. A late answer may be of before or after a
-  /// change of the item, so then it is read again.
+  /// Reads an item with its full context. The context must match the stored state exactly, because
+  /// superseded dots are recorded only in the frontier's bases. If the item changes during the
+  /// read, the store may return either state, so the item is read again.
   void item(Bytes encodedKey, Consumer<Item> answer) {
     Frontier bases = machine.rules().known(machine.seen());
     PendingItemReads.Look look = machine.looks().begin(encodedKey);
@@ -64,8 +64,8 @@ final class ItemTransferReader {
             });
   }
 
-  /// Reads an item with what was applied before, and perhaps more, for who does not need to know
-  /// what it superseded: however often the key is written meanwhile, once is enough.
+  /// Reads an item as stored, without its full context. The result reflects at least the writes
+  /// applied before the call. Unlike [#item], this reads only once, however often the key changes.
   void stored(Bytes encodedKey, Consumer<Item> answer) {
     host.store()
         .get(
@@ -73,7 +73,7 @@ final class ItemTransferReader {
             found -> answer.accept(found == null ? Item.NOTHING : ItemWriter.decode(found)));
   }
 
-  /// Reads the items of the keys of some dots, as many as there is room for.
+  /// Reads the items that contain the requested dots, until the window is full.
   void read(LeaderlessEffect.ReadMissed missed, Consumer<List<TransferredItem>> answer) {
     read(
         missed,
@@ -103,9 +103,9 @@ final class ItemTransferReader {
         .run();
   }
 
-  /// Restricts a handoff node's response to the writes that it refused, or that its items contain
+  /// Restricts a handoff node's response to the writes that it rejected, or that its items contain
   /// or supersede. Its dot log can also list discarded writes: those that the journal replayed at a
-  /// restart, or that were discarded during the read. The receiver would take them for superseded.
+  /// restart, or that were discarded during the read. The receiver would treat them as superseded.
   private List<TransferredItem> stillHeld(List<TransferredItem> items, Frontier wanted) {
     List<TransferredItem> held = new ArrayList<>(items.size());
     for (TransferredItem each : items) {
@@ -190,7 +190,7 @@ final class ItemTransferReader {
               }
               Bytes next = page.next();
               Bytes encodedKey = next == null ? null : StoreKeys.encodedKeyOf(next);
-              // With their contexts the items are larger than in the store, so some may be left.
+              // Contexts make the items larger than in the store, so some may not fit.
               List<Bytes> keys = List.copyOf(encodedKeys.keySet());
               new Reading(
                       encodedKeys,
@@ -204,7 +204,7 @@ final class ItemTransferReader {
             });
   }
 
-  /// Hears of some items, and of the place where there are more.
+  /// Receives a page of items and the key at which the next page starts, or null at the end.
   interface Walked {
     void take(List<TransferredItem> items, @Nullable Bytes next);
   }
@@ -217,7 +217,7 @@ final class ItemTransferReader {
     return all;
   }
 
-  /// An answer on its way.
+  /// Reads the items of a list of keys in order, up to a byte limit.
   private final class Reading {
     private final List<Map.Entry<Bytes, Frontier>> keys;
     private final ReadAhead readAhead;
@@ -246,7 +246,7 @@ final class ItemTransferReader {
       return scanned.containsKey(key) ? null : StoreKeys.item(descriptor.table(), key);
     }
 
-    /// One item after the other, in a loop as long as they are in memory.
+    /// Reads items in a loop while the store responds synchronously, which avoids deep recursion.
     void run() {
       if (running) {
         return;

@@ -39,8 +39,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The callers of a leaderless replica: what they ask in the terms of the protocol, and what it
-/// answers in theirs.
+/// Translates client requests into events of the leaderless protocol, and its effects into
+/// responses.
 final class LeaderlessCalls {
   private static final String TOO_FEW_WRITERS = "%d of %d replicas are reachable, too few to write";
   private static final String TOO_FEW_READERS =
@@ -67,6 +67,8 @@ final class LeaderlessCalls {
   private boolean closed;
   private long lastId;
 
+  /// A request that waits for the protocol's response.
+  ///
   /// @param counter the stored item after an increment; null until it is known, and for other calls
   /// @param copies the number of replicas that must have what an atomic read returns; otherwise 0
   /// @param lookup the limit of a search for other attempts; null if the call is being executed
@@ -77,8 +79,8 @@ final class LeaderlessCalls {
       int copies,
       @Nullable LookupLimit lookup) {}
 
-  /// @param firstTime carries out a call that nobody knows of although it was sent before, or of
-  ///   which it is known now what it deletes
+  /// @param execute continues a retry whose lookup found no earlier attempt, or a delete whose view
+  ///     has been read
   LeaderlessCalls(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -89,7 +91,7 @@ final class LeaderlessCalls {
     this.host = host;
     this.core = core;
     this.firstTime = firstTime;
-    // A delete on a handoff node knows only what the mark says, so it must omit nothing.
+    // A delete on a handoff node knows only the session's mark, so the mark must omit nothing.
     this.common = () -> table.quorums().sloppy() ? Frontier.EMPTY : core.antiEntropy().common();
     this.implicit =
         () ->
@@ -123,7 +125,7 @@ final class LeaderlessCalls {
             machine.rules()));
   }
 
-  /// The catalog's next epoch has begun.
+  /// Enters a new epoch.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     rounds.reconfigure(LeaderlessRoles.members(table, next));
@@ -132,7 +134,7 @@ final class LeaderlessCalls {
     receipts = new LeaderlessReceipts(host, next, machine, expiry, implicit);
   }
 
-  /// Calls that come from now on are for other quorums.
+  /// Applies a new table definition, whose quorums apply to subsequent calls.
   void alter(TableSpec changed) {
     table = changed;
     terms = sync.follow(table, descriptor);
@@ -154,7 +156,7 @@ final class LeaderlessCalls {
     return open;
   }
 
-  /// Calls are admitted from now on; returns those that came too early.
+  /// Starts to admit calls, and returns those that arrived during recovery.
   List<NodeCall> open() {
     open = true;
     sync.start();
@@ -169,12 +171,12 @@ final class LeaderlessCalls {
     return terms;
   }
 
-  /// For a write that may have been carried out before, the question whether it was; null for all
-  /// else.
+  /// Returns the event that looks up earlier attempts of a write, or null if the call needs no
+  /// lookup.
   ///
-  /// @param isKnown whether it was, as far as this replica knows
-  /// @param isReplaced whether a copy has the place of the table. Then no attempt is under way any
-  ///   more, and a conditional write that no replica knows was never carried out
+  /// @param isKnown whether this replica has applied the write, or may have forgotten it
+  /// @param isReplaced whether a migration has replaced the table. No attempt is then in flight, so
+  ///     a conditional write that no replica knows was never executed
   @Nullable LeaderlessEvent recall(NodeCall call, boolean isKnown, boolean isReplaced) {
     NodeCall attempt = DeleteViews.forLookup(call, host.monotonicNanos());
     Envelope envelope = attempt.request().envelope();
@@ -212,7 +214,8 @@ final class LeaderlessCalls {
         limit.untilNanos());
   }
 
-  /// What a call asks of the protocol; null when it is answered already, or later.
+  /// Returns the protocol event for a call, or null if the call was answered, deferred or passed to
+  /// another component.
   @Nullable LeaderlessEvent admit(NodeCall call) {
     if (!open) {
       early.add(call);
@@ -371,7 +374,7 @@ final class LeaderlessCalls {
           when call.request().operation() instanceof Operation.Update update -> {
         asked.put(answer.call(), done);
         if (done.counter() == null) {
-          // It was added by an earlier attempt.
+          // An earlier attempt applied the increment, so the counter must be read.
           items.stored(
               update.encodedKey(),
               item -> {
@@ -429,16 +432,16 @@ final class LeaderlessCalls {
       return;
     }
     for (Item.Sibling sibling : item.siblings()) {
-      // The frontier need not cover the dots that a conversion has copied from another table.
+      // The frontier need not cover the dots that a migration has copied from another table.
       if (descriptor.isOrigin(sibling.dot().origin())) {
         probe.steps().returning(descriptor.id(), sibling.dot(), copies);
       }
     }
   }
 
-  /// A caller's write is applied here.
+  /// Records the result of an increment that this replica has applied.
   ///
-  /// @param item what its key holds since
+  /// @param item the key's item after the write
   void applied(long id, Item item) {
     if (machine.rules().counts()) {
       asked.computeIfPresent(
@@ -446,7 +449,7 @@ final class LeaderlessCalls {
     }
   }
 
-  /// An amount was added. Its caller is told what the counter came to, as this replica knows it.
+  /// Responds to an increment with the counter's new value on this replica.
   private void counted(LeaderlessEffect.Written written) {
     Asked done = asked.remove(written.call());
     if (done != null && done.counter() != null) {
@@ -466,8 +469,9 @@ final class LeaderlessCalls {
     call.refuseForNow(Result.Reason.QUORUM_NOT_REACHED, message);
   }
 
-  /// A plain write is carried out now. A conditional one is not: an earlier attempt may be under
-  /// way at another replica, and judge the condition later and otherwise.
+  /// Handles a retry whose lookup found no earlier attempt. An unconditional write is executed. A
+  /// conditional write is not, because an earlier attempt may be in flight on another replica, and
+  /// could evaluate the condition later with a different result.
   private void notFound(NodeCall call) {
     if (terms.isDecided(call) && !TableCopy.isReplaced(table)) {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED)), null);

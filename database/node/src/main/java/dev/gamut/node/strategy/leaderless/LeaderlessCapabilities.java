@@ -19,10 +19,10 @@ import dev.gamut.wire.Result;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The abilities of leaderless tables: which levels they offer, how many replicas a read needs, and
-/// which requests Paxos decides.
+/// Derives the rules of a leaderless partition from its table: the consistency levels that it
+/// offers, the quorum of each operation, and the requests that need Paxos.
 ///
-/// @param copies the number of replicas that have each acknowledged write, at least
+/// @param copies the minimum number of replicas that have each acknowledged write
 /// @param heldWrite the former W while writes must still use it, and otherwise 0
 record LeaderlessCapabilities(
     TableSpec table,
@@ -30,7 +30,7 @@ record LeaderlessCapabilities(
     NodeId self,
     int copies,
     IntSupplier heldWrite) {
-  /// Of which quorums are counted.
+  /// Returns N, the number of replicas in one site.
   int replicaCount() {
     return descriptor.countInSite(table);
   }
@@ -39,10 +39,12 @@ record LeaderlessCapabilities(
     return LevelOffer.of(table.strategy(), table.quorums(), level);
   }
 
-  /// The condition for which a read waits that Paxos does not decide.
+  /// The requirements of a read that does not use Paxos.
   ///
-  /// @param given the level that its receipt names
-  /// @param durable of an atomic read, replicas that must hold what is found before it is answered
+  /// @param level the level that its receipt reports
+  /// @param quorum the number of replicas that it reads
+  /// @param durable the number of replicas that must store the result before it is returned, as for
+  ///     an atomic read; 0 if it needs no write-back
   record Reading(Level.Kind given, int quorum, int durable) {}
 
   Reading reading(NodeCall call) {
@@ -50,7 +52,7 @@ record LeaderlessCapabilities(
     int count = replicaCount();
     Quorums quorums = table.quorums();
     Level.Kind kind = asked.level().rungs().getFirst().kind();
-    // A session that does not know any more what it has seen here has to see everything.
+    // A session whose token has overflowed may have seen any acknowledged write.
     SessionNeed session = call.sessionNeed();
     boolean isForgotten = kind == Level.Kind.SESSION && session != null && session.mark() == null;
     boolean isOfOne = kind == Level.Kind.EVENTUAL || kind == Level.Kind.SESSION;
@@ -166,7 +168,7 @@ record LeaderlessCapabilities(
     return isComplete ? Level.Kind.REGULAR : Level.Kind.EVENTUAL;
   }
 
-  /// Whether a call needs a decision.
+  /// Returns whether a call must go through Paxos.
   boolean isDecided(NodeCall call) {
     return RequestRules.isDecided(RequestShape.of(call.request()), table);
   }

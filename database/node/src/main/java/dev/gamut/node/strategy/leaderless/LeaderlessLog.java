@@ -24,8 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/// The log of one replica of a leaderless partition: its own, which nobody else sees. What is
-/// appended in a turn is durable as one batch, then applied, and then whoever appended it goes on.
+/// The local log of a leaderless replica. It is not replicated.
+///
+/// The entries appended in one event loop iteration become durable as one batch and are then
+/// applied, after which their callbacks run.
 final class LeaderlessLog {
   /// About how much heap an unapplied entry takes in addition to its encoded size.
   private static final int ENTRY_OVERHEAD_BYTES = 512;
@@ -42,7 +44,7 @@ final class LeaderlessLog {
   private final Runnable recovered;
   private Runnable listener = () -> {};
 
-  /// What is to be done once each entry of this process is applied, in the order of the log.
+  /// The callbacks of the unapplied entries that this process has appended, in log order.
   private final ArrayDeque<LongConsumer> waiting = new ArrayDeque<>();
 
   /// Rejects each request that waits for an entry.
@@ -57,17 +59,17 @@ final class LeaderlessLog {
   private long backlogBytes;
   private boolean closed;
 
-  /// Of the entry whose appender goes on now.
+  /// The result of the entry whose callback is running.
   private Result lastResult = new Result.Missing();
 
-  /// The state with which a log begins.
+  /// The recovered state of a log.
   ///
-  /// @param applied what the machine has loaded
-  /// @param unapplied entries behind that
+  /// @param applied the position that the state machine has loaded
+  /// @param unapplied the entries after that position
   record Start(AppliedPosition applied, List<LogEntry> unapplied, long firstIndex) {}
 
-  /// @param recovered called once everything is applied that the last process had appended, perhaps
-  ///   never before [#begin]
+  /// @param recovered called once all entries of the previous process are applied, and never before
+  ///     [#begin]
   LeaderlessLog(
       ReplicaHost host,
       LeaderlessStateMachine machine,
@@ -98,7 +100,7 @@ final class LeaderlessLog {
         });
   }
 
-  /// Has somebody hear each time more is applied, after those who had appended it.
+  /// Sets a listener that runs after each applied batch, following the callbacks of its entries.
   void listen(Runnable newListener) {
     listener = newListener;
   }
@@ -108,7 +110,7 @@ final class LeaderlessLog {
     timeLimit = clock;
   }
 
-  /// Applies what the last process left.
+  /// Applies the unapplied entries of the previous process.
   void begin() {
     List<LogEntry> left = turn;
     turn = new ArrayList<>();
@@ -123,12 +125,12 @@ final class LeaderlessLog {
     return applier;
   }
 
-  /// Whether all that was appended is applied.
+  /// Returns whether every entry that this process has appended is applied.
   boolean isIdle() {
     return waiting.isEmpty();
   }
 
-  /// Runs a task once all is applied that has been appended so far, unless the log closes first.
+  /// Runs a task once all current entries are applied, unless the log closes first.
   void onceApplied(Runnable task) {
     if (waiting.isEmpty()) {
       task.run();
@@ -157,12 +159,12 @@ final class LeaderlessLog {
         });
   }
 
-  /// The last entry whose changes are in the store.
+  /// Returns the index of the last entry whose changes are in the store.
   long writtenIndex() {
     return applier.position().index();
   }
 
-  /// Appends a record that the machine need not read again to apply it.
+  /// Appends a record, and usually caches it so that the state machine need not decode it.
   ///
   /// @param then called with the entry's index when it is durable and applied
   void append(LogRecord record, LongConsumer then) {
@@ -213,8 +215,8 @@ final class LeaderlessLog {
     return new LogEntry(++lastIndex, 1, lastTime, payload);
   }
 
-  /// Nothing more once the replica has ended, whatever was still read for it: another one may have
-  /// begun in its place, with a log of its own.
+  /// Does nothing after the log is closed. A late store read can still lead here when a new replica
+  /// of the partition has already started its own log.
   private void append(LogEntry entry, Consumer<ByteWriter> record, LongConsumer then) {
     if (closed) {
       return;
@@ -279,9 +281,9 @@ final class LeaderlessLog {
     listener.run();
   }
 
-  /// Lets go of entries that are in the store for good and that nobody needs.
+  /// Truncates the entries that are flushed to the store and no longer needed.
   ///
-  /// @param needed the first that somebody needs
+  /// @param needed the index of the first entry to retain
   void runMaintenance(long needed) {
     long first = Math.min(applier.flushed().index() + 1, needed);
     if (first > firstIndex) {

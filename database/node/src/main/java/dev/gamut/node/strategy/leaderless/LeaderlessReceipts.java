@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The accounts of what callers of a leaderless replica were given; null for those who want none.
+/// Builds the receipts of a leaderless replica. Each method returns null if the request did not ask
+/// for a receipt.
 ///
 /// @param implicit converged writes that session marks omit
 record LeaderlessReceipts(
@@ -33,7 +34,7 @@ record LeaderlessReceipts(
     LeaderlessStateMachine machine,
     Expiry expiry,
     Supplier<Frontier> implicit) {
-  /// @param answered those that counted
+  /// @param answered the nodes whose responses counted toward the quorum
   @Nullable Receipt of(
       NodeCall call, Level.Kind level, List<NodeId> asked, List<NodeId> answered, Version version) {
     if (!call.request().envelope().receiptWanted()) {
@@ -47,8 +48,8 @@ record LeaderlessReceipts(
     return isSeen ? receipt.seeing(SessionMark.NONE.and(version.dot())) : receipt;
   }
 
-  /// Of a write that the table had carried out whose place this one has taken. Every replica was
-  /// given what it came to, but perhaps not its dot: a session must not wait for that.
+  /// Returns the receipt of a write that was applied in the table that this one replaced. Every
+  /// replica has its effect, but perhaps not its dot, so a session must not wait for that dot.
   @Nullable Receipt ofInherited(NodeCall call, Level.Kind level, Outcome outcome) {
     Version version = outcome.written();
     Receipt receipt = version == null ? null : ofWrite(call, level, descriptor.replicas(), version);
@@ -86,8 +87,8 @@ record LeaderlessReceipts(
         : receipt.expiringIn(found.deadlineMillis() - expiry.now()).seeing(markOf(call, stored));
   }
 
-  /// Returns the writes of an item that the caller's session must remember. It takes the stored
-  /// item: callers are not shown tombstones, and the version of a counter is not that of a write.
+  /// Returns the writes of an item that the client's session must record. This needs the stored
+  /// item, because results omit tombstones, and the version of a counter is not that of a write.
   private SessionMark markOf(NodeCall call, Item stored) {
     SessionMark seen = SessionMark.NONE;
     if (isOfSession(call)) {
@@ -120,7 +121,8 @@ record LeaderlessReceipts(
     return receipt == null ? null : receipt.seeing(receipt.seen().and(markOf(call, counter)));
   }
 
-  /// Every replica is asked to keep a write; who else has it was asked too.
+  /// Returns the receipt of a write. It lists all replicas as contacted, and any other node that
+  /// stored the write.
   @Nullable Receipt ofWrite(NodeCall call, Level.Kind level, List<NodeId> stored, Version version) {
     // The retry of a delete can find an attempt that had the view of another site.
     boolean lacksView = level == Level.Kind.REGULAR && isOfOtherSite(version);
@@ -145,7 +147,7 @@ record LeaderlessReceipts(
     return asked;
   }
 
-  /// Of what Paxos decided.
+  /// Returns the receipt of a Paxos operation.
   ///
   /// @param answered the replicas that promised or accepted
   @Nullable Receipt ofDecision(

@@ -42,11 +42,13 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Strategy `leaderless`: a replica of the partition, or a handoff node, its core between this
-/// node's interfaces. Every replica coordinates what its callers ask; what it logs in a turn is
-/// durable as one batch.
+/// A replica or handoff node of a leaderless partition. Connects the [Leaderless] protocol to the
+/// node's journal, store, network and timers.
+///
+/// Every replica coordinates the requests that it receives. The records that it logs in one event
+/// loop iteration become durable as one batch.
 public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> implements Replica {
-  /// Which protocol a message between replicas is of: its first byte.
+  /// The channels of messages between replicas. The first byte of a message identifies its channel.
   public static final int PLAIN = 0;
 
   public static final int PAXOS = 1;
@@ -79,7 +81,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private List<LeaderlessInitialState.Left> left;
   private boolean closed;
 
-  /// The latest description, which is not in effect yet perhaps.
+  /// The latest descriptor from the catalog, which may not be in effect yet.
   private PartitionDescriptor next;
 
   LeaderlessReplica(
@@ -127,7 +129,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.copying = new MigrationParticipant(host, descriptor, copies, gate);
   }
 
-  /// Applies what the last process left, and then begins to speak.
+  /// Replays the log, and then starts to serve requests and exchange messages.
   void begin() {
     log.begin();
   }
@@ -171,8 +173,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
   }
 
-  /// A replica that only hands over from then on first finishes what it has begun to write: what it
-  /// tells others that it has is all that it will ever have.
+  /// Enters a new epoch once the current log entries are applied. The frontier that a leaving
+  /// replica reports in that epoch must include every write that it has started.
   @Override
   public void reconfigure(PartitionDescriptor changed) {
     next = changed;
@@ -181,7 +183,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
   }
 
-  /// That it has left its epoch is durable before it enters the next one.
+  /// Durably records that the replica has left its epoch, and then enters the next one.
   private void leave() {
     PartitionDescriptor entered = next;
     if (entered.epoch() > descriptor.epoch()) {
@@ -262,7 +264,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
   }
 
-  /// Takes what a copy of the table is about; false for all else.
+  /// Handles migration requests, calls to an unfinished migration target, and retries of writes to
+  /// the replaced table. Returns false for any other call.
   private boolean isOfCopy(NodeCall call) {
     if (call.request().operation()
         instanceof Operation.MigrationOperation(MigrationRequest request)) {
@@ -283,7 +286,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     return earlier != null;
   }
 
-  /// A call may have waited until here: for this replica, or for what others know of it.
+  /// Executes a call. Its deadline may have passed while it waited for recovery or for a lookup.
   private void execute(NodeCall call) {
     if (host.monotonicNanos() >= call.deadlineNanos()) {
       call.answer(Refusals.TOO_LATE, null);
@@ -429,7 +432,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     if (!calls.isOpen()) {
       return; // Log retention is unknown until recovery ends.
     }
-    // What expires in a copy, or in what is left of its table, nobody would hear of.
+    // Expirations in a migration target or a replaced table would reach no change feed reader.
     collector.runMaintenance(!gate.isBeingFilled() && !gate.isReplaced());
     incarnation.recordConverged(
         core.antiEntropy().converged(), all -> step(new LeaderlessEvent.ConvergenceLogged(all)));

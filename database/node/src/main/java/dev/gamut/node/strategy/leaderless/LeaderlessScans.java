@@ -25,9 +25,10 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/// Scans and queries of a leaderless partition, and whom a handoff node sends its callers to.
+/// Serves the scans and queries of a leaderless replica, and redirects the requests that a handoff
+/// node cannot serve.
 final class LeaderlessScans {
-  /// When a caller may try again elsewhere.
+  /// The retry delay that a redirect suggests.
   private static final long RETRY_MILLIS = 20;
 
   private final ReplicaHost host;
@@ -35,13 +36,13 @@ final class LeaderlessScans {
   private final AppliedStateReader reader;
   private final State state;
 
-  /// The state that a replica tells of itself.
+  /// The replica state that scans depend on.
   ///
-  /// @param seen what it has seen
-  /// @param common what every replica has seen, as far as is known
+  /// @param seen the writes that the replica has applied
+  /// @param common the writes that every replica is known to have
   /// @param implicit the writes that session marks omit
-  /// @param known which of its writes its items show as superseded
-  /// @param isClosed whether it has ended, and its data may be gone
+  /// @param known the dots that are added to the contexts of stored items
+  /// @param isClosed whether the replica has stopped, in which case its data may be deleted
   record State(
       Supplier<Frontier> seen,
       Supplier<Frontier> common,
@@ -83,7 +84,7 @@ final class LeaderlessScans {
   }
 
   /// Returns whether only handoff nodes have served a read, although a replica is reachable. They
-  /// lack all converged writes, so they must not stand in for a replica that is merely distant.
+  /// store no converged writes, so they must not stand in for a replica that is merely distant.
   boolean missesReplica(List<NodeId> responded) {
     return !descriptor.replicas().contains(host.self())
         && responded.stream().noneMatch(descriptor.replicas()::contains)
@@ -96,7 +97,7 @@ final class LeaderlessScans {
         .findFirst();
   }
 
-  /// Handoff nodes decide nothing.
+  /// Redirects a call that a handoff node cannot serve to a replica.
   void sendHome(NodeCall call) {
     NodeId home = reachableReplica().orElse(descriptor.replicas().getFirst());
     sendTo(
@@ -111,7 +112,8 @@ final class LeaderlessScans {
     call.answer(new Result.Refused(Result.Reason.NOT_LEADER, why, RETRY_MILLIS, replica), null);
   }
 
-  /// Reads this replica alone: admission has rejected levels and quorums that need others.
+  /// Serves a scan from this replica alone. Admission has rejected levels and quorums that need
+  /// others.
   void begin(NodeCall call, Operation.Read scan) {
     boolean isOfBackup = scan instanceof Operation.ScanReplica || scan instanceof ReadChangedKeys;
     if (!descriptor.replicas().contains(host.self()) && !isOfBackup) {
@@ -130,10 +132,12 @@ final class LeaderlessScans {
     }
   }
 
-  /// One page has many items, and lacks what is deleted. So a session has seen the last write of
-  /// each origin that is here, also one behind a gap: whoever lacks it may show what came before.
-  /// Nobody lacks what every replica has. Each move of a replica gives the partition an origin
-  /// more, and so a session would have to remember more and more of them.
+  /// Returns the session mark of a page. A page has many items and omits deleted ones, so the mark
+  /// has the last write of each origin on this replica, even one after a gap. A replica without
+  /// that write could return older data.
+  ///
+  /// Writes in `common` are omitted because every replica has them. Otherwise the mark would grow
+  /// with each replica move, which adds an origin.
   static SessionMark lastOf(Frontier seen, Frontier common) {
     List<Dot> dots = new ArrayList<>();
     for (int i = 0; i < seen.originCount(); i++) {

@@ -43,8 +43,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a replica of a leaderless partition to life: notes which keys its log wrote, and hands
-/// what is not applied yet to the replica.
+/// Starts a leaderless replica. Checks that the journal and the store belong to it, rebuilds the
+/// dot log from the journal, and passes the unapplied entries to the new [LeaderlessReplica].
 public final class LeaderlessStarter {
   private static final Limit LEFT_MAX = new Limit("leaderless.recovered-ids", 1_024, 0, 4);
 
@@ -61,8 +61,9 @@ public final class LeaderlessStarter {
   private Frontier assigned;
   private HybridTime lastTime;
 
-  /// @param applied what the machine has loaded
-  /// @param tuning how much is handed over at a time, and how replicas are compared
+  /// @param applied the position that the state machine has loaded
+  /// @param tuning the transfer page size, and the settings of consistency checks and acceptor
+  ///     garbage collection
   public LeaderlessStarter(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -83,7 +84,7 @@ public final class LeaderlessStarter {
     this.assigned = forgetful ? machine.seen() : machine.seen().join(machine.given().dots());
   }
 
-  /// @param done hears of nothing when the replica cannot be
+  /// @param done receives the replica, or null if it must wait for a newer catalog
   public void start(Consumer<@Nullable Replica> done) {
     ReplicaIdentity identity = machine.identity();
     ReplicaIdentity.Standing logged =
@@ -95,7 +96,7 @@ public final class LeaderlessStarter {
       return;
     }
     if (group != null && group.damaged()) {
-      // Whose the lost records were is not known either.
+      // It is also unknown which replica the lost records belonged to.
       damaged(group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE, done);
       return;
     }
@@ -159,7 +160,7 @@ public final class LeaderlessStarter {
     }
   }
 
-  /// Dots that this replica gave: none of them may be given again.
+  /// Records a dot that this replica assigned, so that it is never assigned again.
   private void note(Bytes payload) throws MalformedException {
     if (MigrationRecords.isOne(payload)
         || ClientSequences.isRecord(payload)
@@ -179,7 +180,8 @@ public final class LeaderlessStarter {
     }
   }
 
-  /// Of the writes that it coordinated, the latest: their callers may have gone elsewhere.
+  /// Retains the IDs of the latest writes that this replica coordinated, because their clients may
+  /// have retried on another replica.
   private void left(LogRecord.CoordinatedWrite mint) {
     if (mint.sibling().name().isNone()) {
       return;
@@ -193,7 +195,7 @@ public final class LeaderlessStarter {
   }
 
   private void finish(long firstIndex, Incarnation incarnation, Consumer<@Nullable Replica> done) {
-    // Of older ones it is not known any more whether they were refused.
+    // For older writes, the replica no longer knows whether they were rejected.
     left.removeIf(
         each ->
             each.sibling().dot().sequence()
@@ -229,8 +231,8 @@ public final class LeaderlessStarter {
     replica.begin();
   }
 
-  /// Before this the replica may have been asked what it does not know any more: by an earlier
-  /// process, or, if another replica of a counter table was here before, until now.
+  /// Returns the time before which the replica may have received lookups that it has forgotten.
+  /// Those were sent to an earlier process or, on a counter table, to the replica that it replaces.
   private long askedSinceNanos() {
     if (group != null) {
       return host.startedNanos();

@@ -9,14 +9,14 @@ import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.Consistency
 import dev.gamut.wire.NodeStatus;
 import java.util.List;
 
-/// How a replica or handoff node of a leaderless partition is, in the words of a node's status.
+/// Builds the status report of a leaderless replica or handoff node.
 final class LeaderlessStatus {
   private static final long NANOS_A_MILLI = 1_000_000;
 
   private LeaderlessStatus() {}
 
-  /// Counts writes that it has seen: that is what replicas have in common, their logs are their
-  /// own.
+  /// Reports the number of seen writes as the position, because log indexes are local to a replica
+  /// and cannot be compared.
   static NodeStatus.ReplicaStatus of(
       PartitionDescriptor descriptor,
       NodeId self,

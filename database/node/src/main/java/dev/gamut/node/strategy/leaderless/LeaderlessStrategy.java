@@ -14,7 +14,7 @@ import dev.gamut.node.strategy.replica.Strategy;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Quorums of replicas of which none leads.
+/// The leaderless replication strategy, in which any replica coordinates quorum reads and writes.
 public final class LeaderlessStrategy implements Strategy {
   @Override
   public StateMachine newStateMachine(
@@ -57,7 +57,7 @@ public final class LeaderlessStrategy implements Strategy {
     throw new IllegalStateException("another strategy's machine for " + replica.descriptor().id());
   }
 
-  /// It says nothing until the catalog gives it a new identity.
+  /// The damaged replica stays unresponsive until the catalog replaces it with a new one.
   @Override
   public void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done) {
     done.accept(

@@ -11,11 +11,11 @@ import dev.gamut.wire.Envelope;
 /// whose attempts were all rejected can send the write as a new one, which needs no lookup.
 record LookupLimit(long untilNanos, Rejection rejection) {
   /// Limits the lookup of a write that was delayed in transit. Only the client knows whether it has
-  /// sent another attempt, and asking it is faster than waiting for a slow replica or site.
+  /// sent another attempt, and a rejection is faster than waiting for a slow replica or site.
   private static final long DELAYED_LOOKUP_NANOS = 500_000_000;
 
   /// With less time left, the lookup may take most of it: every attempt of a distant client is
-  /// delayed, and the replicas may never answer within the limit above.
+  /// delayed, and the replicas may never respond within the limit above.
   private static final long LONG_LOOKUP_NANOS = 2_000_000_000L;
 
   /// The time that a long lookup leaves for one more attempt, which may not be delayed.

@@ -82,7 +82,8 @@ record LookupQuorums(
         .toList();
   }
 
-  /// Returns whether ruling out an attempt with so many copies can need an unreachable node.
+  /// Returns whether ruling out an attempt that reached `copies` replicas can need an unreachable
+  /// node.
   boolean isBlocked(Envelope envelope, int copies) {
     boolean needsAll =
         rules.counts()

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a replica's store to compare it with others: all of it, a page now and then, to build its
-/// hashes, and the keys of some buckets where those differ.
+/// Reads a replica's items for the consistency check. Builds the Merkle tree from a paced scan of
+/// all items, and lists the keys of the buckets whose hashes differ between replicas.
 final class MerkleTreeBuilder {
   private static final Limit COUNT_MAX = new Limit("leaderless.merkle-page-count", 2_000, 1, 4);
 
@@ -51,7 +51,8 @@ final class MerkleTreeBuilder {
     this.config = config;
   }
 
-  /// Builds the hashes, and does so again now and then; not all partitions of a node at once.
+  /// Schedules periodic builds of the tree. A random initial delay staggers the partitions of a
+  /// node.
   void begin() {
     if (machine.rules().replica() && descriptor.replicas().size() > 1) {
       later(Math.floorMod(host.seed(), config.everyNanos()));
@@ -94,7 +95,7 @@ final class MerkleTreeBuilder {
     later(tree.isBuilding() ? config.pageNanos() : config.rebuildNanos());
   }
 
-  /// Reads the next stretch of what some buckets hold.
+  /// Reads the next page of key hashes in the requested buckets.
   void read(KeyQuery query, Consumer<KeyPage> answer) {
     Frontier before = machine.seen();
     BitSet wanted = query.bucketSet();
@@ -154,7 +155,7 @@ final class MerkleTreeBuilder {
     }
   }
 
-  /// Tells people of a difference.
+  /// Logs a key that differs between two replicas.
   private void tell(LeaderlessEffect.Differs differs) {
     Object key = machine.keyAt(differs.encodedKey());
     host.event(

@@ -31,12 +31,13 @@ import dev.gamut.wire.Result;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The part of a leaderless replica that answers whoever copies a table ([MigrationRequest]): it
-/// takes the items of a copy, or comes to rest for the switch to one.
+/// Handles the [MigrationRequest]s of a leaderless replica. In the target table it stores the
+/// copied items, and in the source table it drains writes for the cutover.
 final class MigrationParticipant {
   private static final long LOOK_NANOS = 1_000_000;
 
-  /// Of numbered writes that a copy is told of: callers wait meanwhile.
+  /// The maximum number of recent operation IDs passed to the target. Clients wait during the
+  /// transfer.
   private static final Limit NAMES_MAX = new Limit("leaderless.migrated-ids", 4_096, 1, 16);
 
   private final ReplicaHost host;
@@ -44,17 +45,17 @@ final class MigrationParticipant {
   private final CutoverGate gate;
   private final OrphanedProposals orphans;
 
-  /// What the copy is told of earlier writes, and for which attempt.
+  /// The write outcomes for the target, encoded for the cutover attempt [#pagedFor].
   private List<Bytes> pages = List.of();
 
   private long pagedFor;
   private boolean isClosed;
   private PartitionDescriptor partition;
 
-  /// What it shares with its replica.
+  /// The components shared with the replica.
   ///
-  /// @param seenMore tells the replica that it has seen more
-  /// @param converge has it exchange with the others at once
+  /// @param seenMore notifies the protocol that the frontier has advanced
+  /// @param converge starts anti-entropy immediately
   record Shared(
       LeaderlessStateMachine machine,
       Leaderless core,
@@ -72,7 +73,7 @@ final class MigrationParticipant {
     this.orphans = new OrphanedProposals(host, descriptor, replica.machine(), replica.paxos());
   }
 
-  /// The catalog's next epoch has begun.
+  /// Enters a new epoch.
   void reconfigure(PartitionDescriptor next) {
     partition = next;
     orphans.reconfigure(next);
@@ -170,7 +171,8 @@ final class MigrationParticipant {
             });
   }
 
-  /// The partition's other nodes receive them with the write numbers. A restart repeats this.
+  /// Copies the source table's record of evicted clients to the write numbers, with which the
+  /// partition's other nodes receive it. A restart repeats this.
   private void inheritEvictions() {
     LeaderlessStateMachine machine = replica.machine();
     machine
@@ -216,8 +218,8 @@ final class MigrationParticipant {
     }
   }
 
-  /// Whether it has seen every write that it will ever give a dot, or that it may have helped to
-  /// decide for a replica that is gone.
+  /// Returns whether the replica has applied every write to which it assigned a dot, and every
+  /// proposal of a former replica that it may have helped to decide.
   private boolean isAtRest() {
     return replica.log().isIdle()
         && !replica.core().isBusy()
@@ -241,12 +243,13 @@ final class MigrationParticipant {
   }
 
   private void answer(NodeCall call, int page) {
-    // The number of a page stands in the place of a client's.
+    // The cursor's client field holds the number of the next page.
     WriteName next = page + 1 < pages.size() ? new WriteName(page + 1, 0) : WriteName.NONE;
     call.answer(new Result.MigrationState(pages.get(page), next, latest()), null);
   }
 
-  /// No earlier than any stamp here, and than any expiry that a caller was shown.
+  /// Returns a version that is no earlier than any timestamp on this replica, or any expiration
+  /// that a client has observed.
   private Version latest() {
     return version(later(now(), replica.core().clock().last()));
   }

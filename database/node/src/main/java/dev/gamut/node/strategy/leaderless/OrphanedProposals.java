@@ -10,12 +10,12 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.paxos.AcceptorState;
 
-/// Has the proposals decided that this replica has accepted of replicas which are gone. Such a
-/// write may have been acknowledged and be in no item yet; as a rule it is finished when its key is
-/// next asked for, and a copy of the table would lack it.
+/// Completes the proposals of former replicas that this replica has accepted. Such a write may have
+/// been acknowledged without being in any item. It is normally completed by the next Paxos
+/// operation on its key, but a migration would miss it.
 ///
-/// One pass through the acceptor's states is enough for an epoch: those who are gone propose
-/// nothing more.
+/// One pass over the acceptor's states per epoch is enough, because former replicas make no more
+/// proposals.
 final class OrphanedProposals {
   private static final Limit PAGE_COUNT = new Limit("paxos.orphan-page-count", 512, 1, 3);
   private static final int PAGE_BYTES = 256 << 10;
@@ -25,7 +25,7 @@ final class OrphanedProposals {
   private final AcceptorStateReader reader;
   private PartitionDescriptor descriptor;
 
-  /// The epochs in which a pass has begun, and has ended.
+  /// The epochs in which the last pass started and completed.
   private long begunIn;
 
   private long endedIn;
@@ -46,12 +46,12 @@ final class OrphanedProposals {
     descriptor = next;
   }
 
-  /// Whether none is left that no proposer here is at work on.
+  /// Returns whether every orphaned proposal has been passed to this replica's proposer.
   boolean areFinished() {
     return descriptor.peers().former().isEmpty() || endedIn == descriptor.epoch();
   }
 
-  /// Begins a pass, unless this epoch has had one.
+  /// Starts a pass, unless this epoch has had one or the partition's replicas are changing.
   void finish() {
     boolean isSettled = !TableCopy.isChangingReplicas(descriptor);
     if (isSettled && !areFinished() && begunIn != descriptor.epoch()) {

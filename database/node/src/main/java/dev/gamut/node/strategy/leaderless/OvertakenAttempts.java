@@ -49,8 +49,8 @@ record OvertakenAttempts(
             new Check(call, write.encodedKey(), nodes, needsQuorum, proceed));
   }
 
-  /// A last-writer-wins delete also replaces writes of which this replica has heard nothing, so a
-  /// majority must rule it out. Without a write quorum, the delete is rejected anyway.
+  /// A last-writer-wins delete also replaces writes that this replica has not received, so a
+  /// majority must rule out other attempts. Without a write quorum, the delete is rejected anyway.
   private boolean needsQuorum(NodeCall call) {
     int quorum = replica.paxos().terms().writeQuorum(call);
     return deletesByTime(call)

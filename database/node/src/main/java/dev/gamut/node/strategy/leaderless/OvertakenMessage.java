@@ -21,17 +21,20 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// When a message between replicas comes at the worst moment, for simulations that hold some back:
-/// a write, once its receiver has it from elsewhere and has dropped it since, because it was
-/// superseded or deleted, or once others have, and the receiver has not caught up; a decision,
-/// while the next round about its key is half done, or once the acceptor has let go of the key.
+/// Determines the worst moment at which a simulation can deliver a delayed message between
+/// replicas.
 ///
-/// @param store what the receiver's store has under a key at the time; null for nothing
+/// For a write, that is when the receiver has obtained it from elsewhere and then superseded or
+/// deleted it, or when another replica has collected the key and the receiver has not seen the
+/// write. For a Paxos commit, it is while a later round of its key is undecided, or after the
+/// acceptor has dropped the key's state.
+///
+/// @param store returns the current value of a key in the receiver's store, or null
 public record OvertakenMessage(
     PartitionDescriptor partition, Function<Bytes, @Nullable Bytes> store) {
-  /// Null for a message that waits for nothing.
+  /// Returns the condition under which to deliver a message, or null if the message has none.
   ///
-  /// @param others the same of the other replicas
+  /// @param others the instances for the other replicas
   public @Nullable BooleanSupplier event(ByteReader message, List<OvertakenMessage> others)
       throws MalformedException {
     return switch (message.u8()) {
@@ -53,7 +56,8 @@ public record OvertakenMessage(
         : () -> !hasSeen(write) && others.stream().anyMatch(other -> other.hasCleanedUp(write));
   }
 
-  /// Whether nothing of the key is left, also not that it was deleted.
+  /// Returns whether the replica has seen the write and stores nothing for its key, not even a
+  /// tombstone.
   private boolean hasCleanedUp(Write write) {
     Bytes key = StoreKeys.item(partition.table(), write.encodedKey());
     return hasSeen(write) && store.apply(key) == null;

@@ -50,8 +50,8 @@ final class PartitionPolls {
   private final Map<Long, Running> running = new LinkedHashMap<>();
   private long lastId;
 
-  /// Sloppy puts that have waited for a silent node. That delay can cause their rejection (see
-  /// [WriteAttempts#isRepeatable]), so their next attempts wait only briefly.
+  /// Sloppy puts that have waited for an unresponsive node. That delay can cause their rejection
+  /// (see [WriteAttempts#isRepeatable]), so their next attempts wait only briefly.
   private final Set<WriteName> timedOut = new HashSet<>();
 
   /// One request and the evaluation of its responses.

@@ -35,9 +35,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Conditional writes and linearizable reads of a leaderless partition, seen through by Paxos a key
-/// (`docs/internals/protocols/paxos.md`). The proposer is this replica; what it proposes supersedes
-/// exactly what the promising quorum showed.
+/// Coordinates the conditional writes and linearizable reads of a leaderless partition with per-key
+/// Paxos (`docs/internals/protocols/paxos.md`). This replica is the proposer. A proposed write
+/// supersedes exactly the values that the proposer has read.
 final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   private static final long MILLI = 1_000_000;
   private static final long SETTLE_RETRY_MILLIS_MAX = 10_000;
@@ -61,7 +61,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   private long lastId;
   private boolean closed;
 
-  /// @param origin of the dots and ballots of this replica
+  /// @param origin the origin of this replica's dots and ballots
   PaxosCoordinator(
       ReplicaHost host, Acceptors acceptors, long origin, MergeRules rules, PaxosHost home) {
     this.host = host;
@@ -72,7 +72,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
         new Proposer(host.self(), acceptors, origin, PaxosConfig.defaults(), host.seed());
   }
 
-  /// A caller's conditional write or linearizable read.
+  /// Starts a client's conditional write or linearizable read.
   ///
   /// It must see all acknowledged unconditional writes. The promises of a majority usually show
   /// them. A quorum read runs first if that takes more replicas, or can replace the prepare phase.
@@ -98,7 +98,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// The local item has a session's past, but the promises of the other replicas can be a majority.
+  /// Starts the Paxos round. For a session, it first reads the local item, which has the session's
+  /// past, because the other replicas alone can form the majority of promises.
   private void prepare(NodeCall call, PaxosOperation attempt, PaxosEvent.Begin begin) {
     if (call.sessionNeed() == null || home.terms().table().quorums().conditionalOnly()) {
       step(begin);
@@ -151,14 +152,15 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
             });
   }
 
-  /// A dot that this replica gave before it was restarted, perhaps in vain: finds out.
+  /// Determines the outcome of a proposal to which this replica assigned a dot, typically before a
+  /// restart.
   void resume(Bytes encodedKey, Version version) {
     PaxosOperation attempt = new PaxosOperation(encodedKey, null);
     attempt.version = version;
     begin(++lastId, attempt);
   }
 
-  /// Has a key's last proposal decided, or something after it.
+  /// Runs a round that decides the key's last proposal, or a later one.
   void decide(Bytes encodedKey, Runnable done) {
     PaxosOperation attempt = new PaxosOperation(encodedKey, null);
     attempt.done = done;
@@ -198,7 +200,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     return attempts.isEmpty();
   }
 
-  /// Others promise and accept from now on.
+  /// Switches to a new set of acceptors.
   void reconfigure(Acceptors acceptors) {
     writeBack.reconfigure();
     feedAfter(
@@ -216,7 +218,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     step(new PaxosEvent.Received(from, answer));
   }
 
-  /// This replica's acceptor refuses ballots of rounds below.
+  /// Notifies the proposer that the local acceptor rejects all ballots below this round.
   void raised(long refusedBelow) {
     step(new PaxosEvent.Raised(refusedBelow));
   }
@@ -261,7 +263,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Merges what the quorum showed; what is held here will do when this replica decided the last.
+  /// Collects the items that the promises reported. A continuation has no promises, and uses the
+  /// local item because this replica made the last decision.
   private void poll(PaxosEffect.Choose choose) {
     if (choose.views().isEmpty()) {
       home.item(choose.key(), item -> choose(choose, Map.of(host.self(), item)));
@@ -287,7 +290,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     writeBack.forget(attempt);
     attempt.setView(views);
     if (proposer.isVoid(id)) {
-      // It is asked again whatever it says; a dot would be given now, and not logged.
+      // The round restarts whatever is proposed. A dot assigned here would not be logged.
       nothing(id, attempt);
       return;
     }
@@ -323,7 +326,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     } else if (call != null && ConditionEvaluator.isWanted(call, rules.shown(visible))) {
       propose(id, attempt, call, merged);
     } else if (choose.views().isEmpty() || !ConditionEvaluator.isRead(call)) {
-      // A write is rejected only once nothing that an attempt at it proposed can be decided.
+      // A write is rejected only once no proposal of any of its attempts can be decided.
       nothing(id, attempt);
     } else {
       if (home.terms().table().quorums().sloppy() && !attempt.seesConditionalWrite()) {
@@ -347,7 +350,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   }
 
   /// Stores a write of this replica that another proposer has decided. The only replica that has
-  /// applied it may lose its data, which would leave a gap. An item from the future must wait.
+  /// applied it may lose its data, which would leave a gap. An item with a future timestamp must
+  /// wait.
   private void settle(Bytes encodedKey, Version given, Item known) {
     long waitMillis = Math.min(home.aheadMillis(known.time()), SETTLE_RETRY_MILLIS_MAX);
     if (waitMillis <= 0) {
@@ -358,13 +362,13 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Another write with its id may have come since this one did.
+  /// Checked in each round, because a different write with the same ID may have arrived since.
   private boolean isIdReused(NodeCall call, Item merged) {
     return home.isIdReused(call) || ConditionEvaluator.isIdReused(call, merged);
   }
 
-  /// What an earlier attempt of its caller did, perhaps since this one came, and perhaps superseded
-  /// by now.
+  /// Returns the version that another attempt of this write produced, or null. That attempt may
+  /// have been applied after this one arrived, and may already be superseded.
   private @Nullable Version earlier(PaxosOperation attempt, Item merged) {
     if (attempt.earlier != null) {
       return attempt.earlier;
@@ -373,15 +377,15 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     return there == null ? home.decided(attempt) : there;
   }
 
-  /// The version of a proposal that was decided: of those with its dot any may be, and each has
-  /// another stamp.
+  /// Returns the version with which a dot was decided. The proposals of an attempt share the dot
+  /// but have different timestamps, and any of them may have been decided.
   private Version decided(PaxosOperation attempt, Version given, Item merged) {
     Item.Sibling sibling = merged.sibling(given.dot());
     Version known = sibling == null ? home.decided(attempt) : sibling.version();
     return known != null && known.dot().equals(given.dot()) ? known : given;
   }
 
-  /// Decides that the key stays as it is.
+  /// Proposes that the key remains unchanged.
   private void nothing(long id, PaxosOperation attempt) {
     TransferredItem same = TransferredItem.of(attempt.encodedKey, attempt.view);
     step(new PaxosEvent.ProposeNothing(id, new LogRecord.Merge(List.of(same)).encode()));
@@ -452,7 +456,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     attempt.answer(home, ConditionEvaluator.late(attempt.version != null), List.of());
   }
 
-  /// After a pause, an answer may come before the timer.
+  /// Checks the deadline, because after a process pause a response can arrive before the timer
+  /// fires.
   private void endIfLate(long id) {
     PaxosOperation attempt = attempts.get(id);
     NodeCall call = attempt == null ? null : attempt.call;
@@ -461,7 +466,8 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
   }
 
-  /// Its caller hears now; what was proposed is still settled, since dots behind it wait for it.
+  /// Responds with a timeout. An operation that has a dot continues, because the frontier's base
+  /// cannot pass that dot until its outcome is known.
   private void expired(long id) {
     PaxosOperation attempt = attempts.get(id);
     if (attempt == null || attempt.call == null) {

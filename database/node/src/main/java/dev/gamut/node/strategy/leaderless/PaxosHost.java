@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The services of its replica that [PaxosCoordinator] needs.
+/// The replica services that [PaxosCoordinator] needs.
 interface PaxosHost {
   LeaderlessCapabilities terms();
 
@@ -29,16 +29,17 @@ interface PaxosHost {
   /// Merges an item into this replica and then runs `done`, unless its timestamp is too far ahead.
   void store(Bytes encodedKey, Item item, Runnable done);
 
-  /// Asks the acceptor of this replica; [PaxosCoordinator#received] hears its answer.
+  /// Sends a request to the local acceptor. The response goes to [PaxosCoordinator#received].
   void ask(PaxosMessage question);
 
   void send(NodeId to, PaxosMessage message);
 
-  /// The item held here, with all that was seen.
+  /// Reads the local item with its full context.
   void item(Bytes encodedKey, Consumer<Item> answer);
 
-  /// A new dot, and a stamp for it; null when the clock is not believed. Its proposal is asked here
-  /// in this turn: see [dev.gamut.replication.leaderless.Leaderless#give].
+  /// Assigns a new dot and timestamp, or returns null if the timestamp would be too far ahead. The
+  /// proposal must be passed to the local acceptor in the same event loop iteration; see
+  /// [dev.gamut.replication.leaderless.Leaderless#give].
   @Nullable Version give(HybridTime after);
 
   Version renew(Dot dot, HybridTime after);
@@ -46,10 +47,10 @@ interface PaxosHost {
   /// Returns how long it is until this replica may adopt a timestamp; not positive if it may now.
   long aheadMillis(HybridTime timestamp);
 
-  /// The version of an attempt's write, if this replica has applied it of late.
+  /// Returns the version of an operation's write if this replica has recently applied it, or null.
   @Nullable Version decided(PaxosOperation attempt);
 
-  /// Whether the id of a write is another one's, as far as this replica knows.
+  /// Returns whether this replica knows a different write with the same operation ID.
   boolean isIdReused(NodeCall call);
 
   /// Logs that a dot of this replica is seen, unless it already is.
@@ -58,11 +59,11 @@ interface PaxosHost {
   ///   never decided
   void settle(Bytes encodedKey, Dot dot, Item known);
 
-  /// Notes what is lost of all that is known of a key, because it is about to be superseded.
+  /// Records the values of an item that lose a conflict, before a proposal supersedes them.
   void keep(Bytes encodedKey, Item known);
 
-  /// Answers a caller with what was decided.
+  /// Sends the result of an operation to its client.
   ///
-  /// @param answered the replicas that took part in that
+  /// @param answered the replicas that took part in the decision
   void answer(NodeCall call, Result result, List<NodeId> answered, PaxosOperation operation);
 }

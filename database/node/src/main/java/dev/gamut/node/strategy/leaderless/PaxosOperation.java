@@ -15,24 +15,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A conditional write or linearizable read on its way through Paxos.
+/// The state of a conditional write or linearizable read during its Paxos rounds.
 final class PaxosOperation {
   final Bytes encodedKey;
 
-  /// Null once it is answered, and for what only settles a dot or a key.
+  /// Null after the response, and for internal operations that only resolve a dot or a key.
   @Nullable NodeCall call;
 
-  /// Ends its patience.
+  /// Fires at the call's deadline.
   Loop.@Nullable Timer patience;
 
-  /// What its write is; of a dot that was given before this process began, that is not known.
+  /// The version of its latest proposal, or null until it has a dot. After a restart, this may be
+  /// the version of any proposal with that dot.
   @Nullable Version version;
 
-  /// What an earlier attempt of its caller did, when it has given another dot meanwhile that must
-  /// be settled first.
+  /// The version that another attempt of the same write produced, if this operation has assigned a
+  /// different dot that must be resolved first.
   @Nullable Version earlier;
 
-  /// What it saw, with what loses under last-writer-wins.
+  /// The merged items that it has read, including values that lose under last-writer-wins.
   Item view = Item.NOTHING;
 
   /// What a quorum read found before the Paxos rounds started.
@@ -53,7 +54,7 @@ final class PaxosOperation {
   /// Waits for further holders; null until the result is known.
   QuorumRounds.@Nullable Round writeBack;
 
-  /// Hears that it is decided that the key stays as it is.
+  /// Runs when it is decided that the key remains unchanged.
   Runnable done = () -> {};
 
   /// Whether it only serves [PaxosCoordinator#complete], and can end without a proposal.
@@ -83,7 +84,7 @@ final class PaxosOperation {
         .anyMatch(each -> WriteStamps.isConditional(each.version().time()));
   }
 
-  /// Answers the caller, if there is one that was not answered.
+  /// Responds to the client, unless there is none or it already has a response.
   ///
   /// @param answered the replicas that took part
   void answer(PaxosHost host, Result result, List<NodeId> answered) {

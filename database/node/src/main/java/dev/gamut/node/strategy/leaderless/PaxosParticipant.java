@@ -44,8 +44,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a leaderless replica that takes part in Paxos: its acceptor, which answers from the
-/// log, and its proposer ([PaxosCoordinator]).
+/// Runs Paxos for a leaderless replica. Passes requests to the acceptor through the log, and hosts
+/// the proposer ([PaxosCoordinator]).
 final class PaxosParticipant implements PaxosHost {
   private static final Limit PAGE_COUNT = new Limit("paxos.pending-page-count", 512, 1, 4);
 
@@ -56,12 +56,12 @@ final class PaxosParticipant implements PaxosHost {
   private final PaxosCoordinator conditional;
   private final AcceptorGarbageCollector collector;
 
-  /// Of the dots that this process gave to proposals, the last that is in the log.
+  /// The sequence number of the last logged dot that this process assigned to a proposal.
   private long loggedSequence;
 
   private boolean isIncomplete;
 
-  /// What it shares with its replica.
+  /// The components shared with the replica.
   record Shared(
       LeaderlessStateMachine machine,
       Leaderless core,
@@ -106,14 +106,14 @@ final class PaxosParticipant implements PaxosHost {
     collector.reconfigure(next);
   }
 
-  /// Now and then: lets go of what nobody needs.
+  /// Collects acceptor states, and rejects waiting calls if no majority is reachable.
   void runMaintenance() {
     collector.runMaintenance();
     conditional.rejectIfIsolated();
   }
 
-  /// Whether no caller waits for a decision, and nothing that this replica proposed. What was
-  /// decided need not be seen here.
+  /// Returns whether this replica's proposer has no operation in flight. Its decisions may not be
+  /// applied locally yet.
   boolean isSettled() {
     return conditional.isIdle();
   }
@@ -126,12 +126,12 @@ final class PaxosParticipant implements PaxosHost {
     }
   }
 
-  /// Finds out what became of a dot that the last process gave to a proposal.
+  /// Determines the outcome of a dot that the previous process assigned to a proposal.
   void resume(ProposedDots.Given given) {
     conditional.resume(given.encodedKey(), given.version());
   }
 
-  /// Has a key's last proposal decided, or something after it.
+  /// Runs a round that decides the key's last proposal, or a later one.
   void decide(Bytes encodedKey) {
     conditional.decide(encodedKey, () -> {});
   }
@@ -142,9 +142,9 @@ final class PaxosParticipant implements PaxosHost {
         || (operation instanceof ReadChangedKeys keys && keys.settles());
   }
 
-  /// Passes a replica scan on once the items have every write that this acceptor has helped to
-  /// decide, so that its page is marked as settled. After half of the call's remaining time, passes
-  /// it on unchanged.
+  /// Continues a replica scan once the items have every write that this acceptor has helped to
+  /// decide, and marks its page as settled. After half of the call's remaining time, the scan
+  /// continues without that mark.
   void completeDecisions(PartitionDescriptor descriptor, NodeCall call, Consumer<NodeCall> scan) {
     Consumer<Boolean> then = isSettled -> scan.accept(isSettled ? settled(call) : call);
     if (replica.machine().acceptor().count() == 0) {
@@ -188,7 +188,7 @@ final class PaxosParticipant implements PaxosHost {
     }
   }
 
-  /// What Paxos carries without looking at it must be readable, before it is logged or believed.
+  /// Validates the payloads that are opaque to Paxos, before they are logged or used.
   private static void check(PaxosMessage message) throws MalformedException {
     switch (message) {
       case PaxosMessage.Accept accept -> checkProposal(accept.key(), accept.proposal());
@@ -211,9 +211,11 @@ final class PaxosParticipant implements PaxosHost {
     }
   }
 
-  /// Without room it is as if the question had been lost: it is asked again, and what is left of
-  /// the room is for what frees some. The same holds for what is stamped too far ahead: were it
-  /// adopted, one wrong clock would stop all replicas from writing until its time comes.
+  /// Logs a request for the acceptor, or drops it; the proposer retransmits.
+  ///
+  /// A request is dropped if the disk is full, because the remaining space is reserved for records
+  /// that free space. It is also dropped if its timestamp is too far ahead. Adopting that timestamp
+  /// would let one wrong clock block writes on all replicas until that time.
   private void hear(NodeId from, PaxosMessage question) {
     long ahead = aheadMillis(timestamp(question));
     if (ahead > 0) {
@@ -238,7 +240,7 @@ final class PaxosParticipant implements PaxosHost {
     };
   }
 
-  /// The acceptor answers once the question is durable and applied.
+  /// Logs a request. The acceptor responds once it is durable and applied.
   private void log(NodeId from, PaxosMessage question) {
     HybridTime stamp = timestamp(question);
     if (question instanceof PaxosMessage.Commit commit
@@ -322,9 +324,9 @@ final class PaxosParticipant implements PaxosHost {
     }
   }
 
-  /// The first proposal of a dot is logged with or without room, like any write that was taken from
-  /// a caller. If it were dropped, the dots behind it would be in the log and this one not, and
-  /// after a crash nobody would know that nothing came of it.
+  /// The first proposal of a dot is logged even if the disk is full, like any admitted write.
+  /// Otherwise the log would have later dots but not this one, and after a crash no replica would
+  /// know that its write had failed.
   @Override
   public void ask(PaxosMessage question) {
     if (bringsDot(question)) {

@@ -28,7 +28,7 @@ final class PeerScan {
   private long asked;
   private long askedNanos;
 
-  /// Asks one of them for a page.
+  /// Requests a page from a peer.
   interface Question {
     void ask(NodeId peer, long id, Bytes from);
   }
@@ -38,7 +38,7 @@ final class PeerScan {
     this.question = question;
   }
 
-  /// Begins anew.
+  /// Restarts the scan with the given peers.
   void begin(Collection<NodeId> peers) {
     left.clear();
     left.addAll(peers);
@@ -47,17 +47,18 @@ final class PeerScan {
     asked = 0;
   }
 
-  /// Whether all have told everything.
+  /// Returns whether every peer has sent its last page.
   boolean isDone() {
     return left.isEmpty();
   }
 
-  /// What they had seen when they told: whatever they call decided is in there.
+  /// Returns the union of the pages' frontiers. It includes every write that the pages report as
+  /// decided.
   Frontier told() {
     return told;
   }
 
-  /// Asks, if nobody is asked or an answer is late.
+  /// Requests the next page, unless a request is in flight and has not timed out.
   void proceed() {
     boolean late = asked != 0 && PATIENCE_NANOS.isReachedBy(host.monotonicNanos() - askedNanos);
     if (!left.isEmpty() && (asked == 0 || late)) {
@@ -68,7 +69,7 @@ final class PeerScan {
     }
   }
 
-  /// Takes a page; false if it is not the one that was asked for.
+  /// Moves past a page of acceptor states, or returns false if it is not the requested one.
   boolean handlePage(NodeId sender, AcceptorStateReader.Page page) {
     boolean isExpected = advance(sender, page.id(), page.next());
     if (isExpected) {

@@ -11,9 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Completes the Paxos rounds that this replica's acceptor is in doubt about, before a backup reads
-/// its items. A conditional write is acknowledged once a majority has accepted it, and is in no
-/// item of theirs if the proposer fails before its commit messages arrive.
+/// Completes the undecided proposals of this replica's acceptor before a backup reads its items. A
+/// conditional write can be acknowledged once a majority has accepted it, and is in none of their
+/// items if the proposer fails before its commit messages arrive.
 final class PendingDecisions {
   private static final Limit PAGE_BYTES =
       new Limit("paxos.pending-page-bytes", 256 << 10, 100, 600);
@@ -27,8 +27,8 @@ final class PendingDecisions {
   private boolean isDone;
 
   /// @param untilNanos when `then` runs at the latest: nothing is decided without a majority, and
-  ///   the items are still worth reading
-  /// @param then is told whether all rounds were completed
+  ///     the items are still worth reading
+  /// @param then receives whether all rounds were completed
   PendingDecisions(
       ReplicaHost host,
       AcceptorStateReader reader,
@@ -61,7 +61,8 @@ final class PendingDecisions {
         });
   }
 
-  /// An item is stored together with the acceptor's state, some time after the decision.
+  /// Polls until the stored states show the commits. An item is stored together with the acceptor's
+  /// state, some time after the decision.
   private void await(
       Bytes from,
       @Nullable Bytes next,

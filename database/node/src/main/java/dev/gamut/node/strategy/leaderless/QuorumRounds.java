@@ -90,7 +90,8 @@ final class QuorumRounds {
     return reachable;
   }
 
-  /// Omits the peers that a starting node has yet to hear from, and to compare its clock with.
+  /// Returns the [#reachable] nodes, except peers with which a starting node has not yet made
+  /// contact and compared its clock.
   List<NodeId> writable() {
     List<NodeId> nodes = reachable();
     nodes.removeIf(node -> !node.equals(host.self()) && !host.hasConfirmedDisk(node));

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Brings an unsynchronized partition ([GuaranteedCopies]) back to W copies of every write.
+/// Restores W copies of every write in an unsynchronized partition ([GuaranteedCopies]).
 ///
 /// Each participant repeatedly reports to the others which change of W it knows and, once its
 /// earlier requests have finished, its frontier. The first frontiers together contain every write
@@ -143,7 +143,7 @@ final class QuorumSync {
     return timer != null && state.formerWrite() > 0 && !informed.contains(node);
   }
 
-  /// Returns whether a message belongs to a read or lookup that may ask too few replicas.
+  /// Returns whether a message belongs to a read or lookup that may query too few replicas.
   boolean isOutdatedRead(NodeId from, LeaderlessMessage message) {
     return isOutdated(from)
         && (message instanceof LeaderlessMessage.DigestRequest

@@ -7,9 +7,9 @@ import dev.gamut.replication.leaderless.state.LeaderlessInitialState;
 import dev.gamut.replication.paxos.GarbageCollectionConfig;
 import java.util.List;
 
-/// The state with which a leaderless replica begins.
+/// The recovered state with which a leaderless replica starts.
 ///
-/// @param left dots that the last process gave to writes
+/// @param recentWrites the latest writes that the previous process coordinated
 record RecoveredLeaderlessState(
     Leaderless core,
     LeaderlessConfig config,

@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the `MigrationWatch` of a migrated table to a new replica. The replica starts to record
-/// at once, and copies the records after the items, so that it misses no removal in between.
+/// immediately, and copies the records after the items, so that it misses no removal in between.
 ///
 ///     request    7 · id varint · position bytes
 ///     page       8 · id varint · optional next position bytes · log record
@@ -24,7 +24,7 @@ final class RemovalTransfer {
   static final int REQUEST = 7;
   static final int PAGE = 8;
 
-  /// Starts the positions after all records, whose pages have the fencing tokens.
+  /// Prefixes the positions of the pages of fencing tokens. It sorts after all records.
   private static final Bytes END = Bytes.wrap(new byte[] {-1, -1, -1});
 
   private final ReplicaHost host;

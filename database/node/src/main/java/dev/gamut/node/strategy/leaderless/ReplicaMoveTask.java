@@ -29,14 +29,15 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a leaderless replica that joins a partition, is rebuilt in its place, or leaves:
-/// knows when it has taken over, or handed over, all that it must, and then has the catalog go on.
-/// Items come and go by the ways that they always do; what acceptors have promised and accepted is
-/// copied here. What is left behind by those who are gone is seen to by [DotGapRepair].
+/// Drives a leaderless replica that is joining, rebuilding or leaving. Detects when it has copied
+/// or handed over all required state, and then asks the catalog to advance to the next epoch.
+///
+/// Items are transferred by anti-entropy; this class copies the acceptor states. [DotGapRepair]
+/// closes the gaps that former replicas leave.
 final class ReplicaMoveTask {
   private static final long LOOK_NANOS = 100_000_000;
 
-  /// A suggestion may be lost; it is made again until the catalog has gone on.
+  /// The interval at which a catalog change is suggested again, because a suggestion can be lost.
   private static final Limit SUGGEST_NANOS =
       new Limit(
           "leaderless.move-suggestion",
@@ -53,7 +54,7 @@ final class ReplicaMoveTask {
 
   private static final int ASK = 0;
 
-  /// 1 was a page without a floor.
+  /// Type 1 is reserved: it denotes a page without a floor.
   private static final int PAGE = 4;
 
   private final ReplicaHost host;
@@ -77,10 +78,10 @@ final class ReplicaMoveTask {
 
   private boolean closed;
 
-  /// What it shares with its replica.
+  /// The components shared with the replica.
   ///
-  /// @param pageBytesMax of what one message holds, and one record of the log
-  /// @param seenMore tells the replica that it has seen more
+  /// @param pageBytesMax the size limit of a page in one message or log record
+  /// @param seenMore notifies the protocol that the frontier has advanced
   record Shared(
       LeaderlessStateMachine machine,
       Leaderless core,
@@ -115,7 +116,7 @@ final class ReplicaMoveTask {
             descriptor.replicas().stream().filter(node -> !descriptor.isRebuilding(node)).toList());
   }
 
-  /// The catalog's next epoch has begun, or the replica.
+  /// Restarts all transfers. Called after recovery and in each new epoch.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     replica.machine().identity().cutover().enter(next.epoch());
@@ -149,7 +150,7 @@ final class ReplicaMoveTask {
     }
   }
 
-  /// Now and then.
+  /// Repairs gaps, exchanges write numbers, and cancels a move that blocks a quorum.
   void runMaintenance() {
     if (host.hasDiskSpace()) {
       gapRepair.runMaintenance();
@@ -191,7 +192,8 @@ final class ReplicaMoveTask {
     return LeaderlessRoles.suppliesJoiningNode(table(), descriptor, host.self());
   }
 
-  /// The move in which this node is neither replica nor handoff node; null for none.
+  /// Returns the move in which this node is the guest, that is, neither a replica nor a handoff
+  /// node; null if there is none.
   private @Nullable Move guest() {
     Move move = descriptor.peers().move();
     return move != null && move.guest().equals(host.self()) ? move : null;
@@ -247,7 +249,8 @@ final class ReplicaMoveTask {
             LeaderlessRoles.targetReplica(table(), descriptor, host.self()));
   }
 
-  /// What this replica lost is in its conflict ledger alone, perhaps.
+  /// Hands over the conflict ledger, which may have the only record of the values that this replica
+  /// discarded, and returns whether that is complete.
   private boolean hasHandedNotes() {
     owedConflicts = owedConflicts == 0 ? replica.machine().ledger().nextNumber() : owedConflicts;
     return conflicts.isHandedOver(
@@ -271,10 +274,10 @@ final class ReplicaMoveTask {
     }
   }
 
-  /// What this acceptor holds, with all that it was about to when it was asked.
+  /// Reads a page of acceptor states, after applying all current log entries.
   ///
-  /// The caller takes the page's frontier for all writes that this replica has. There is therefore
-  /// no response while dots are unlisted, and the caller retries.
+  /// The requester treats the page's frontier as all writes that this replica has. There is
+  /// therefore no response while dots are unlisted, and the requester retries.
   private void page(long id, Bytes from, Consumer<AcceptorStateReader.Page> answer) {
     replica
         .log()
@@ -291,7 +294,7 @@ final class ReplicaMoveTask {
                     }));
   }
 
-  /// Whoever said something that there is no room for says it again.
+  /// Handles a transfer message. Drops it if the disk is full; the sender retransmits.
   void receive(NodeId sender, ByteReader in) throws MalformedException {
     if (!host.hasDiskSpace()) {
       return;

@@ -58,7 +58,7 @@ final class RetriedAdds {
   private static @Nullable Context ofUndated(
       NodeCall call, LeaderlessCapabilities terms, ReplicaHost host) {
     SessionNeed session = call.sessionNeed();
-    // The marks of sloppy tables omit nothing.
+    // The session marks of sloppy tables omit no writes.
     if (session == null
         || terms.table().quorums().sloppy()
         || !WriteAttempts.isUndated(call)

@@ -50,7 +50,8 @@ final class SequenceExchange {
   private static final class Peer {
     long acknowledged;
 
-    /// The acknowledged end of a last page. Earlier pages omit the clients that changed again.
+    /// The last change of an acknowledged final page. Earlier pages omit the clients that changed
+    /// again.
     long complete;
 
     long sent;

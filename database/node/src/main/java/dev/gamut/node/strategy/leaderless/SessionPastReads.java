@@ -276,7 +276,7 @@ record SessionPastReads(
       return partition.originOf(node) == Origins.owner(dot.origin());
     }
 
-    /// Returns whether no response has a write whose replica is gone or may have been reverted.
+    /// Returns whether no response has a write whose replica was removed or may have been reverted.
     /// Responses omit the dots after a gap, so only a call that can be retried suspects a revert.
     private boolean isLost(Dot last) {
       long origin = last.origin();

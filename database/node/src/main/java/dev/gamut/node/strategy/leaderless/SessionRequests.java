@@ -36,7 +36,7 @@ record SessionRequests(
     PartitionDescriptor descriptor,
     LeaderlessStateMachine machine,
     Leaderless core) {
-  /// Answers what cannot be carried out here now; false for what can.
+  /// Rejects or redirects a call that this node cannot execute for its session, or returns false.
   boolean turnAway(NodeCall call) {
     SessionNeed need = call.sessionNeed();
     if (need == null) {
@@ -187,7 +187,7 @@ record SessionRequests(
             .seeing(page.seen());
   }
 
-  /// Varies between attempts, because a forwarded request goes only to the replica that is named.
+  /// Varies between attempts, because a forwarded request goes only to the specified replica.
   private NodeId anyReplica() {
     List<NodeId> replicas = descriptor.replicas();
     return replicas.get(RandomSource.seeded(host.monotonicNanos()).below(replicas.size()));

@@ -22,14 +22,14 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Has a leaderless replica let go of what has done its work: as one of the replicas of tombstones,
-/// as a handoff node of all that replicas have. Keys are found by the dot log, and those that this
-/// has forgotten by a sweep through the items.
+/// Garbage-collects tombstones and expired values on a replica, and delivered hints on a handoff
+/// node. It finds their keys in the dot log, or by a sweep ([TombstoneCleanup]) if the dot log does
+/// not have them.
 final class TombstoneCollector {
-  /// For so long values are kept whose time is up, in case this node's clock is ahead of others.
+  /// How long expired values are retained, in case this node's clock is ahead of the others.
   private static final long EXPIRED_KEPT_MILLIS = 5_000;
 
-  /// The keys in one record, whose items are all in memory while it is applied.
+  /// The maximum number of keys in one record, whose items are all in memory while it is applied.
   private static final Limit KEYS_MAX = new Limit("leaderless.collected-keys", 1_024, 1, 3);
 
   private final ReplicaHost host;
@@ -45,10 +45,10 @@ final class TombstoneCollector {
   private boolean isExpiring;
   private long nextTrimMillis;
 
-  /// [LogRecord.Collect] records that are not applied yet.
+  /// The number of [LogRecord.Collect] records that are not applied yet.
   private int pendingRecords;
 
-  /// @param recordBytesMax a record is no larger than what is handed over at a time
+  /// @param recordBytesMax the approximate size limit of a record, which is that of a transfer page
   TombstoneCollector(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -114,8 +114,8 @@ final class TombstoneCollector {
     }
   }
 
-  /// Values whose time is up are as good as tombstones, and go when those could. Returns whether
-  /// any could.
+  /// Removes the expired values whose dots are collectable, as if they were tombstones. Returns
+  /// whether there were any.
   private boolean expire(List<EncodedItem> items, long millis) {
     List<Bytes> encodedKeys = new ArrayList<>();
     boolean hasMarked = false;
@@ -162,9 +162,9 @@ final class TombstoneCollector {
     }
   }
 
-  /// Keeps a replica's dot log in its bound.
+  /// Runs item maintenance and the tombstone sweep, and enforces the size limit of the dot log.
   ///
-  /// @param expires whether values go whose time is up
+  /// @param expires whether to remove expired values
   void runMaintenance(boolean expires) {
     isExpiring = expires;
     if (items == null) {

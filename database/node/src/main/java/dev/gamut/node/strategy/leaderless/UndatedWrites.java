@@ -20,15 +20,16 @@ import dev.gamut.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Asks the reachable nodes whether a write with an operation ID but no age is a retry. This
-/// replica cannot tell if it lags, or if it received the key only after the write had been
-/// replaced.
+/// Queries the reachable nodes to determine whether a write with an operation ID but no age is a
+/// retry. This replica alone cannot determine that if it lags, or if it received the key only after
+/// the write had been replaced.
 ///
 /// An unconditional put needs all nodes only if the replica has copied items since it last checked
 /// a write of that client. Otherwise, a majority suffices where write quorums overlap, and markers
 /// protect the put where they do not.
 ///
-/// @param copy has the outcomes from before a migration, which handoff nodes and new replicas lack
+/// @param migration has the outcomes from before a migration, which handoff nodes and new replicas
+///     do not inherit
 record UndatedWrites(
     ReplicaHost host,
     PartitionPolls polls,
@@ -135,8 +136,8 @@ record UndatedWrites(
       done.accept(new Finding(isRetry, isComplete ? List.of() : unanswered));
     }
 
-    /// A handoff node that began with a migration or a later epoch has held back no markers, so
-    /// only the replicas know the writes before it.
+    /// A handoff node that started with a migration or in a later epoch has held back no markers,
+    /// so only the replicas know the earlier writes.
     private boolean missesEarlierWrites() {
       PartitionDescriptor partition = terms.descriptor();
       return partition.peers().fallbacks().contains(terms.self())

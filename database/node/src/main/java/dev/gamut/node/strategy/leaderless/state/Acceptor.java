@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The acceptor of one replica: what it has promised and accepted of each key, and of all keys at
-/// once, lies in the store, and changes when the question that caused it is applied, in the order
-/// of the log.
+/// The Paxos acceptor of a replica. Its per-key states and its floor are in the store, and change
+/// when the logged requests are applied, in log order.
 ///
-/// Beside the states there is one record, `format u8 = 1 · floor · count varint` of states.
+/// One additional record has the floor and the number of states:
+/// `format u8 = 1 · floor · count varint`.
 public final class Acceptor {
   private static final int FORMAT = 1;
   private static final Limit PAGE_COUNT = new Limit("paxos.load-page-count", 4_096, 1, 4);
@@ -33,10 +33,11 @@ public final class Acceptor {
   private final PartitionDescriptor descriptor;
   private final Bytes floorKey;
 
-  /// States whose batch is not in the store yet; nothing for a dropped one. Only looked up.
+  /// The states whose batch is not in the store yet; [AcceptorState#NOTHING] for a dropped one.
+  /// Never iterated.
   private final Map<Bytes, AcceptorState> unwritten = new HashMap<>();
 
-  /// By log index, until the replica takes them.
+  /// The responses by log index, until the replica takes them.
   private final Map<Long, PaxosMessage> answers = new HashMap<>();
 
   private BallotFloor floor = BallotFloor.NONE;
@@ -50,12 +51,13 @@ public final class Acceptor {
     this.floorKey = StoreKeys.floor(descriptor);
   }
 
-  /// The promise for all keys. Whatever was asked before that is in the store.
+  /// Returns the stored floor, which is the promise for all keys. The effects of all earlier
+  /// requests are in the store too.
   public BallotFloor floor() {
     return writtenFloor;
   }
 
-  /// How many keys have a state.
+  /// Returns the number of keys that have a state.
   public long count() {
     return count;
   }
@@ -111,7 +113,7 @@ public final class Acceptor {
     return BallotFloor.read(in);
   }
 
-  /// Below which round of ballots states were dropped, as the record beside them says.
+  /// Returns the round below which states may have been dropped, according to a floor record.
   public static long collectedBelow(Bytes record) throws MalformedException {
     return floor(new ByteReader(record)).settledBelow();
   }
@@ -134,7 +136,7 @@ public final class Acceptor {
     return answers.remove(index);
   }
 
-  /// Adds what a record of the log changes to the batch, and has its answer ready.
+  /// Adds the changes of a log record to the batch, and retains the response for [#take].
   void apply(long index, PaxosMessage record, Store.Batch batch, Runnable done) {
     switch (record) {
       case PaxosMessage.OfKey question ->

@@ -32,8 +32,9 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The write numbers that a partition has applied for each client that numbers its own writes, as
-/// far as this node knows. They tell a new write from a retry that does not state its age.
+/// Tracks the write numbers that a partition has applied for each client that numbers its own
+/// writes, as far as this node knows. They distinguish a new write from a retry that does not state
+/// its age.
 ///
 /// Each part of a client's window has a state record `client/ID/part`. The numbers that another
 /// node sends are logged as `4 u8 · numbers`; see [UsedNumbers#write].
@@ -90,10 +91,10 @@ public final class ClientSequences implements WriteNumbers {
   private static final class Numbers {
     SequenceWindow all = SequenceWindow.EMPTY;
 
-    /// Of the writes whose operation IDs may not be in the memory of any node.
+    /// The numbers of the writes whose operation IDs may not be in the memory of any node.
     SequenceWindow forgotten = SequenceWindow.EMPTY;
 
-    /// Of the writes whose operation IDs only other nodes may have.
+    /// The numbers of the writes whose operation IDs only other nodes may have.
     SequenceWindow remote = SequenceWindow.EMPTY;
 
     long change;

@@ -7,15 +7,15 @@ import dev.gamut.base.Frontier;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Some entries of a [DotLog], in arrays instead of an object each: a quarter of the memory, and
-/// keys are copied, since a slice would keep the whole record alive that it is part of.
+/// A block of [DotLog] entries. Parallel arrays take a quarter of the memory of one object per
+/// entry. Keys are copied, because a slice would retain the entire record that it is part of.
 ///
-/// Entries are added behind `to` and removed before `from`; a place in between never changes.
+/// Entries are appended at `to` and removed at `from`. The position of an entry never changes.
 final class DotChunk {
   private static final Limit ENTRIES_MAX = new Limit("leaderless.dot-chunk-entries", 256, 1, 20);
   private static final int FIRST_ENTRIES = 16;
 
-  /// Three numbers, the end of its key, and its marks.
+  /// The log index, origin, sequence number, key end offset and flags of an entry.
   private static final int ENTRY_BYTES = 3 * Long.BYTES + Integer.BYTES + 1;
 
   private static final byte UNSETTLED = 1;
@@ -35,7 +35,7 @@ final class DotChunk {
   /// Covers the dots of all entries; computed when a full chunk is first searched.
   private @Nullable Frontier span;
 
-  /// What an entry costs in memory.
+  /// Returns the memory size of an entry.
   static int sizeOf(int placeLength) {
     return ENTRY_BYTES + placeLength;
   }
@@ -175,7 +175,7 @@ final class DotChunk {
     return all;
   }
 
-  /// Of the log entry that applied it.
+  /// Returns the index of the log entry that applied the dot.
   long index(int at) {
     return indexes[at];
   }
@@ -192,12 +192,12 @@ final class DotChunk {
     return dots.covers(origins[at], sequences[at]);
   }
 
-  /// Whether its item has a tombstone or a context left, which go later.
+  /// Returns whether the entry's item may have a tombstone or context that must be collected.
   boolean isUnsettled(int at) {
     return (marks[at] & UNSETTLED) != 0;
   }
 
-  /// Whether no record that collects that is on its way.
+  /// Returns whether the entry is unsettled, and no record that collects it is pending.
   boolean isUncollected(int at) {
     return marks[at] == UNSETTLED;
   }
@@ -210,7 +210,7 @@ final class DotChunk {
     mark(at, marks[at] & ~UNSETTLED);
   }
 
-  /// Whether nobody needs an entry any more once every replica has seen these dots.
+  /// Returns whether an entry can be removed, given the dots that every replica has seen.
   boolean isGone(int at, Frontier common) {
     return !isUnsettled(at) && isIn(common, at);
   }

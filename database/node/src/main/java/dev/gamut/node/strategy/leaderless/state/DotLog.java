@@ -13,21 +13,22 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Which key each dot wrote, from when it is applied until every replica has seen it: how a replica
-/// finds what another has missed. It is as durable as the entries of the log that it stands for,
-/// which are kept as long.
+/// Maps each applied dot to its key until every replica has seen the dot, so that a replica can
+/// find the writes that a peer has missed. It is rebuilt after a restart from the corresponding log
+/// entries, which are retained equally long.
 ///
-/// While a replica is away there is an entry for every write, so they lie in [DotChunk]s, packed.
+/// While a replica is unreachable, every write has an entry, so entries are stored compactly in
+/// [DotChunk]s.
 public final class DotLog {
-  /// The dots in one result of [#find], which matters if few keys were written many times.
+  /// The maximum number of dots in one result of [#find], for keys that were written many times.
   private static final Limit FOUND_DOTS_MAX = new Limit("leaderless.fetched-dots", 4_096, 4, 16);
 
   private ArrayDeque<DotChunk> chunks = new ArrayDeque<>();
   private int count;
   private long sizeBytes;
 
-  /// @param index of the log entry that applied it
-  /// @param unsettled whether its item is to be looked at again when the dot is collectable
+  /// @param index the index of the log entry that applied the dot
+  /// @param unsettled whether the item must be checked again when the dot is collectable
   void add(long index, Dot dot, Bytes encodedKey, boolean unsettled) {
     room(chunks).add(index, dot, encodedKey, unsettled);
     count++;
@@ -43,13 +44,13 @@ public final class DotLog {
     return last;
   }
 
-  /// Forgets the oldest that is more than there is room for, though others may lack it: those walk
-  /// through everything instead. A sweep must find the tombstones among it, so what is not in the
-  /// store yet is not forgotten.
+  /// Evicts the oldest entries until the dot log fits into `bytesMax`. Peers that are missing them
+  /// then need a full sync. A sweep must find the evicted tombstones, so an entry is evicted only
+  /// once its write is in the store.
   ///
-  /// @param needless entries of the log up to here must not be needed any more
-  /// @param written entries of the log up to here are in the store
-  /// @param untracked receives each forgotten dot that may be a tombstone
+  /// @param evictUpTo the log index up to which entries are evicted regardless of the size
+  /// @param written the log index up to which writes are in the store
+  /// @param untracked receives each evicted dot that may be a tombstone
   public void bound(long bytesMax, long needless, long written, Consumer<Dot> untracked) {
     for (DotChunk first = chunks.peek();
         first != null
@@ -76,13 +77,13 @@ public final class DotLog {
     return sizeBytes;
   }
 
-  /// The first entry of the log that stands for a dot in here; beyond every entry for none.
+  /// Returns the log index of the oldest entry, or [Long#MAX_VALUE] if there is none.
   public long firstIndex() {
     DotChunk first = chunks.peek();
     return first == null ? Long.MAX_VALUE : first.index(first.from());
   }
 
-  /// Forgets the dots that every replica has seen.
+  /// Removes the settled entries whose dots every replica has seen.
   public void forget(Frontier common) {
     ArrayDeque<DotChunk> kept = new ArrayDeque<>();
     boolean open = false;
@@ -108,7 +109,7 @@ public final class DotLog {
     }
   }
 
-  /// Packs what is left of a chunk behind the last one.
+  /// Appends the remaining entries of a chunk to `kept`.
   private static void keep(DotChunk chunk, Frontier common, ArrayDeque<DotChunk> kept) {
     for (int i = chunk.from(); i < chunk.to(); i++) {
       if (!chunk.isGone(i, common)) {
@@ -117,10 +118,10 @@ public final class DotLog {
     }
   }
 
-  /// The keys of which something is to be collected now that these dots are collectable; none of
-  /// them is given twice.
+  /// Returns the keys of the unsettled entries whose dots are collectable. Each entry is returned
+  /// only once.
   ///
-  /// @param countMax of keys; the next call returns further ones
+  /// @param countMax the maximum number of keys; the next call returns further ones
   public List<Bytes> collect(Frontier collectable, int countMax) {
     Set<Bytes> encodedKeys = new LinkedHashSet<>();
     for (DotChunk chunk : chunks) {
@@ -140,8 +141,8 @@ public final class DotLog {
     return List.copyOf(encodedKeys);
   }
 
-  /// What was to be collected is: not before that is durable, because after a restart only what is
-  /// in here is looked at again.
+  /// Settles the entries whose keys have been collected. Call it only once that is durable, because
+  /// a restart checks only the entries that remain here.
   void collected(Set<Bytes> encodedKeys, Frontier collected) {
     for (DotChunk chunk : chunks) {
       for (int i = chunk.from(); i < chunk.to() && chunk.isCollecting(); i++) {
@@ -155,10 +156,10 @@ public final class DotLog {
     forget(collected);
   }
 
-  /// Returns the keys of the oldest wanted dots, each with those of its dots, in the order of the
-  /// log. No wanted dot is skipped, so that the receiver's frontier grows without new gaps.
+  /// Returns the keys of the oldest wanted dots, each with its wanted dots, in log order. No wanted
+  /// dot is skipped, so that the receiver's frontier grows without new gaps.
   ///
-  /// @param countMax of keys
+  /// @param countMax the maximum number of keys
   public SequencedMap<Bytes, Frontier> find(Frontier wanted, int countMax) {
     SequencedMap<Bytes, Frontier> found = new LinkedHashMap<>();
     int dotCount = 0;

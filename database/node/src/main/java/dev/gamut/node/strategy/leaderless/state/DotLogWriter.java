@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 
-/// Keeps a replica's [DotLog] as its log is applied, or read again at a start.
+/// Updates a replica's [DotLog] as log records are applied, or read again during recovery.
 final class DotLogWriter {
   private final DotLog dotLog;
   private final boolean home;
@@ -59,8 +59,8 @@ final class DotLogWriter {
         });
   }
 
-  /// An item that is not known, because it was applied by the last process, may have something
-  /// left. What a handoff node holds goes when it is collected, and not before.
+  /// Adds an entry. It is unsettled if its item is unknown because the previous process applied it.
+  /// On a handoff node it is always unsettled, because hints are removed only by collection.
   private void note(long index, Dot dot, Bytes encodedKey, Map<Bytes, Item> items) {
     Item item = items.get(encodedKey);
     boolean settled =

@@ -25,7 +25,7 @@ final class HandoffConflicts {
         : record.encodedKeys();
   }
 
-  /// Returns entries as a node stores them.
+  /// Returns conflict entries in the form in which this node stores them.
   static List<LostValue> recordable(
       List<LostValue> lost, Map<Bytes, Item> items, Frontier seen, boolean isReplica) {
     return lost.isEmpty()

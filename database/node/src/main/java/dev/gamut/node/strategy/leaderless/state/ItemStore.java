@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// A leaderless replica's items as its log is applied: those in the store, and those that a batch
-/// on its way there changes.
+/// Reads and writes the items of a leaderless replica while its log is applied. Reads include the
+/// changes of the batch that is not in the store yet.
 final class ItemStore {
   private final Store store;
   private final TableId table;
@@ -32,9 +32,9 @@ final class ItemStore {
     this.table = table;
   }
 
-  /// Reads the items of some keys, at once or later; the answers may come in any order.
+  /// Reads the items of some keys, synchronously or not. The store may respond in any order.
   ///
-  /// @param done gets nothing for a key that is not there
+  /// @param done receives the items, with [Item#NOTHING] for a key that does not exist
   void read(List<Bytes> encodedKeys, Consumer<Map<Bytes, Item>> done) {
     if (encodedKeys.size() == 1) {
       Bytes encodedKey = encodedKeys.getFirst();
@@ -73,7 +73,7 @@ final class ItemStore {
     return encodedKeys.stream().map(encodedKey -> StoreKeys.item(table, encodedKey)).toList();
   }
 
-  /// As nearly every record needs it.
+  /// The fast path for a single key, which is all that most records need.
   private void readOne(Bytes encodedKey, Consumer<Item> done) {
     Item pending = unwritten.get(encodedKey);
     if (pending != null) {
@@ -95,10 +95,10 @@ final class ItemStore {
     items.store(encodedKey, before, item.isNothing() ? null : item, batch);
   }
 
-  /// The batch is in the store; returns whose items it changed.
+  /// Called when the batch is in the store. Returns the keys that it changed.
   Set<Bytes> written() {
     Set<Bytes> changed = unwritten.keySet();
-    // A new one: a batch of thousands, once, would leave a table that is long to go through.
+    // A cleared map would keep the capacity of its largest batch, which slows down iteration.
     unwritten = new HashMap<>();
     return changed;
   }

@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The roles of nodes in a leaderless partition, derived from its description.
+/// Derives the roles of nodes in a leaderless partition from its descriptor.
 public final class LeaderlessRoles {
   private LeaderlessRoles() {}
 
@@ -100,12 +100,12 @@ public final class LeaderlessRoles {
     return new Acceptors(asked, sets);
   }
 
-  /// The replica that what a guest knows alone is handed to.
+  /// Returns the replica to which a leaving node hands over the state that only it has.
   public static NodeId targetReplica(TableSpec table, PartitionDescriptor partition, NodeId guest) {
     return new ReplicaSet(guest, members(table, partition)).sourceReplicas().getFirst();
   }
 
-  /// Refuses a caller's request where a node takes none of its kind.
+  /// Rejects a call if the node is rebuilding, joining or leaving, or returns false.
   public static boolean turnAway(PartitionDescriptor partition, NodeId node, NodeCall call) {
     Operation operation = call.request().operation();
     Result.Refused refused =
@@ -130,7 +130,7 @@ public final class LeaderlessRoles {
             Result.Reason.STALE_EPOCH, label(partition, node) + " " + partition.id());
   }
 
-  /// Whom a node takes everything over from; nobody if it has what it must.
+  /// Returns the replicas from which a node must copy its state; empty unless it is incomplete.
   public static List<NodeId> sourceReplicas(
       TableSpec table, PartitionDescriptor partition, NodeId node) {
     return isIncomplete(partition, node)
@@ -151,8 +151,8 @@ public final class LeaderlessRoles {
         || move.stage() == Move.Stage.LEAVING;
   }
 
-  /// Whether a node keeps everything, or did. For a node that withdraws, the description cannot
-  /// tell; see [ReplicaIdentity#resumeRole].
+  /// Returns whether a node is or was a full replica, as opposed to a handoff node. The descriptor
+  /// does not show that for a withdrawing node; see [ReplicaIdentity#resumeRole].
   static boolean isReplica(PartitionDescriptor partition, NodeId node) {
     Move move = partition.peers().move();
     if (move != null && move.guest().equals(node)) {

@@ -40,9 +40,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the log of one replica or handoff node of a leaderless partition: reads the items that a
-/// record touches, and writes what [ApplyResult] makes of them. What the replica has seen is in the
-/// same batch.
+/// Applies the log of a leaderless replica or handoff node. Reads the items that a record affects,
+/// and writes those that [ApplyResult] computes. The frontier is updated in the same batch.
 public final class LeaderlessStateMachine implements StateMachine {
   private static final String SEEN = "seen";
   private static final String SYNC = "sync";
@@ -67,7 +66,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final MigrationRecords copying;
   private final MigrationWatch migration;
 
-  /// By log index: what minted records became, until the replica takes it.
+  /// The results of coordinated writes by log index, until the replica takes them.
   private final Map<Long, Coordinated> coordinated = new HashMap<>();
 
   private final PendingItemReads looks = new PendingItemReads();
@@ -83,8 +82,8 @@ public final class LeaderlessStateMachine implements StateMachine {
   private long crowdedWrites;
   private Consumer<Write> watcher = _ -> {};
 
-  /// @param self the node that it is for
-  /// @param feed of a replica; a handoff node keeps none
+  /// @param self the local node
+  /// @param feed the replica's change feed, which a handoff node does not retain
   public LeaderlessStateMachine(
       Store store,
       PartitionDescriptor descriptor,
@@ -127,7 +126,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     notes = new DotLogWriter(dotLog, rules.replica());
   }
 
-  /// Where a replica keeps what it has seen.
+  /// Returns the store key of a replica's frontier.
   public static Bytes seenKey(PartitionDescriptor partition) {
     return StoreKeys.state(partition, SEEN);
   }
@@ -161,12 +160,12 @@ public final class LeaderlessStateMachine implements StateMachine {
     return FencingTokens.mayBeInheritedBy(table);
   }
 
-  /// Hashes of what the store holds; a handoff node's stays empty.
+  /// Returns the Merkle tree of the stored items. It stays empty on a handoff node.
   public MerkleTree tree() {
     return tree;
   }
 
-  /// A key as people name it.
+  /// Returns a key in readable form for messages, or the encoded key if it is malformed.
   public Object keyAt(Bytes encodedKey) {
     try {
       return Key.fromEncodedKey(table.partitionBy(), encodedKey);
@@ -175,12 +174,12 @@ public final class LeaderlessStateMachine implements StateMachine {
     }
   }
 
-  /// The reads of items that are under way.
+  /// Returns the item reads that are in flight.
   public PendingItemReads looks() {
     return looks;
   }
 
-  /// The writes that the items in the store reflect.
+  /// Returns the frontier of the items in the store.
   public Frontier seen() {
     return written;
   }
@@ -205,17 +204,17 @@ public final class LeaderlessStateMachine implements StateMachine {
     return acceptor;
   }
 
-  /// Lets somebody watch what minted records become, before anybody else can see it.
+  /// Sets an observer that receives each coordinated write as it is applied, before it is visible.
   public void watch(Consumer<Write> newWatcher) {
     watcher = newWatcher;
   }
 
   /// The outcome of a coordinated record.
   ///
-  /// @param item what its key held then, as it is stored
+  /// @param item the stored item of its key after the write
   public record Coordinated(Write write, Item item) {}
 
-  /// The same, once; null when it was not applied.
+  /// Removes and returns the outcome of a log entry, or null if it applied no coordinated write.
   public @Nullable Coordinated takeCoordinatedWrite(long index) {
     return coordinated.remove(index);
   }
@@ -255,7 +254,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     apply(entry, records.record(entry), batch, done);
   }
 
-  /// A decision is applied like any record; a promise shows the item as it is then.
+  /// Applies the effect of a Paxos request outside the acceptor. A commit is applied like any
+  /// record, a promise receives the current item, and the dot of an own proposal is recorded.
   private void answer(LogEntry entry, PaxosMessage question, Store.Batch batch, Done done) {
     switch (question) {
       case PaxosMessage.Commit commit ->
@@ -400,7 +400,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     crowdedWrites += Marking.isCrowded(item) ? 1 : 0;
   }
 
-  /// Notes again, at a start, what an applied entry wrote.
+  /// Restores the dot log entries of an already applied log entry during recovery.
   public void remember(LogEntry entry) {
     if (ClientSequences.isRecord(entry.payload()) || MigrationRecords.isOne(entry.payload())) {
       return;
@@ -492,7 +492,7 @@ public final class LeaderlessStateMachine implements StateMachine {
     return feed;
   }
 
-  /// Replicas of a leaderless partition hand over items, not snapshots.
+  /// Returns no ranges, because leaderless replicas transfer items, not snapshots.
   @Override
   public List<Store.Range> snapshotRanges() {
     return new ArrayList<>();

@@ -9,9 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Caches the content of a leaderless replica's log entries: a record, or a question of Paxos.
-/// Those that this process has written itself it still has, and need not be read again to be
-/// applied.
+/// Decodes the entries of a leaderless replica's log, each of which is a [LogRecord] or a Paxos
+/// request. Records that this process has appended are cached, so they need not be decoded.
 public final class LogRecordCache {
   private final PartitionId partition;
 
@@ -22,12 +21,12 @@ public final class LogRecordCache {
     this.partition = partition;
   }
 
-  /// The entry of this index holds this record, and will come.
+  /// Caches the record of an entry until it is applied.
   public void expect(long index, LogRecord record) {
     expected.put(index, record);
   }
 
-  /// The question in an entry; null for one that holds a record.
+  /// Returns the Paxos request in an entry, or null if the entry has another format.
   @Nullable PaxosMessage question(LogEntry entry) {
     try {
       return PaxosRecord.decode(entry.payload());

@@ -36,14 +36,13 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Applies what the log of a leaderless replica has of the replacement of a table by a copy
-/// ([MigrationRequest]). Such a record has format 3, beside [LogRecord]'s format 1: `format u8 = 3
-/// · request`.
+/// Applies the migration steps ([MigrationRequest]) in the log of a leaderless replica. Their
+/// records have format 3, whereas a [LogRecord] has format 1: `format u8 = 3 · request`.
 ///
-/// Each replica of a copy gets every item by itself. The items keep the dots that they had, and a
-/// replica has *seen* all dots of their origins up to the last one that came. So to the protocol
-/// they are old writes of replicas that have left: a write supersedes them as any others, and a
-/// replica that begins later walks for them.
+/// Each replica of the target table receives every item independently. The items retain their dots,
+/// and the replica counts all dots of their origins as seen, up to the highest that it has
+/// received. The protocol therefore treats them as old writes of former replicas: new writes
+/// supersede them as usual, and a replica that joins later copies them in a full sync.
 public final class MigrationRecords {
   private static final int FORMAT = 3;
 
@@ -56,7 +55,7 @@ public final class MigrationRecords {
   private final MigrationWatch watch;
   private final Fences fences;
 
-  /// Of writes to the table whose place this one has taken.
+  /// The outcomes of writes to the table that this one replaced.
   private final DeduplicationTable inherited;
 
   MigrationRecords(
@@ -115,7 +114,7 @@ public final class MigrationRecords {
         : List.of();
   }
 
-  /// @param done gets the result, and the dots that are seen by it
+  /// @param done receives the result, and the dots that the entry adds to the frontier
   void apply(LogEntry entry, Store.Batch batch, BiConsumer<Result, Frontier> done) {
     MigrationRequest request = decode(entry.payload());
     Result.Refused refused =

@@ -9,10 +9,10 @@ import dev.gamut.replication.paxos.PaxosCodec;
 import dev.gamut.replication.paxos.PaxosMessage;
 import org.jspecify.annotations.Nullable;
 
-/// A record of Paxos in the log of a leaderless partition's replica: the questions that its
-/// acceptor was asked, in their order, answered when they are durable and applied.
+/// Encodes the Paxos requests in the log of a leaderless replica. The acceptor responds to them in
+/// log order, once they are durable and applied.
 ///
-/// Format 2, beside [LogRecord]'s format 1: `format u8 = 2 · message`.
+/// These records have format 2, whereas a [LogRecord] has format 1: `format u8 = 2 · message`.
 public final class PaxosRecord {
   private static final int FORMAT = 2;
 
@@ -24,7 +24,7 @@ public final class PaxosRecord {
     return out.take();
   }
 
-  /// The question in a record; null for a record that holds none.
+  /// Returns the Paxos request in a record, or null if the record has another format.
   public static @Nullable PaxosMessage decode(Bytes record) throws MalformedException {
     if (record.isEmpty() || record.get(0) != FORMAT) {
       return null;
@@ -32,7 +32,7 @@ public final class PaxosRecord {
     return PaxosCodec.read(new ByteReader(record.slice(1, record.length())));
   }
 
-  /// The effect of a decision on an item: a proposal is a record of the leaderless log.
+  /// Decodes a proposal, which is the log record to apply if it is decided.
   public static LogRecord proposal(Bytes proposal) {
     try {
       return LogRecord.decode(proposal);

@@ -20,13 +20,15 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Dots that a replica gave to proposals and has not seen yet, decided or not. It must give none of
-/// them again, and after a restart find out what became of each, because dots behind them wait for
-/// that. They lie in the store from when the proposal is applied, so that the log need not be kept
-/// for them: a decision may take as long as a majority is away.
+/// Tracks the dots that a replica has assigned to Paxos proposals and has not seen yet, decided or
+/// not. The replica must never assign them again. After a restart it must determine the outcome of
+/// each, because the frontier's base cannot pass them until then.
 ///
-/// One record a dot, `version 24 bytes · place`, under the dot's sequence and, if it is derived,
-/// its origin.
+/// A dot is stored when its proposal is applied, so that the log can be truncated: a decision is
+/// delayed for as long as a majority is unreachable.
+///
+/// Each dot has one record, `version 24 bytes · encoded key`. Its store key has the dot's sequence
+/// number and, if the origin is derived, the origin.
 public final class ProposedDots {
   private static final Limit PAGE_COUNT = new Limit("paxos.proposed-page-count", 256, 1, 2);
   private static final int PAGE_BYTES = 256 << 10;
@@ -36,18 +38,18 @@ public final class ProposedDots {
   private final long origin;
   private final TreeMap<Dot, Given> given = new TreeMap<>();
 
-  /// A dot with a stamp of one of its proposals.
+  /// A proposed dot with its key, and the timestamp of one of its proposals.
   public record Given(Bytes encodedKey, Version version) {}
 
-  /// @param origin of this replica's dots
+  /// @param origin the origin that the catalog assigned to this replica
   public ProposedDots(Store store, PartitionDescriptor descriptor, long origin) {
     this.store = store;
     this.prefix = StoreKeys.state(descriptor, "given");
     this.origin = origin;
   }
 
-  /// Takes note of the dot of a proposal that is applied, if this replica gave it; seen or not,
-  /// until [#save].
+  /// Records the dot of an applied proposal if this replica assigned it. A dot that is already seen
+  /// is removed by [#save].
   public void proposed(PaxosMessage.Accept accept, Store.Batch batch) {
     if (PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
         && Origins.owner(write.dot().origin()) == origin) {
@@ -64,7 +66,7 @@ public final class ProposedDots {
     return (dot.origin() == origin ? key : key.i64(dot.origin())).take();
   }
 
-  /// Forgets the dots that are seen.
+  /// Removes the dots that are seen.
   public void save(Frontier seen, Store.Batch batch) {
     Iterator<Dot> dots = given.keySet().iterator();
     while (dots.hasNext()) {

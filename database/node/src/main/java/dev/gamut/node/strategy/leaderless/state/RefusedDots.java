@@ -11,10 +11,11 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 
-/// Dots that a replica gave of late and that came to nothing, because their key had too many
-/// siblings: seen like any other, but not superseded. As durable as the items.
+/// Tracks the recent dots of this replica whose writes were rejected because their key had too many
+/// siblings. These dots are in the frontier, although their writes were neither stored nor
+/// superseded. They are saved in the same batch as the items.
 public final class RefusedDots {
-  /// Whoever asks, asks for the latest.
+  /// The number of latest sequence numbers for which rejections are retained.
   public static final Limit KEPT = new Limit("leaderless.refused-dots", 1_024, 4, 32);
 
   private final Store store;

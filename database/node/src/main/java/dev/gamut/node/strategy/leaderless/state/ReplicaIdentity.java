@@ -11,13 +11,14 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.node.statemachine.StoreKeys;
 import dev.gamut.storage.Store;
 
-/// Whose the state of a leaderless replica is, and in which epoch it was last. A node that takes
-/// part in a partition again, or in another role, is another replica, with a later origin: it must
-/// not go on with what it had before, even when it stopped before that was gone. And it must not
-/// fall back into an older epoch, which others have counted on its having left, because the catalog
-/// that it finds when it is restarted is an older one.
+/// Records which replica the local state of a leaderless partition belongs to, and its last epoch.
 ///
-/// Beside the log: a [ReplicaMarker]; in the store, under `origin`: `origin varint`.
+/// A node that rejoins a partition or changes its role is a new replica with a later origin. It
+/// must not use its earlier state, even if it stopped before that state was deleted. A node that
+/// restarts with an older catalog must not return to an epoch that it has left, because other
+/// replicas rely on that.
+///
+/// The journal has a [ReplicaMarker], and the store has the state record `origin`: `origin varint`.
 public final class ReplicaIdentity {
   private static final String ORIGIN = "origin";
 
@@ -30,13 +31,13 @@ public final class ReplicaIdentity {
   private boolean saved;
   private Standing stored = Standing.OWN;
 
-  /// The standing of the records that were found, seen from the catalog's description.
+  /// How recovered state relates to the catalog's descriptor of the partition.
   public enum Standing {
-    /// It is this replica's.
+    /// The state belongs to this replica.
     OWN,
-    /// It is an earlier replica's, and is to be forgotten.
+    /// The state belongs to an earlier replica, and must be discarded.
     OLDER,
-    /// The catalog is older than that.
+    /// The state is newer than the catalog.
     NEWER
   }
 
@@ -65,12 +66,12 @@ public final class ReplicaIdentity {
         });
   }
 
-  /// Of what the store holds.
+  /// Returns the standing of the state in the store.
   public Standing stored() {
     return stored;
   }
 
-  /// The marker beside the log of this replica while it is in an epoch.
+  /// Returns the initial marker of this replica for an epoch.
   public ReplicaMarker mark(PartitionDescriptor in) {
     return new ReplicaMarker(
         origin, in.epoch(), isHandoffNode, origin, false, false, false, Frontier.EMPTY);
@@ -84,8 +85,8 @@ public final class ReplicaIdentity {
     return isHandoffNode;
   }
 
-  /// Keeps the role that this origin had in the last process. The catalog does not tell a handoff
-  /// node that withdraws from a replica whose move was canceled.
+  /// Restores the role that this origin had in the previous process. The catalog does not
+  /// distinguish a withdrawing handoff node from a replica whose move was canceled.
   void resumeRole(Bytes mark) {
     if (!mark.isEmpty()) {
       ReplicaMarker marker = ReplicaMarker.decode(mark);
@@ -93,7 +94,8 @@ public final class ReplicaIdentity {
     }
   }
 
-  /// Of what lies beside a log. Before replicas moved nothing did.
+  /// Returns the standing of a log, given its marker. A log without a marker is from the first
+  /// epoch.
   public Standing logged(Bytes mark) {
     boolean first = partition.epoch() == PartitionDescriptor.FIRST_EPOCH;
     if (mark.isEmpty()) {
@@ -120,10 +122,10 @@ public final class ReplicaIdentity {
     }
   }
 
-  /// The marker beside the log of a leaderless replica: whose log it is, and the epoch in which it
-  /// was last, or which it has left. A replica that was dropped leaves it too: its node may be
-  /// restarted with an older catalog that still gives the partition a replica there, and with
-  /// nothing else to tell that others have counted on its having left.
+  /// The marker that is stored with the log of a leaderless replica. It identifies the replica, and
+  /// the latest epoch that it has entered. The marker outlives a dropped replica: the node may
+  /// restart with an older catalog that still assigns it the replica, and nothing else shows that
+  /// it has left.
   ///
   /// `origin varint · epoch varint · handoff node u8 · dot origin varint · stopped u8 · unlocked u8
   /// · released u8 · converged frontier, unless empty`. Release 0.5.0 writes two or three of these
@@ -175,7 +177,7 @@ public final class ReplicaIdentity {
       return out.take();
     }
 
-    /// Whether what lies beside a log is of a later epoch than one.
+    /// Returns whether an encoded marker has a later epoch than `epoch`.
     public static boolean isLater(Bytes mark, long epoch) {
       return !mark.isEmpty() && decode(mark).epoch > epoch;
     }

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The change feed of a leaderless replica: what callers see of each item, before and after.
+/// Writes the change feed of a leaderless replica: each item as clients see it, before and after a
+/// change.
 ///
-/// A write that an item takes counts also where nothing else is shown by it: who has read another
-/// replica may know what it replaced there. So a delete is there although nobody put anything here.
+/// A write is recorded even if the visible state does not change, because a reader may have
+/// received the replaced value from another replica. The feed can therefore have a delete without a
+/// preceding put.
 public final class ShownChanges {
   private final ChangeFeed feed;
   private final MergeRules rules;
@@ -120,7 +122,7 @@ public final class ShownChanges {
     feed.advanceBackfill(page.since());
   }
 
-  /// @param before what the replica had seen
+  /// @param before the replica's frontier before the entry
   void applied(LogEntry entry, LogRecord record, Frontier before, Store.Batch batch) {
     if (before.isEmpty()) {
       feed.beginBackfill();
@@ -131,7 +133,8 @@ public final class ShownChanges {
     feed.applied(record instanceof LogRecord.Expire of ? at(entry, of) : entry, before, batch);
   }
 
-  /// The log of a replica has the time of the last write; what expires does so later.
+  /// Returns the entry with the time of its expiration, if that is later. The log's time is
+  /// otherwise that of the last write.
   private static LogEntry at(LogEntry entry, LogRecord.Expire expire) {
     HybridTime then = HybridTime.ofMillis(expire.millis());
     return then.compareTo(entry.time()) > 0
@@ -139,7 +142,8 @@ public final class ShownChanges {
         : entry;
   }
 
-  /// Values and versions, and what else is held: a write that has seen this replaces that too.
+  /// Returns the visible values of an item. Its context has the hidden live values, so that a write
+  /// with this context replaces them too.
   private Item shown(Item item) {
     boolean hasNames = rules.keepsSiblings() && !rules.counts() && listsNames.getAsBoolean();
     List<Item.Sibling> siblings = new ArrayList<>();
@@ -159,7 +163,8 @@ public final class ShownChanges {
             : hidden);
   }
 
-  /// Of what is deleted the delete, for its version.
+  /// Returns the visible item or, if the key is deleted, a tombstone with the version of the
+  /// delete.
   private static Item orDelete(Item shown, Item item) {
     if (!shown.siblings().isEmpty() || item.siblings().isEmpty()) {
       return shown;
