@@ -21,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads the per-key states of an acceptor (promised and accepted ballots), page by page.
 ///
-/// A page is sent to another replica as
-/// `id varint · next bytes · key count varint · (key · state) · floor · seen`. An empty `next`
-/// marks the last page.
+/// A page is sent to another replica as `id varint · next bytes · key count varint · (key · state)
+/// · floor · seen`. An empty `next` marks the last page.
 public final class AcceptorStateReader {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -35,7 +34,7 @@ public final class AcceptorStateReader {
   /// @param next the first key of the next page, or null if this is the last page
   /// @param floor the acceptor's floor after the read, which covers every state that it has dropped
   /// @param seen the replica's frontier after the read, which includes every write that the states
-  ///     report as decided
+  ///   report as decided
   record Page(long id, @Nullable Bytes next, List<Held> entries, BallotFloor floor, Frontier seen) {
     void write(ByteWriter out) {
       out.varint(id).bytes(next == null ? Bytes.EMPTY : next).varint(entries.size());

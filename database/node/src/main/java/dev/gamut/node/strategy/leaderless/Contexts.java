@@ -8,8 +8,8 @@ import dev.gamut.model.NameDots;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import java.util.Arrays;
@@ -31,7 +31,9 @@ final class Contexts {
     Arrays.sort(owners);
     for (long origin : owners) {
       mayBeNew |= partition.isOrigin(origin);
-      if (!mayBeNew && !NameDots.isReserved(origin) && !TableCopy.mayHaveInherited(table, origin)) {
+      if (!mayBeNew
+          && !NameDots.isReserved(origin)
+          && !TableState.of(table).mayHaveInherited(origin)) {
         return false;
       }
     }

@@ -4,9 +4,9 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.statemachine.RetryMatcher;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Blocks requests to a leaderless replica around the cutover of a migration ([TableCopy]).
+/// Blocks requests to a leaderless replica around the cutover of a migration ([TableState]).
 ///
 /// A replica of the source table is blocked while it is locked for the cutover, and a replica of
 /// the target table until its node learns that the cutover has completed. Requests wait until the
@@ -52,7 +52,7 @@ final class CutoverGate {
   private List<Held> held = new ArrayList<>();
 
   /// @param untilNanos when the call is rejected, early enough for its client to learn that it was
-  ///     not executed
+  ///   not executed
   private record Held(NodeCall call, long untilNanos) {}
 
   /// @param redispatch receives the held calls when the table changes
@@ -73,8 +73,9 @@ final class CutoverGate {
   /// Applies a new table definition from the catalog, and dispatches the held calls again.
   void alter(TableSpec changed) {
     table = changed;
-    isBeingFilled = TableCopy.isCopy(changed);
-    isReplaced = TableCopy.isReplaced(changed);
+    TableState state = TableState.of(changed);
+    isBeingFilled = state.isTarget();
+    isReplaced = state.isReplaced();
     List<NodeCall> all = held.stream().map(Held::call).toList();
     held = new ArrayList<>();
     (isOpen() ? WriteAttempts.withoutOvertaken(all, host.monotonicNanos()) : all).forEach(again);
@@ -101,7 +102,7 @@ final class CutoverGate {
   private boolean isLocked() {
     long logged = records.marks().lockedFor();
     long attempt = Math.max(locking, logged);
-    return attempt != 0 && TableCopy.isLocked(table, attempt);
+    return attempt != 0 && TableState.of(table).isLockedFor(attempt);
   }
 
   /// Returns whether the replica serves requests.
@@ -169,7 +170,7 @@ final class CutoverGate {
   /// replica has those of the clients that it had evicted.
   private boolean mayMissEarlierOutcome(NodeCall call) {
     OperationId id = call.request().envelope().operation();
-    long switched = TableCopy.switchedMillis(table);
+    long switched = TableState.of(table).cutoverMillis();
     long sentMillis = host.wallMillis() - age(call) / 1_000_000;
     return switched != 0
         && WriteName.of(id).isOfCaller()

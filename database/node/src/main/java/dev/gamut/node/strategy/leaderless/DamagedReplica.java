@@ -5,8 +5,8 @@ import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.RebuildSafety;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.SilentReplica;
@@ -54,7 +54,7 @@ public final class DamagedReplica extends SilentReplica {
   }
 
   private @Nullable String whyNotRebuilt() {
-    if (TableCopy.isCopy(table)) {
+    if (TableState.of(table).isTarget()) {
       // All data of a migration target is also in the source table, so a rebuild is safe.
       return null;
     }

@@ -4,6 +4,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -60,7 +61,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   }
 
   void alter(TableSpec table) {
-    isReplaced = TableCopy.isReplaced(table);
+    isReplaced = TableState.of(table).isReplaced();
     if (table.changesMillis() == 0) {
       feed.backfill(0);
     }

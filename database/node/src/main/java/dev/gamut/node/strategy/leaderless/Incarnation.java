@@ -8,8 +8,8 @@ import dev.gamut.base.RandomSource;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.CutoverLock;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -127,7 +127,7 @@ final class Incarnation {
     Frontier copied = Frontier.EMPTY;
     for (int i = 0; i < seen.originCount(); i++) {
       long origin = seen.origin(i);
-      if (TableCopy.mayHaveInherited(table, origin) && !partition.isOrigin(origin)) {
+      if (TableState.of(table).mayHaveInherited(origin) && !partition.isOrigin(origin)) {
         copied = copied.join(Frontier.ofRange(origin, 1, seen.base(origin)));
       }
     }

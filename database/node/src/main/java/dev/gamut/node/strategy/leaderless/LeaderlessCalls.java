@@ -11,10 +11,10 @@ import dev.gamut.model.Item;
 import dev.gamut.model.Level;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Expiry;
@@ -80,7 +80,7 @@ final class LeaderlessCalls {
       @Nullable LookupLimit lookup) {}
 
   /// @param execute continues a retry whose lookup found no earlier attempt, or a delete whose view
-  ///     has been read
+  ///   has been read
   LeaderlessCalls(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -176,7 +176,7 @@ final class LeaderlessCalls {
   ///
   /// @param isKnown whether this replica has applied the write, or may have forgotten it
   /// @param isReplaced whether a migration has replaced the table. No attempt is then in flight, so
-  ///     a conditional write that no replica knows was never executed
+  ///   a conditional write that no replica knows was never executed
   @Nullable LeaderlessEvent recall(NodeCall call, boolean isKnown, boolean isReplaced) {
     NodeCall attempt = DeleteViews.forLookup(call, host.monotonicNanos());
     Envelope envelope = attempt.request().envelope();
@@ -473,7 +473,7 @@ final class LeaderlessCalls {
   /// conditional write is not, because an earlier attempt may be in flight on another replica, and
   /// could evaluate the condition later with a different result.
   private void notFound(NodeCall call) {
-    if (terms.isDecided(call) && !TableCopy.isReplaced(table)) {
+    if (terms.isDecided(call) && !TableState.of(table).isReplaced()) {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED)), null);
     } else {
       firstTime.accept(call instanceof DeleteViews.ViewedDelete viewed ? viewed.confirmed() : call);

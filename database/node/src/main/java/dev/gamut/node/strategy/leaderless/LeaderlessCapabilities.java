@@ -44,7 +44,7 @@ record LeaderlessCapabilities(
   /// @param level the level that its receipt reports
   /// @param quorum the number of replicas that it reads
   /// @param durable the number of replicas that must store the result before it is returned, as for
-  ///     an atomic read; 0 if it needs no write-back
+  ///   an atomic read; 0 if it needs no write-back
   record Reading(Level.Kind given, int quorum, int durable) {}
 
   Reading reading(NodeCall call) {

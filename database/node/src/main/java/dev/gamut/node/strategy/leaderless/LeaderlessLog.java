@@ -69,7 +69,7 @@ final class LeaderlessLog {
   record Start(AppliedPosition applied, List<LogEntry> unapplied, long firstIndex) {}
 
   /// @param recovered called once all entries of the previous process are applied, and never before
-  ///     [#begin]
+  ///   [#begin]
   LeaderlessLog(
       ReplicaHost host,
       LeaderlessStateMachine machine,

@@ -63,7 +63,7 @@ public final class LeaderlessStarter {
 
   /// @param applied the position that the state machine has loaded
   /// @param tuning the transfer page size, and the settings of consistency checks and acceptor
-  ///     garbage collection
+  ///   garbage collection
   public LeaderlessStarter(
       ReplicaHost host,
       PartitionDescriptor descriptor,

@@ -4,8 +4,8 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -62,7 +62,7 @@ record LookupQuorums(
     PartitionDescriptor partition = terms.descriptor();
     if (envelope.attempts().ageNanos() == 0
         || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        || TableCopy.isReplaced(terms.table())
+        || TableState.of(terms.table()).isReplaced()
         || !partition.participants().equals(partition.replicas())
         || NameGeneration.partitionEpoch(envelope.epoch())
             != NameGeneration.partitionEpoch(partition.epoch())) {

@@ -8,11 +8,10 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.base.HybridTime;
 import dev.gamut.base.Version;
 import dev.gamut.model.CallerWrites;
-import dev.gamut.model.Cutover;
 import dev.gamut.model.Item;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.Fences;
 import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.statemachine.MigrationSteps;
@@ -81,7 +80,7 @@ final class MigrationParticipant {
 
   void runMaintenance() {
     gate.expire();
-    if (TableCopy.copy(gate.table()) != null) {
+    if (TableState.of(gate.table()).isMigrating()) {
       orphans.finish();
     } else {
       pages = List.of();
@@ -204,7 +203,7 @@ final class MigrationParticipant {
     long now = host.monotonicNanos();
     if (isClosed || now >= call.deadlineNanos()) {
       call.refuseForNow(Result.Reason.RECOVERING, "earlier writes are still completing");
-    } else if (!TableCopy.isLocked(gate.table(), lock.attempt())) {
+    } else if (!TableState.of(gate.table()).isLockedFor(lock.attempt())) {
       call.answer(MigrationSteps.TAKEN_BACK, null);
     } else if (!isAtRest()) {
       DefensiveBranch.CUTOVER_AWAITS_WRITES.taken();
@@ -233,7 +232,8 @@ final class MigrationParticipant {
     List<CallerWrites> callers = new ArrayList<>(replica.core().callerWrites(NAMES_MAX.getInt()));
     callers.addAll(numbers.forgotten());
     boolean isExact =
-        host.clusterVersion().isAtLeast(ClusterVersion.V0_6) && Cutover.of(gate.table()) != null;
+        host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+            && TableState.of(gate.table()).cutover() != null;
     return InheritedWrites.pages(
         replica.machine().copyRecords().inherited(),
         replica.machine().copyRecords().fences().toBytes(),

@@ -27,7 +27,7 @@ final class PendingDecisions {
   private boolean isDone;
 
   /// @param untilNanos when `then` runs at the latest: nothing is decided without a majority, and
-  ///     the items are still worth reading
+  ///   the items are still worth reading
   /// @param then receives whether all rounds were completed
   PendingDecisions(
       ReplicaHost host,

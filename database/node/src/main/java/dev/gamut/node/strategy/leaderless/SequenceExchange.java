@@ -8,7 +8,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -114,7 +114,7 @@ final class SequenceExchange {
   }
 
   private boolean maySend() {
-    return isSupported() && !TableCopy.isCopy(replica.paxos().terms().table());
+    return isSupported() && !TableState.of(replica.paxos().terms().table()).isTarget();
   }
 
   private void sendIfDue(NodeId node) {

@@ -6,8 +6,8 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 /// protect the put where they do not.
 ///
 /// @param migration has the outcomes from before a migration, which handoff nodes and new replicas
-///     do not inherit
+///   do not inherit
 record UndatedWrites(
     ReplicaHost host,
     PartitionPolls polls,
@@ -144,7 +144,7 @@ record UndatedWrites(
           && unanswered.containsAll(partition.replicas())
           && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
           && !sequences.hasNumbersOfReplica()
-          && (partition.epoch() > 1 || TableCopy.switchedMillis(terms.table()) != 0);
+          && (partition.epoch() > 1 || TableState.of(terms.table()).cutoverMillis() != 0);
     }
   }
 }

@@ -12,8 +12,8 @@ import dev.gamut.model.NameDots;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.LeaderlessMessage;
@@ -89,7 +89,7 @@ record UnseenAttempts(
       mayHave |=
           partition.isOrigin(origin)
               ? nodes.stream().anyMatch(node -> partition.originOf(node) == origin)
-              : !TableCopy.mayHaveInherited(shared.machine().table(), origin);
+              : !TableState.of(shared.machine().table()).mayHaveInherited(origin);
     }
     return mayHave && !nodes.isEmpty();
   }

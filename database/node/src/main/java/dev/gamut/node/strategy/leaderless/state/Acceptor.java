@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// The Paxos acceptor of a replica. Its per-key states and its floor are in the store, and change
 /// when the logged requests are applied, in log order.
 ///
-/// One additional record has the floor and the number of states:
-/// `format u8 = 1 · floor · count varint`.
+/// One additional record has the floor and the number of states: `format u8 = 1 · floor · count
+/// varint`.
 public final class Acceptor {
   private static final int FORMAT = 1;
   private static final Limit PAGE_COUNT = new Limit("paxos.load-page-count", 4_096, 1, 4);

@@ -7,9 +7,9 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Markers;
 import dev.gamut.model.NameDots;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.replication.leaderless.message.LogRecord;
@@ -80,7 +80,7 @@ public final class ShownChanges {
   /// The origins of the partition's first replicas were also granted before the cutover.
   private boolean wasLoaded(Item.Sibling value) {
     long origin = value.dot().origin();
-    return TableCopy.mayHaveInherited(table, origin) && !feed.partition().isOrigin(origin);
+    return TableState.of(table).mayHaveInherited(origin) && !feed.partition().isOrigin(origin);
   }
 
   /// Returns a stored item as a change reports it; null if nothing is stored.
