@@ -34,7 +34,7 @@ record OvertakenAttempts(
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (!name.isOfCaller()
         || !(call.request().operation() instanceof Operation.Write write)
-        || !replacesLaterWrites(call)
+        || !replacesLaterWrites(call, write)
         || !reliesOnItsClaim(call, name)) {
       return false;
     }
@@ -71,11 +71,13 @@ record OvertakenAttempts(
     return replica.paxos().rounds().isWriteQuorum(responded, terms.majority());
   }
 
-  private boolean replacesLaterWrites(NodeCall call) {
+  private boolean replacesLaterWrites(NodeCall call, Operation.Write write) {
     MergeRules rules = replica.machine().rules();
-    return call.request().operation() instanceof Operation.Put
-        ? rules.conflict() != ConflictPolicy.SIBLINGS
-        : WriteAttempts.deletesLatest(call, rules);
+    return switch (write) {
+      case Operation.Put _ -> rules.conflict() != ConflictPolicy.SIBLINGS;
+      case Operation.Delete _ -> WriteAttempts.deletesLatest(call, rules);
+      case Operation.Update _ -> false;
+    };
   }
 
   /// Returns whether an attempt may have omitted a lookup because it is the first, or confined.

@@ -410,7 +410,10 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     attempt.version = version;
     home.keep(attempt.encodedKey, attempt.view);
     Value value =
-        call.request().operation() instanceof Operation.Put put ? put.value() : Value.TOMBSTONE;
+        switch ((Operation.Write) call.request().operation()) {
+          case Operation.Put put -> put.value();
+          case Operation.Delete _, Operation.Update _ -> Value.TOMBSTONE;
+        };
     WriteName name = WriteName.of(call.request().envelope().operation());
     Item.Sibling sibling = new Item.Sibling(version, value, name);
     Write write =

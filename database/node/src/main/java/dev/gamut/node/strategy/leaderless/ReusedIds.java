@@ -23,7 +23,12 @@ record ReusedIds(ReplicaMoveTask.Shared shared, ItemTransferReader items) {
       call.answer(Result.Refused.idReused(id), null);
       return true;
     }
-    if (write instanceof Operation.Update || !shared.machine().sequences().mayBeUsed(name)) {
+    boolean storesItsValue =
+        switch (write) {
+          case Operation.Put _, Operation.Delete _ -> true;
+          case Operation.Update _ -> false;
+        };
+    if (!storesItsValue || !shared.machine().sequences().mayBeUsed(name)) {
       return false;
     }
     items.stored(

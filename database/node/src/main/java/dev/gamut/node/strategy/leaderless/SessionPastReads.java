@@ -176,7 +176,10 @@ record SessionPastReads(
         || !(hasOverflowed || policy == ConflictPolicy.COUNTER)) {
       return Need.NONE;
     }
-    return operation instanceof Operation.Delete ? Need.REQUIRED : Need.IF_REACHABLE;
+    return switch ((Operation.Write) operation) {
+      case Operation.Delete _ -> Need.REQUIRED;
+      case Operation.Put _, Operation.Update _ -> Need.IF_REACHABLE;
+    };
   }
 
   /// Makes the receipt of a conditional write report that its view may omit the session's past.

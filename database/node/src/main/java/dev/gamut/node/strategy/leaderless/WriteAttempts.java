@@ -115,13 +115,21 @@ final class WriteAttempts {
   /// Returns whether a retry could be blocked if only this replica had applied a write. A lookup
   /// needs all replicas for a counter, and after W was lowered, which an isolated node cannot know.
   static boolean blocksRetries(NodeCall call, LeaderlessCapabilities terms) {
-    return call.request().operation() instanceof Operation.Update || terms.writeQuorum(call) > 1;
+    return call.request().operation() instanceof Operation.Write write
+        && switch (write) {
+          case Operation.Update _ -> true;
+          case Operation.Put _, Operation.Delete _ -> terms.writeQuorum(call) > 1;
+        };
   }
 
   /// Returns whether a request is a delete that replaces whatever precedes its execution.
   static boolean deletesLatest(NodeCall call, MergeRules rules) {
-    return call.request().operation() instanceof Operation.Delete(_, Condition condition)
-        && (condition instanceof Condition.Always || !rules.keepsSiblings());
+    return call.request().operation() instanceof Operation.Write write
+        && switch (write) {
+          case Operation.Delete(_, Condition condition) ->
+              condition instanceof Condition.Always || !rules.keepsSiblings();
+          case Operation.Put _, Operation.Update _ -> false;
+        };
   }
 
   /// Returns false for an attempt that could replace writes made after an acknowledgment. A client
@@ -129,15 +137,19 @@ final class WriteAttempts {
   static boolean isRepeatable(NodeCall call, MergeRules rules, ReplicaHost host) {
     Envelope envelope = call.request().envelope();
     boolean isDelayed = envelope.attempts().isDelayed();
-    if (call.request().operation() instanceof Operation.Put put) {
-      // This node's own polls can delay every attempt of these puts, each by a round trip.
-      boolean isPolled = isUndated(call) || call instanceof SessionPastReads.PutWithPast;
-      long waitedNanos = host.monotonicNanos() - call.arrivedNanos();
-      boolean isPrompt = waitedNanos < host.withRoundTrips(Request.SENT_AGAIN_NANOS, 2);
-      return !isDelayed || (isPolled && isPrompt) || !rules.winsByTime(put.value());
-    }
-    return !deletesLatest(call, rules)
-        || !(WriteName.of(envelope.operation()).isOfCaller() || isDelayed);
+    return switch ((Operation.Write) call.request().operation()) {
+      case Operation.Put put -> {
+        // This node's own polls can delay every attempt of these puts, each by a round trip.
+        boolean isPolled = isUndated(call) || call instanceof SessionPastReads.PutWithPast;
+        long waitedNanos = host.monotonicNanos() - call.arrivedNanos();
+        boolean isPrompt = waitedNanos < host.withRoundTrips(Request.SENT_AGAIN_NANOS, 2);
+        yield !isDelayed || (isPolled && isPrompt) || !rules.winsByTime(put.value());
+      }
+      case Operation.Delete _ ->
+          !deletesLatest(call, rules)
+              || !(WriteName.of(envelope.operation()).isOfCaller() || isDelayed);
+      case Operation.Update _ -> true;
+    };
   }
 
   /// Rejects a write. If its item cannot mark another put, the rejection is temporary.

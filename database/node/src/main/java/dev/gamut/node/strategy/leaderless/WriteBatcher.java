@@ -72,7 +72,11 @@ final class WriteBatcher {
   }
 
   private static int sizeBytes(Operation.Write write) {
-    int valueBytes = write instanceof Operation.Put put ? put.value().bytes().length() : 0;
+    int valueBytes =
+        switch (write) {
+          case Operation.Put put -> put.value().bytes().length();
+          case Operation.Delete _, Operation.Update _ -> 0;
+        };
     return write.encodedKey().length() + valueBytes;
   }
 
