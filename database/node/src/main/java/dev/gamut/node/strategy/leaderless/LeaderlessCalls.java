@@ -7,8 +7,11 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.Context;
+import dev.gamut.model.CounterTotal;
 import dev.gamut.model.Item;
+import dev.gamut.model.ItemConversion;
 import dev.gamut.model.Level;
+import dev.gamut.model.Markers;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableSpec;
@@ -19,6 +22,7 @@ import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
 import dev.gamut.node.strategy.replica.Expiry;
 import dev.gamut.node.strategy.replica.NodeCall;
+import dev.gamut.node.strategy.replica.OwnCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaObserver;
 import dev.gamut.replication.leaderless.Leaderless;
@@ -37,6 +41,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Translates client requests into events of the leaderless protocol, and its effects into
@@ -224,8 +229,7 @@ final class LeaderlessCalls {
     return switch (call.request().operation()) {
       case Operation.Get get -> admitGet(call, get);
       case Operation.PagedRead _ -> {
-        scans.begin(
-            ReplicaPages.readableBy(call, table), (Operation.Read) call.request().operation());
+        scans.begin(withReadablePage(call), (Operation.Read) call.request().operation());
         yield null;
       }
       case Operation.Write _
@@ -268,6 +272,29 @@ final class LeaderlessCalls {
         yield null;
       }
     };
+  }
+
+  /// Returns a call that converts its page of stored items if the client cannot read markers, as
+  /// backup clients of release 0.5.0 cannot.
+  private NodeCall withReadablePage(NodeCall call) {
+    if (!(call.request().operation() instanceof Operation.ScanReplica scan) || scan.withMarkers()) {
+      return call;
+    }
+    UnaryOperator<Item> convert =
+        ItemConversion.counts(table) ? CounterTotal::withResetsApplied : Markers::foldIntoContext;
+    return OwnCall.of(call, (result, receipt) -> call.answer(converted(result, convert), receipt));
+  }
+
+  private static Result converted(Result result, UnaryOperator<Item> convert) {
+    if (!(result instanceof Result.ReplicaPage stored)) {
+      return result;
+    }
+    List<Result.EncodedItem> items =
+        stored.page().items().stream()
+            .map(each -> new Result.EncodedItem(each.encodedKey(), convert.apply(each.item())))
+            .toList();
+    return new Result.ReplicaPage(
+        new Result.Page(items, stored.page().next()), stored.known(), stored.isSettled());
   }
 
   /// An add replaces the values that its coordinator has, so a handoff node must read them first.

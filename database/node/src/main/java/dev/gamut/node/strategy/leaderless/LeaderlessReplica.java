@@ -6,6 +6,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.RandomSource;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.Outcome;
@@ -20,6 +21,8 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaTimers;
 import dev.gamut.replication.leaderless.Leaderless;
+import dev.gamut.replication.leaderless.antientropy.AntiEntropy.ReplicaLag;
+import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
 import dev.gamut.replication.leaderless.merkle.KeyQuery;
 import dev.gamut.replication.leaderless.message.Continuation;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
@@ -29,6 +32,7 @@ import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
 import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.Write;
+import dev.gamut.replication.leaderless.state.HybridClock;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
 import dev.gamut.replication.leaderless.state.LeaderlessInitialState;
 import dev.gamut.replication.leaderless.state.WritePermits;
@@ -56,6 +60,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   static final int SYNC = 3;
   public static final int HANDOVER = 4;
   public static final int NOTICES = 5;
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
@@ -297,7 +303,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
         || (calls.isOpen() && gate.stops(call))
         || handover.turnAway(call, calls.terms())
         || sessions.turnAway(call)
-        || ClockRedirect.turnAway(call, core.clock(), host, calls.rounds())) {
+        || redirectIfClockAhead(call)) {
       return;
     }
     if (preparation.turnAway(call)) {
@@ -314,6 +320,28 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     if (event != null) {
       step(event);
     }
+  }
+
+  /// Redirects a write to a reachable replica of the same site while this replica's hybrid clock is
+  /// in the future, or returns false.
+  private boolean redirectIfClockAhead(NodeCall call) {
+    HybridClock clock = core.clock();
+    if (!(call.request().operation() instanceof Operation.Write)
+        || clock.excessMillis(clock.last(), host.now()) <= 0) {
+      return false;
+    }
+    List<NodeId> peers =
+        calls.rounds().writable().stream().filter(node -> !node.equals(host.self())).toList();
+    if (peers.isEmpty()) {
+      return false;
+    }
+    // The choice varies, so that two affected replicas do not keep redirecting to each other.
+    LeaderlessScans.sendTo(
+        peers.get(RandomSource.seeded(host.monotonicNanos()).below(peers.size())),
+        "this replica stores a timestamp that is too far in the future: a node's clock is or was"
+            + " wrong; check NTP on the nodes",
+        call);
+    return true;
   }
 
   @Override
@@ -461,9 +489,44 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     return descriptor().isRebuilding(host.self());
   }
 
+  /// Reports the number of seen writes as the position, because log indexes are local to a replica
+  /// and cannot be compared.
   @Override
   public NodeStatus.ReplicaStatus status() {
-    return LeaderlessStatus.of(descriptor, host.self(), machine, core.standings(host.now()));
+    long seen = machine.seen().dotCount();
+    return new NodeStatus.ReplicaStatus(
+        descriptor.id(),
+        descriptor.table(),
+        LeaderlessRoles.label(descriptor, host.self()),
+        0,
+        null,
+        seen,
+        seen,
+        seen,
+        0,
+        core.standings(host.now()).stream().map(LeaderlessReplica::peerStatus).toList(),
+        machine.dotLog().sizeBytes(),
+        machine.acceptor().count());
+  }
+
+  private static NodeStatus.PeerStatus peerStatus(ReplicaLag lag) {
+    ConsistencyCheckResult compared = lag.compared();
+    return new NodeStatus.PeerStatus(
+        lag.node(),
+        lag.lacks(),
+        lag.holds(),
+        lag.behindNanos() / NANOS_PER_MILLI,
+        millis(lag.silentNanos()),
+        new NodeStatus.Compared(
+            millis(compared.agoNanos()),
+            compared.keys(),
+            compared.differing(),
+            compared.found(),
+            compared.count()));
+  }
+
+  private static long millis(long nanos) {
+    return nanos < 0 ? -1 : nanos / NANOS_PER_MILLI;
   }
 
   @Override
