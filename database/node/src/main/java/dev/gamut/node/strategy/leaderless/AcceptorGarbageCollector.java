@@ -27,7 +27,7 @@ final class AcceptorGarbageCollector {
 
   private final ReplicaHost host;
   private final Shared replica;
-  private final AcceptorGarbageCollection collecting;
+  private final AcceptorGarbageCollection collection;
   private final AcceptorStateReader stateReader;
   private final ArrayDeque<GarbageCollectionEvent> waiting = new ArrayDeque<>();
   private boolean stepping;
@@ -37,7 +37,7 @@ final class AcceptorGarbageCollector {
   record Shared(
       LeaderlessStateMachine machine,
       LeaderlessLog log,
-      PaxosCoordinator conditional,
+      PaxosCoordinator coordinator,
       int channel) {}
 
   AcceptorGarbageCollector(
@@ -47,7 +47,7 @@ final class AcceptorGarbageCollector {
       GarbageCollectionConfig config) {
     this.host = host;
     this.replica = replica;
-    this.collecting = new AcceptorGarbageCollection(config);
+    this.collection = new AcceptorGarbageCollection(config);
     this.stateReader =
         new AcceptorStateReader(host, descriptor, replica.machine(), config.pageCount());
     reconfigure(descriptor);
@@ -56,15 +56,15 @@ final class AcceptorGarbageCollector {
   void reconfigure(PartitionDescriptor next) {
     List<NodeId> others = new ArrayList<>(next.replicas());
     others.remove(host.self());
-    boolean isWhole = next.peers().move() == null && next.peers().rebuilding().isEmpty();
-    collecting.reconfigure(others, !isWhole);
+    boolean isStable = next.peers().move() == null && next.peers().rebuilding().isEmpty();
+    collection.reconfigure(others, !isStable);
   }
 
   /// Does nothing while the disk is full, because collection must append to the log.
   void runMaintenance() {
     if (replica.machine().rules().replica() && host.hasDiskSpace()) {
       BallotFloor floor = replica.machine().acceptor().floor();
-      replica.conditional().raised(floor.refusedBelow());
+      replica.coordinator().raised(floor.refusedBelow());
       step(new GarbageCollectionEvent.Tick(floor, replica.machine().acceptor().count()));
     }
   }
@@ -83,7 +83,7 @@ final class AcceptorGarbageCollector {
     stepping = true;
     for (GarbageCollectionEvent next = waiting.poll(); next != null; next = waiting.poll()) {
       List<GarbageCollectionEffect> effects = new ArrayList<>();
-      collecting.step(next, host.now(), effects);
+      collection.step(next, host.now(), effects);
       effects.forEach(this::execute);
     }
     stepping = false;
@@ -102,7 +102,7 @@ final class AcceptorGarbageCollector {
               PAGE_BYTES_MAX.getInt(),
               page -> step(new GarbageCollectionEvent.Walked(lap, page.entries(), page.next())));
       case GarbageCollectionEffect.Finish(Bytes key) ->
-          replica.conditional().decide(key, () -> step(new GarbageCollectionEvent.Finished(key)));
+          replica.coordinator().decide(key, () -> step(new GarbageCollectionEvent.Finished(key)));
     }
   }
 

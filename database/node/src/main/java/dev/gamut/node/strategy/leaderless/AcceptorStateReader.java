@@ -67,7 +67,7 @@ public final class AcceptorStateReader {
     this.countMax = countMax;
   }
 
-  void read(long id, Bytes from, int bytesMax, Consumer<Page> answer) {
+  void read(long id, Bytes from, int bytesMax, Consumer<Page> done) {
     Bytes start = StoreKeys.acceptor(descriptor, from);
     int prefix = StoreKeys.acceptor(descriptor, Bytes.EMPTY).length();
     host.store()
@@ -82,7 +82,7 @@ public final class AcceptorStateReader {
               Bytes next = page.next();
               Bytes encodedKey = next == null ? null : next.slice(prefix, next.length());
               BallotFloor floor = machine.acceptor().floor();
-              answer.accept(new Page(id, encodedKey, entries, floor, machine.seen()));
+              done.accept(new Page(id, encodedKey, entries, floor, machine.seen()));
             });
   }
 }

@@ -30,7 +30,7 @@ final class CallPreparation {
   private final ReplicaHost host;
   private final Leaderless core;
   private final PaxosHost replica;
-  private final CounterPromises promises;
+  private final CounterPromises counterPromises;
   private final RemoteLookups lookups;
   private final PartitionPolls polls;
   private final ReusedIds reused;
@@ -56,12 +56,13 @@ final class CallPreparation {
     this.host = host;
     this.core = shared.core();
     this.replica = shared.paxos();
-    this.promises = new CounterPromises(host, shared);
+    this.counterPromises = new CounterPromises(host, shared);
     this.lookups = new RemoteLookups(host, shared);
     this.dispatch = dispatch;
     this.polls = new PartitionPolls(host, this::mustBePrompt);
     this.reused = new ReusedIds(shared, items);
-    this.undated = new UndatedWrites(host, polls, core, machine.sequences(), machine.copyRecords());
+    this.undated =
+        new UndatedWrites(host, polls, core, machine.sequences(), machine.migrationRecords());
     this.unseen = new UnseenAttempts(host, shared, items, polls);
     this.overtaken = new OvertakenAttempts(host, shared, lookups, polls);
     this.execute = execute;
@@ -92,8 +93,8 @@ final class CallPreparation {
   NodeCall withCommitWait(NodeCall call) {
     return call.request().envelope().attempts().ageNanos() > 0
             && call.sessionNeed() != null
-            && SessionRequests.needsStamp(call, machine.rules().conflict())
-            && !replica.terms().isDecided(call)
+            && SessionRequests.needsTimestamp(call, machine.rules().conflict())
+            && !replica.terms().needsPaxos(call)
         ? RetryCommitWait.start(host, call, replica.terms(), polls)
         : call;
   }
@@ -121,12 +122,12 @@ final class CallPreparation {
     if (call.request().envelope().attempts().ageNanos() > 0) {
       lookups.recordRetry(WriteName.of(call.request().envelope().operation()));
     }
-    if (isOfEvictedClient(call)) {
+    if (isFromEvictedClient(call)) {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED)), null);
       return true;
     }
     // A handoff node only redirects these calls. A delay would make the client retry them first.
-    boolean isRedirected = !machine.rules().replica() && replica.terms().isDecided(call);
+    boolean isRedirected = !machine.rules().replica() && replica.terms().needsPaxos(call);
     return !call.equals(prepared)
         && !isRedirected
         && ((!call.equals(compared) && reused.check(call, () -> resumeCompared(call)))
@@ -137,7 +138,7 @@ final class CallPreparation {
   /// Returns whether the client's write numbers may have been evicted. A write with an age must
   /// also be expired by the current clock, so that an eviction during a clock jump does not block
   /// new clients.
-  private boolean isOfEvictedClient(NodeCall call) {
+  private boolean isFromEvictedClient(NodeCall call) {
     OperationId id = call.request().envelope().operation();
     return WriteName.of(id).isOfCaller()
         && machine.sequences().hasExpired(id)
@@ -145,8 +146,8 @@ final class CallPreparation {
   }
 
   /// Rejects a write that this replica may have promised not to execute, or returns false.
-  boolean turnAway(NodeCall call) {
-    boolean isForgotten = promises.mayBeForgotten(call);
+  boolean rejectIfForgotten(NodeCall call) {
+    boolean isForgotten = counterPromises.mayBeForgotten(call);
     if (isForgotten) {
       call.answer(WriteAttempts.FORGOTTEN, null);
     }
@@ -189,7 +190,7 @@ final class CallPreparation {
   /// Returns whether the missing nodes may have acknowledged a write that no marker deduplicates.
   private boolean mayRepeatAcknowledged(NodeCall call, List<NodeId> missing) {
     LeaderlessCapabilities terms = replica.terms();
-    if (terms.isDecided(call)
+    if (terms.needsPaxos(call)
         || (call.request().operation() instanceof Operation.Put
             && core.quorumsOverlap(terms.writeQuorum(call)))) {
       return missing.stream().filter(terms.descriptor().replicas()::contains).count()
@@ -218,24 +219,24 @@ final class CallPreparation {
   private long copiesAmong(List<NodeId> nodes) {
     List<NodeId> replicas = replica.terms().descriptor().replicas();
     int perSite = replica.terms().replicaCount();
-    long most = 0;
+    long max = 0;
     for (int from = 0; from + perSite <= replicas.size(); from += perSite) {
       List<NodeId> site = replicas.subList(from, from + perSite);
-      most =
+      max =
           Math.max(
-              most,
+              max,
               nodes.stream()
                   .filter(node -> site.contains(node) || !replicas.contains(node))
                   .count());
     }
-    return most;
+    return max;
   }
 
   /// A delete can be repeated if it replaces only values that precede all of its attempts.
   private void executeIfHarmless(NodeCall call) {
     SessionNeed session = call.sessionNeed();
     if (!(call.request().operation() instanceof Operation.Delete delete)
-        || replica.terms().isDecided(call)
+        || replica.terms().needsPaxos(call)
         || !machine.rules().keepsSiblings()
         || (session != null && session.mark() == null)) {
       call.answer(WriteAttempts.NEEDS_AGE, null);
@@ -281,7 +282,7 @@ final class CallPreparation {
     if (id < PartitionPolls.FIRST_ID) {
       return id < QuorumRounds.FIRST_ID
           && message instanceof LeaderlessMessage.RetryLookupRequest lookup
-          && (promises.withholds(lookup) || lookups.defers(from, lookup, redeliver));
+          && (counterPromises.withholds(lookup) || lookups.defers(from, lookup, redeliver));
     }
     if (message instanceof LeaderlessMessage.RetryLookupRequest request) {
       undated.respond(from, request);

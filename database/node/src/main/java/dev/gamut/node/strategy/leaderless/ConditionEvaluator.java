@@ -19,13 +19,15 @@ final class ConditionEvaluator {
   private ConditionEvaluator() {}
 
   /// Returns the version of the sibling that an earlier attempt of this write created, or null.
-  static @Nullable Version earlier(@Nullable NodeCall call, Item merged) {
+  static @Nullable Version earlierAttemptVersion(@Nullable NodeCall call, Item merged) {
     if (call == null || !(call.request().operation() instanceof Operation.Write write)) {
       return null;
     }
     WriteName name = WriteName.of(call.request().envelope().operation());
     for (Item.Sibling sibling : merged.siblings()) {
-      if (!name.isNone() && sibling.name().equals(name) && sibling.value().equals(written(write))) {
+      if (!name.isNone()
+          && sibling.name().equals(name)
+          && sibling.value().equals(writtenValue(write))) {
         return sibling.version();
       }
     }
@@ -38,12 +40,13 @@ final class ConditionEvaluator {
     return !name.isNone()
         && call.request().operation() instanceof Operation.Write write
         && merged.siblings().stream()
-            .anyMatch(each -> each.name().equals(name) && !each.value().equals(written(write)));
+            .anyMatch(
+                each -> each.name().equals(name) && !each.value().equals(writtenValue(write)));
   }
 
   /// Returns the value that a write stores: a tombstone for a delete, and the amount for an
   /// increment.
-  static Value written(Operation.Write write) {
+  static Value writtenValue(Operation.Write write) {
     return switch (write) {
       case Operation.Put put -> put.value();
       case Operation.Delete _ -> Value.TOMBSTONE;
@@ -55,14 +58,14 @@ final class ConditionEvaluator {
     return call != null && call.request().operation() instanceof Operation.Read;
   }
 
-  static boolean isWanted(NodeCall call, Item merged) {
+  static boolean isConditionSatisfied(NodeCall call, Item merged) {
     return call.request().operation() instanceof Operation.Write write
-        && holds(write.condition(), merged.shown().siblings());
+        && isSatisfied(write.condition(), merged.shown().siblings());
   }
 
   /// Evaluates a condition on the live siblings. A version or value matches only if there is
   /// exactly one sibling.
-  private static boolean holds(Condition condition, List<Item.Sibling> live) {
+  private static boolean isSatisfied(Condition condition, List<Item.Sibling> live) {
     return switch (condition) {
       case Condition.Always(), Condition.Seen _ -> true;
       case Condition.Absent() -> live.isEmpty();
@@ -76,16 +79,16 @@ final class ConditionEvaluator {
   }
 
   /// Returns the result of a read, or the rejection of a write whose condition is not satisfied.
-  static Result seen(@Nullable NodeCall call, Item item) {
+  static Result readResult(@Nullable NodeCall call, Item item) {
     List<Item.Sibling> live = item.shown().siblings();
     if (call != null && call.request().operation() instanceof Operation.Write) {
-      return new Result.Written(new Outcome.Rejected(latest(live)));
+      return new Result.Written(new Outcome.Rejected(latestVersion(live)));
     }
     return live.isEmpty() ? new Result.Missing() : new Result.Found(new Item(live, item.context()));
   }
 
   /// Returns the highest version among the siblings, or [Version#NONE] if there are none.
-  static Version latest(List<Item.Sibling> live) {
+  static Version latestVersion(List<Item.Sibling> live) {
     Version latest = Version.NONE;
     for (Item.Sibling sibling : live) {
       latest = sibling.version().compareTo(latest) > 0 ? sibling.version() : latest;
@@ -95,10 +98,10 @@ final class ConditionEvaluator {
 
   /// Returns the message format for an atomic read that could not store its result.
   static String notWrittenBack(long aheadMillis) {
-    String what = "the value that was read is on %d of %d replicas, too few for an atomic read";
+    String format = "the value that was read is on %d of %d replicas, too few for an atomic read";
     return aheadMillis == 0
-        ? what
-        : what
+        ? format
+        : format
             + "; its timestamp is too far ahead of this node's clock, so it cannot be"
             + " replicated for another "
             + aheadMillis
@@ -107,7 +110,7 @@ final class ConditionEvaluator {
 
   /// Returns the result of a Paxos operation that has timed out. The outcome is unknown if it has
   /// proposed a write.
-  static Result late(boolean proposed) {
+  static Result timeoutResult(boolean proposed) {
     return proposed
         ? new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED))
         : Result.Refused.forNow(
@@ -116,7 +119,7 @@ final class ConditionEvaluator {
   }
 
   /// Returns the error for a write that the protocol has rejected.
-  static Result refused(NodeCall call, LeaderlessEffect.Reason reason) {
+  static Result rejection(NodeCall call, LeaderlessEffect.Reason reason) {
     return switch (reason) {
       case ID_REUSED -> Result.Refused.idReused(call.request().envelope().operation());
       case TOO_MANY_SIBLINGS ->

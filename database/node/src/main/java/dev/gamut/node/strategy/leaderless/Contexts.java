@@ -23,7 +23,7 @@ final class Contexts {
   ///
   /// An isolated node does not know the origins of new replicas. It accepts them next to a known
   /// one, or from a client with a later epoch.
-  static boolean isOf(
+  static boolean belongsTo(
       Context context, long requestEpoch, TableSpec table, PartitionDescriptor partition) {
     boolean mayBeNew = NameGeneration.partitionEpoch(requestEpoch) > partition.epoch();
     long[] owners = new long[context.seen().originCount()];

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// the target table until its node learns that the cutover has completed. Requests wait until the
 /// catalog reports the outcome. A replaced table rejects them.
 final class CutoverGate {
-  private static final Result.Refused SWITCHING =
+  private static final Result.Refused CUTOVER_PENDING =
       Result.Refused.forNow(
           Result.Reason.RECOVERING,
           "the table is being migrated, and this node has not yet learned from the catalog"
@@ -41,13 +41,13 @@ final class CutoverGate {
   private final ReplicaHost host;
   private final MigrationRecords records;
   private final RetryMatcher retries;
-  private final Consumer<NodeCall> again;
+  private final Consumer<NodeCall> redispatch;
   private TableSpec table;
   private boolean isBeingFilled;
   private boolean isReplaced;
 
   /// The latest cutover attempt for which a lock was requested. The lock may not be logged yet.
-  private long locking;
+  private long requestedLockAttempt;
 
   private List<Held> held = new ArrayList<>();
 
@@ -60,10 +60,10 @@ final class CutoverGate {
       ReplicaHost host,
       PartitionDescriptor descriptor,
       LeaderlessStateMachine machine,
-      Consumer<NodeCall> again) {
+      Consumer<NodeCall> redispatch) {
     this.host = host;
-    this.records = machine.copyRecords();
-    this.again = again;
+    this.records = machine.migrationRecords();
+    this.redispatch = redispatch;
     this.table = machine.table();
     this.retries = new RetryMatcher(descriptor, records.inherited());
     retries.setTable(table);
@@ -78,7 +78,8 @@ final class CutoverGate {
     isReplaced = state.isReplaced();
     List<NodeCall> all = held.stream().map(Held::call).toList();
     held = new ArrayList<>();
-    (isOpen() ? WriteAttempts.withoutOvertaken(all, host.monotonicNanos()) : all).forEach(again);
+    (isOpen() ? WriteAttempts.withoutOvertaken(all, host.monotonicNanos()) : all)
+        .forEach(redispatch);
   }
 
   TableSpec table() {
@@ -96,12 +97,12 @@ final class CutoverGate {
   }
 
   void lock(long attempt) {
-    locking = Math.max(locking, attempt);
+    requestedLockAttempt = Math.max(requestedLockAttempt, attempt);
   }
 
   private boolean isLocked() {
     long logged = records.marks().lockedFor();
-    long attempt = Math.max(locking, logged);
+    long attempt = Math.max(requestedLockAttempt, logged);
     return attempt != 0 && TableState.of(table).isLockedFor(attempt);
   }
 
@@ -111,20 +112,20 @@ final class CutoverGate {
   }
 
   /// Holds or rejects a call that cannot be executed, or returns false.
-  boolean stops(NodeCall call) {
+  boolean intercept(NodeCall call) {
     if (isOpen() && isDelayed(call) && mayMissEarlierOutcome(call)) {
       // The delay alone gives a first attempt an age, and only its client knows that it is one.
       call.refuseForNow(
           Result.Reason.RECOVERING, "the write was delayed just after a migration: send it again");
       return true;
     }
-    if (isOpen() || !isStopped(call)) {
+    if (isOpen() || !isBlockable(call)) {
       return false;
     }
     if (isReplaced) {
       // The lookup of a retry precedes this check, so no earlier attempt was applied.
-      boolean isRepeated = call.request().operation() instanceof Operation.Write && age(call) > 0;
-      call.answer(isRepeated ? Result.Refused.NEVER_CARRIED_OUT : Refusals.REPLACED, null);
+      boolean isRetry = call.request().operation() instanceof Operation.Write && age(call) > 0;
+      call.answer(isRetry ? Result.Refused.NEVER_CARRIED_OUT : Refusals.REPLACED, null);
     } else {
       long now = host.monotonicNanos();
       DefensiveBranch.REQUEST_HELD_DURING_CUTOVER.taken();
@@ -134,7 +135,7 @@ final class CutoverGate {
     return true;
   }
 
-  private boolean isStopped(NodeCall call) {
+  private boolean isBlockable(NodeCall call) {
     return switch (call.request().operation()) {
       case Operation.ReadChanges read -> isBeingFilled || read.equals(FeedEnd.REQUEST);
       case Operation.ScanStored _, Operation.NodeRead _ -> false;
@@ -170,12 +171,12 @@ final class CutoverGate {
   /// replica has those of the clients that it had evicted.
   private boolean mayMissEarlierOutcome(NodeCall call) {
     OperationId id = call.request().envelope().operation();
-    long switched = TableState.of(table).cutoverMillis();
+    long cutoverMillis = TableState.of(table).cutoverMillis();
     long sentMillis = host.wallMillis() - age(call) / 1_000_000;
-    return switched != 0
+    return cutoverMillis != 0
         && WriteName.of(id).isOfCaller()
         && age(call) > 0
-        && sentMillis < switched + MARGIN_MILLIS
+        && sentMillis < cutoverMillis + MARGIN_MILLIS
         && (records.marks().openedFor() == 0
             || records.inherited().adopted(InheritedWrites.evictionOf(id)) != null);
   }
@@ -187,19 +188,19 @@ final class CutoverGate {
 
   /// Rejects the held calls that have waited for half of their remaining time.
   void expire() {
-    refuse(host.monotonicNanos());
+    rejectDue(host.monotonicNanos());
   }
 
   void close() {
-    refuse(Long.MAX_VALUE);
+    rejectDue(Long.MAX_VALUE);
   }
 
-  private void refuse(long dueNanos) {
+  private void rejectDue(long dueNanos) {
     List<Held> all = held;
     held = new ArrayList<>();
     for (Held each : all) {
       if (each.untilNanos() <= dueNanos) {
-        each.call().answer(SWITCHING, null);
+        each.call().answer(CUTOVER_PENDING, null);
       } else {
         held.add(each);
       }

@@ -24,16 +24,20 @@ public final class DamagedReplica extends SilentReplica {
   private final ReplicaHost host;
   private TableSpec table;
   private final boolean lost;
-  private @Nullable String toldWhyNot;
+  private @Nullable String loggedRisk;
 
   /// @param lost whether the data is permanently lost, so that waiting for a restart cannot help
   public DamagedReplica(
-      ReplicaHost host, PartitionDescriptor descriptor, TableSpec table, boolean lost, String why) {
+      ReplicaHost host,
+      PartitionDescriptor descriptor,
+      TableSpec table,
+      boolean lost,
+      String reason) {
     super(descriptor);
     this.host = host;
     this.lost = lost;
     this.table = table;
-    host.event(LogLine.of("replica-quarantined", "partition", descriptor.id(), "reason", why));
+    host.event(LogLine.of("replica-quarantined", "partition", descriptor.id(), "reason", reason));
   }
 
   @Override
@@ -50,10 +54,10 @@ public final class DamagedReplica extends SilentReplica {
 
   @Override
   public boolean isRecovering() {
-    return whyNotRebuilt() == null;
+    return rebuildRisk() == null;
   }
 
-  private @Nullable String whyNotRebuilt() {
+  private @Nullable String rebuildRisk() {
     if (TableState.of(table).isTarget()) {
       // All data of a migration target is also in the source table, so a rebuild is safe.
       return null;
@@ -65,11 +69,11 @@ public final class DamagedReplica extends SilentReplica {
 
   @Override
   public void runMaintenance() {
-    String risk = whyNotRebuilt();
+    String risk = rebuildRisk();
     if (risk == null) {
       long origin = descriptor().originOf(host.self());
       host.suggest(new CatalogChange.RebuildReplica(descriptor().id(), host.self(), origin, lost));
-    } else if (!risk.equals(toldWhyNot)) {
+    } else if (!risk.equals(loggedRisk)) {
       host.event(
           LogLine.of(
               "replica-not-rebuilt",
@@ -83,7 +87,7 @@ public final class DamagedReplica extends SilentReplica {
                   + host.self()
                   + " --force"));
     }
-    toldWhyNot = risk;
+    loggedRisk = risk;
   }
 
   @Override

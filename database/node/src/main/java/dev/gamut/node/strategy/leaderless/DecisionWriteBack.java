@@ -19,14 +19,14 @@ import java.util.Map;
 /// late, if a joining replica must count, or if the operation committed nothing.
 final class DecisionWriteBack {
   private final NodeId self;
-  private final PaxosHost home;
+  private final PaxosHost replica;
 
   /// The operations that have proposed a write and not responded yet, by Paxos round.
   private final Map<Long, PaxosOperation> proposals = new LinkedHashMap<>();
 
-  DecisionWriteBack(NodeId self, PaxosHost home) {
+  DecisionWriteBack(NodeId self, PaxosHost replica) {
     this.self = self;
-    this.home = home;
+    this.replica = replica;
   }
 
   /// Starts to count the replicas that commit an operation's proposal.
@@ -70,34 +70,35 @@ final class DecisionWriteBack {
     if (round != null && operation.call != null) {
       round.send();
       if (!operation.holders.contains(self)) {
-        home.store(operation.encodedKey, operation.view, () -> round.count(List.of(self)));
+        replica.store(operation.encodedKey, operation.view, () -> round.count(List.of(self)));
       }
     }
   }
 
   private void await(PaxosOperation operation, Item item, Result result, List<NodeId> answered) {
     NodeCall call = operation.call;
-    if (call == null || home.isOnAllReplicas(item)) {
+    if (call == null || replica.isOnAllReplicas(item)) {
       forget(operation);
-      operation.answer(home, result, answered);
+      operation.answer(replica, result, answered);
       return;
     }
     boolean isWrite = !ConditionEvaluator.isRead(call);
     QuorumRounds.Round round =
-        home.rounds()
+        replica
+            .rounds()
             .open(
-                home.terms().decisionCopies(isWrite),
+                replica.terms().decisionCopies(isWrite),
                 call.deadlineNanos(),
                 id ->
                     new LeaderlessMessage.Repair(
                         id, TransferredItem.of(operation.encodedKey, item)),
-                ended -> {
+                finished -> {
                   forget(operation);
-                  if (isWrite && ended.reached() != QuorumRounds.Reached.WANTED) {
+                  if (isWrite && finished.reached() != QuorumRounds.Reached.WANTED) {
                     operation.level = Level.Kind.EVENTUAL;
                   }
-                  boolean isStored = ended.reached() != QuorumRounds.Reached.NONE;
-                  operation.answer(home, isStored ? result : notStored(isWrite), answered);
+                  boolean isStored = finished.reached() != QuorumRounds.Reached.NONE;
+                  operation.answer(replica, isStored ? result : notStored(isWrite), answered);
                 });
     operation.writeBack = round;
     round.count(operation.holders);
@@ -105,7 +106,7 @@ final class DecisionWriteBack {
 
   private static Result notStored(boolean isWrite) {
     return isWrite
-        ? ConditionEvaluator.late(true)
+        ? ConditionEvaluator.timeoutResult(true)
         : Result.Refused.forNow(
             Result.Reason.QUORUM_NOT_REACHED,
             "the value that was read could not be stored on a write quorum in time");

@@ -28,12 +28,12 @@ final class DotGapRepair {
   private final ReplicaHost host;
   private final Leaderless core;
   private final LeaderlessLog log;
-  private final Runnable seenMore;
+  private final Runnable onFrontierAdvanced;
   private final PeerScan scan;
   private PartitionDescriptor descriptor;
 
   /// The gaps that the current scan checks, except those found in undecided proposals.
-  private Frontier looked = Frontier.EMPTY;
+  private Frontier candidates = Frontier.EMPTY;
 
   private Frontier closing = Frontier.EMPTY;
 
@@ -47,36 +47,36 @@ final class DotGapRepair {
     this.descriptor = descriptor;
     this.core = replica.core();
     this.log = replica.log();
-    this.seenMore = replica.seenMore();
+    this.onFrontierAdvanced = replica.onFrontierAdvanced();
     this.scan = scan;
   }
 
   /// Abandons the current scan, because a new epoch has started.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
-    looked = Frontier.EMPTY;
+    candidates = Frontier.EMPTY;
   }
 
   /// Starts or advances a scan, and closes the remaining gaps when it is complete.
   void runMaintenance() {
     Frontier all =
-        isMine() && core.seen().coversAll(closing) ? core.antiEntropy().everybodys() : null;
+        isResponsible() && core.seen().coversAll(closing) ? core.antiEntropy().everybodys() : null;
     Frontier gaps = all == null ? Frontier.EMPTY : gaps(all);
     if (gaps.isEmpty()) {
-      looked = Frontier.EMPTY;
-    } else if (looked.isEmpty()) {
-      looked = gaps;
-      scan.begin(descriptor.replicas());
+      candidates = Frontier.EMPTY;
+    } else if (candidates.isEmpty()) {
+      candidates = gaps;
+      scan.start(descriptor.replicas());
       scan.proceed();
     } else if (scan.isDone()) {
-      close(looked.meet(gaps).minus(scan.told()));
-      looked = Frontier.EMPTY;
+      closeGaps(candidates.meet(gaps).minus(scan.reportedFrontier()));
+      candidates = Frontier.EMPTY;
     } else {
       scan.proceed();
     }
   }
 
-  private boolean isMine() {
+  private boolean isResponsible() {
     PartitionDescriptor.Peers peers = descriptor.peers();
     return descriptor.replicas().getFirst().equals(host.self())
         && peers.move() == null
@@ -101,7 +101,7 @@ final class DotGapRepair {
     }
     for (GarbageCollectionEvent.Held entry : page.entries()) {
       if (entry.state().isInDoubt()) {
-        looked = looked.minus(dots(entry.state()));
+        candidates = candidates.minus(dots(entry.state()));
       }
     }
     scan.proceed();
@@ -119,7 +119,7 @@ final class DotGapRepair {
 
   /// Marks the gaps as seen. They are logged with an empty item under the partition's first key,
   /// because other replicas can fetch only dots that have a key.
-  private void close(Frontier gaps) {
+  private void closeGaps(Frontier gaps) {
     if (gaps.isEmpty()) {
       return;
     }
@@ -127,6 +127,6 @@ final class DotGapRepair {
     host.event(LogLine.of("gaps-closed", "partition", descriptor.id(), "writes", gaps.dotCount()));
     TransferredItem nothing = new TransferredItem(descriptor.from(), Item.NOTHING, gaps);
     LogRecord record = new LogRecord.Merge(List.of(nothing));
-    log.append(record, _ -> seenMore.run());
+    log.append(record, _ -> onFrontierAdvanced.run());
   }
 }

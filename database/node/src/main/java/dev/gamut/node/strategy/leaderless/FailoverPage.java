@@ -141,9 +141,9 @@ final class FailoverPage {
   ///
   /// @param isFinal whether the table has been replaced, so that all replicas have the same items
   /// @param isClosed whether the replica has stopped, in which case the page must be discarded
-  void correct(boolean isFinal, BooleanSupplier isClosed, Consumer<Result> answer) {
+  void correct(boolean isFinal, BooleanSupplier isClosed, Consumer<Result> respond) {
     if (suspect.isEmpty()) {
-      answer.accept(page);
+      respond.accept(page);
       return;
     }
     readItems(
@@ -155,12 +155,12 @@ final class FailoverPage {
               || isClosed.getAsBoolean()
               || redelivered.isEmpty()
               || !markers.areSupported()) {
-            answer.accept(result);
+            respond.accept(result);
           } else if (redelivered.stream().allMatch(this::mark)) {
             markers.replicate();
-            markers.log().onceApplied(() -> answer.accept(result), answer);
+            markers.log().onceApplied(() -> respond.accept(result), respond);
           } else {
-            answer.accept(CANNOT_WRITE);
+            respond.accept(CANNOT_WRITE);
           }
         });
   }
@@ -180,11 +180,11 @@ final class FailoverPage {
         items -> {
           Bytes next = items.next();
           if (next == null) {
-            remember(keys, items);
+            recordItems(keys, items);
             done.run();
           } else {
             Bytes unread = StoreKeys.encodedKeyOf(next);
-            remember(keys.headSet(unread), items);
+            recordItems(keys.headSet(unread), items);
             markers.host().loop().post(() -> readItems(keys.tailSet(unread), isClosed, done));
           }
         };
@@ -193,7 +193,7 @@ final class FailoverPage {
   }
 
   /// Retains only the first batch of items, to bound memory.
-  private void remember(SortedSet<Bytes> keys, Store.Page items) {
+  private void recordItems(SortedSet<Bytes> keys, Store.Page items) {
     Map<Bytes, Item> states = current.isEmpty() ? current : new HashMap<>();
     keys.forEach(key -> states.put(key, Item.NOTHING));
     for (Store.Entry entry : items.entries()) {
@@ -212,7 +212,8 @@ final class FailoverPage {
   /// Returns the corrected page. A key whose current state does not fit is redelivered instead.
   private Result corrected() {
     List<Result.EncodedChange> all = new ArrayList<>(page.records());
-    long room = SIZE_MAX.getInt() - all.stream().mapToLong(each -> each.record().length()).sum();
+    long freeBytes =
+        SIZE_MAX.getInt() - all.stream().mapToLong(each -> each.record().length()).sum();
     for (int i = 0; i < records.size(); i++) {
       ChangeRecord record = records.get(i);
       List<ChangeRecord.ItemChange> changes = new ArrayList<>();
@@ -225,8 +226,8 @@ final class FailoverPage {
         Item item = current.getOrDefault(key, Item.NOTHING);
         var latest = new ChangeRecord.ItemChange(key, change.before(), shown.stateOf(item));
         long growth = latest.sizeBytes() - change.sizeBytes();
-        boolean fits = current.containsKey(key) && growth <= Math.max(0, room);
-        room -= fits ? growth : 0;
+        boolean fits = current.containsKey(key) && growth <= Math.max(0, freeBytes);
+        freeBytes -= fits ? growth : 0;
         changes.add(fits ? latest : change);
         boolean isRepeated = (ownLaterRecords.get(i) ? repeatedIfOwn : repeated).contains(key);
         if (!(fits && hasFloor) && !isRepeated) {

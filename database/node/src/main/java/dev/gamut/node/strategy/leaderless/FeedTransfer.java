@@ -83,8 +83,8 @@ final class FeedTransfer {
     return Math.max(0, replica.log().applier().position().time().millis() - feed.backfillMillis());
   }
 
-  void begin(List<NodeId> sources) {
-    scan.begin(sources);
+  void start(List<NodeId> sources) {
+    scan.start(sources);
     this.sources = sources;
     current = oldest = null;
   }
@@ -210,12 +210,12 @@ final class FeedTransfer {
               range,
               found -> {
                 if (!isClosed) {
-                  take(from, found);
+                  handleScan(from, found);
                 }
               });
     }
 
-    private void take(Bytes from, Store.Page found) {
+    private void handleScan(Bytes from, Store.Page found) {
       if (!feed.isKept() || from.compareTo(retained().from()) < 0) {
         start();
         return;

@@ -55,7 +55,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   }
 
   /// Starts to manage retention. Called after the log is replayed, and before the first new write.
-  void begin() {
+  void start() {
     isOpen = true;
     retention.check();
   }
@@ -86,9 +86,9 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   /// Responds to a read of the changes; returns false for any other call.
   boolean serve(NodeCall call, LeaderlessScans scans) {
     switch (call.request().operation()) {
-      case Operation.ReadChanges asked when machine.rules().replica() -> read(call, asked);
-      case Operation.ReadChanges _ -> scans.sendHome(call);
-      case ReadChangedKeys asked when machine.rules().replica() -> read(call, asked);
+      case Operation.ReadChanges request when machine.rules().replica() -> read(call, request);
+      case Operation.ReadChanges _ -> scans.redirectToReplica(call);
+      case ReadChangedKeys request when machine.rules().replica() -> read(call, request);
       default -> {
         return false;
       }
@@ -96,13 +96,13 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     return true;
   }
 
-  private void read(NodeCall call, Operation.ReadChanges asked) {
-    reader.read(asked, call.deadlineNanos(), result -> correct(call, result));
+  private void read(NodeCall call, Operation.ReadChanges request) {
+    reader.read(request, call.deadlineNanos(), result -> correct(call, result));
   }
 
-  private void read(NodeCall call, ReadChangedKeys asked) {
+  private void read(NodeCall call, ReadChangedKeys request) {
     new ChangedKeys(feed, position(), host.store()::scan)
-        .ofReplica(host.store(), asked, result -> answer(call, result));
+        .ofReplica(host.store(), request, result -> answer(call, result));
   }
 
   private void correct(NodeCall call, Result result) {

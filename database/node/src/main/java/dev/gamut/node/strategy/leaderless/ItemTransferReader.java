@@ -48,56 +48,56 @@ final class ItemTransferReader {
   /// Reads an item with its full context. The context must match the stored state exactly, because
   /// superseded dots are recorded only in the frontier's bases. If the item changes during the
   /// read, the store may return either state, so the item is read again.
-  void item(Bytes encodedKey, Consumer<Item> answer) {
+  void item(Bytes encodedKey, Consumer<Item> done) {
     Frontier bases = machine.rules().known(machine.seen());
-    PendingItemReads.Look look = machine.looks().begin(encodedKey);
+    PendingItemReads.Read pendingRead = machine.pendingReads().startRead(encodedKey);
     host.store()
         .get(
             StoreKeys.item(descriptor.table(), encodedKey),
             found -> {
-              if (machine.looks().end(look) || REREAD.isTaken()) {
-                item(encodedKey, answer);
+              if (machine.pendingReads().end(pendingRead) || REREAD.isTaken()) {
+                item(encodedKey, done);
                 return;
               }
               Item stored = found == null ? Item.NOTHING : ItemWriter.decode(found);
-              answer.accept(stored.fill(bases));
+              done.accept(stored.fill(bases));
             });
   }
 
   /// Reads an item as stored, without its full context. The result reflects at least the writes
   /// applied before the call. Unlike [#item], this reads only once, however often the key changes.
-  void stored(Bytes encodedKey, Consumer<Item> answer) {
+  void stored(Bytes encodedKey, Consumer<Item> done) {
     host.store()
         .get(
             StoreKeys.item(descriptor.table(), encodedKey),
-            found -> answer.accept(found == null ? Item.NOTHING : ItemWriter.decode(found)));
+            found -> done.accept(found == null ? Item.NOTHING : ItemWriter.decode(found)));
   }
 
   /// Reads the items that contain the requested dots, until the window is full.
-  void read(LeaderlessEffect.ReadMissed missed, Consumer<List<TransferredItem>> answer) {
+  void read(LeaderlessEffect.ReadMissed missed, Consumer<List<TransferredItem>> done) {
     read(
         missed,
         missed.wanted().meet(machine.seen()),
         new Window(missed.bytesMax(), missed.windowBytes()),
-        answer);
+        done);
   }
 
   private void read(
       LeaderlessEffect.ReadMissed missed,
       Frontier wanted,
       Window window,
-      Consumer<List<TransferredItem>> answer) {
-    new Reading(
+      Consumer<List<TransferredItem>> done) {
+    new ItemListRead(
             machine.dotLog().find(wanted, host.limits().page(KEYS_MAX)),
             Map.of(),
             missed.bytesMax(),
             items -> {
               window.add(machine.rules().replica() ? items : stillHeld(items, wanted));
               if (items.isEmpty() || window.isFull()) {
-                answer.accept(window.items);
+                done.accept(window.items);
               } else {
                 Frontier rest = wanted.minus(TransferredItem.dotsOf(items));
-                host.loop().post(() -> read(missed, rest, window, answer));
+                host.loop().post(() -> read(missed, rest, window, done));
               }
             })
         .run();
@@ -118,20 +118,21 @@ final class ItemTransferReader {
   }
 
   /// Reads consecutive pages of items until the window is full.
-  void readAll(LeaderlessEffect.ReadAll walk, Walked answer) {
-    readAll(walk, walk.from(), new Window(walk.bytesMax(), walk.windowBytes()), answer);
+  void readAll(LeaderlessEffect.ReadAll request, PageConsumer done) {
+    readAll(request, request.from(), new Window(request.bytesMax(), request.windowBytes()), done);
   }
 
-  private void readAll(LeaderlessEffect.ReadAll walk, Bytes start, Window window, Walked answer) {
+  private void readAll(
+      LeaderlessEffect.ReadAll request, Bytes start, Window window, PageConsumer done) {
     readPage(
-        walk,
+        request,
         start,
         (items, next) -> {
           window.add(items);
           if (next == null || window.isFull()) {
-            answer.take(window.items, next == null ? walk.filter().end() : next);
+            done.accept(window.items, next == null ? request.filter().end() : next);
           } else {
-            host.loop().post(() -> readAll(walk, next, window, answer));
+            host.loop().post(() -> readAll(request, next, window, done));
           }
         });
   }
@@ -161,8 +162,8 @@ final class ItemTransferReader {
 
   /// Reads items in key order, up to a byte limit. As in [#item], an item that changes during the
   /// scan is read again.
-  private void readPage(LeaderlessEffect.ReadAll walk, Bytes start, Walked answer) {
-    Bytes end = walk.filter().end();
+  private void readPage(LeaderlessEffect.ReadAll request, Bytes start, PageConsumer done) {
+    Bytes end = request.filter().end();
     Bytes from =
         start.isEmpty()
             ? StoreKeys.itemsFrom(descriptor)
@@ -170,18 +171,18 @@ final class ItemTransferReader {
     Bytes to =
         end == null ? StoreKeys.itemsTo(descriptor) : StoreKeys.item(descriptor.table(), end);
     Frontier bases = machine.rules().known(machine.seen());
-    PendingItemReads.Scan scan = machine.looks().beginScan();
+    PendingItemReads.Scan scan = machine.pendingReads().startScan();
     host.store()
         .scan(
-            new Store.Range(from, to, host.limits().page(KEYS_MAX), walk.bytesMax()),
+            new Store.Range(from, to, host.limits().page(KEYS_MAX), request.bytesMax()),
             page -> {
-              machine.looks().end(scan);
+              machine.pendingReads().end(scan);
               Map<Bytes, Frontier> encodedKeys = new LinkedHashMap<>();
               Map<Bytes, Item> unchanged = new HashMap<>();
               for (Store.Entry entry : page.entries()) {
                 Bytes key = StoreKeys.encodedKeyOf(entry.key());
                 Item stored = ItemWriter.decode(entry.value());
-                if (walk.filter().selects(key, stored)) {
+                if (request.filter().selects(key, stored)) {
                   encodedKeys.put(key, Frontier.EMPTY);
                   if (!scan.mayHaveChanged(key)) {
                     unchanged.put(key, stored.fill(bases));
@@ -192,12 +193,12 @@ final class ItemTransferReader {
               Bytes encodedKey = next == null ? null : StoreKeys.encodedKeyOf(next);
               // Contexts make the items larger than in the store, so some may not fit.
               List<Bytes> keys = List.copyOf(encodedKeys.keySet());
-              new Reading(
+              new ItemListRead(
                       encodedKeys,
                       unchanged,
-                      walk.bytesMax(),
+                      request.bytesMax(),
                       items ->
-                          answer.take(
+                          done.accept(
                               withTheirDots(items),
                               items.size() < keys.size() ? keys.get(items.size()) : encodedKey))
                   .run();
@@ -205,40 +206,40 @@ final class ItemTransferReader {
   }
 
   /// Receives a page of items and the key at which the next page starts, or null at the end.
-  interface Walked {
-    void take(List<TransferredItem> items, @Nullable Bytes next);
+  interface PageConsumer {
+    void accept(List<TransferredItem> items, @Nullable Bytes next);
   }
 
   private static List<TransferredItem> withTheirDots(List<TransferredItem> items) {
     List<TransferredItem> all = new ArrayList<>(items.size());
-    for (TransferredItem handed : items) {
-      all.add(TransferredItem.of(handed.encodedKey(), handed.item()));
+    for (TransferredItem transferred : items) {
+      all.add(TransferredItem.of(transferred.encodedKey(), transferred.item()));
     }
     return all;
   }
 
   /// Reads the items of a list of keys in order, up to a byte limit.
-  private final class Reading {
+  private final class ItemListRead {
     private final List<Map.Entry<Bytes, Frontier>> keys;
     private final ReadAhead readAhead;
     private final Map<Bytes, Item> scanned;
-    private final Consumer<List<TransferredItem>> answer;
+    private final Consumer<List<TransferredItem>> done;
     private final List<TransferredItem> items = new ArrayList<>();
-    private long room;
-    private boolean asked;
+    private long freeBytes;
+    private boolean isReadInFlight;
     private boolean running;
 
     /// @param scanned the items that need not be read from the store
-    Reading(
+    ItemListRead(
         Map<Bytes, Frontier> keys,
         Map<Bytes, Item> scanned,
         int bytesMax,
-        Consumer<List<TransferredItem>> answer) {
+        Consumer<List<TransferredItem>> done) {
       this.keys = List.copyOf(keys.entrySet());
       this.readAhead = new ReadAhead(host.store(), keys.size(), this::storeKey);
       this.scanned = scanned;
-      this.answer = answer;
-      this.room = bytesMax;
+      this.done = done;
+      this.freeBytes = bytesMax;
     }
 
     private @Nullable Bytes storeKey(int position) {
@@ -252,11 +253,11 @@ final class ItemTransferReader {
         return;
       }
       running = true;
-      while (!asked && room > 0 && items.size() < keys.size()) {
+      while (!isReadInFlight && freeBytes > 0 && items.size() < keys.size()) {
         Map.Entry<Bytes, Frontier> key = keys.get(items.size());
-        asked = true;
+        isReadInFlight = true;
         Consumer<Item> add =
-            item -> handlePage(new TransferredItem(key.getKey(), item, key.getValue()));
+            item -> addItem(new TransferredItem(key.getKey(), item, key.getValue()));
         Item known = scanned.get(key.getKey());
         if (known == null) {
           item(key.getKey(), add);
@@ -265,18 +266,18 @@ final class ItemTransferReader {
         }
       }
       running = false;
-      if (asked) {
+      if (isReadInFlight) {
         readAhead.waitingFor(items.size());
       } else {
         readAhead.close();
-        answer.accept(items);
+        done.accept(items);
       }
     }
 
-    private void handlePage(TransferredItem handed) {
-      items.add(handed);
-      room -= handed.sizeBytes();
-      asked = false;
+    private void addItem(TransferredItem transferred) {
+      items.add(transferred);
+      freeBytes -= transferred.sizeBytes();
+      isReadInFlight = false;
       run();
     }
   }

@@ -63,10 +63,10 @@ final class LeaderlessCalls {
   private final ItemTransferReader items;
   private final QuorumRounds rounds;
   final QuorumSync sync;
-  private final Consumer<NodeCall> firstTime;
+  private final Consumer<NodeCall> execute;
   private final Supplier<Frontier> common;
   private final Supplier<Frontier> implicit;
-  private final Map<Long, Asked> asked = new LinkedHashMap<>();
+  private final Map<Long, PendingCall> asked = new LinkedHashMap<>();
   private List<NodeCall> early = new ArrayList<>();
   private boolean open;
   private boolean closed;
@@ -77,7 +77,7 @@ final class LeaderlessCalls {
   /// @param counter the stored item after an increment; null until it is known, and for other calls
   /// @param copies the number of replicas that must have what an atomic read returns; otherwise 0
   /// @param lookup the limit of a search for other attempts; null if the call is being executed
-  private record Asked(
+  private record PendingCall(
       NodeCall call,
       Level.Kind level,
       @Nullable Item counter,
@@ -92,10 +92,10 @@ final class LeaderlessCalls {
       LeaderlessStateMachine machine,
       ItemTransferReader items,
       Leaderless core,
-      Consumer<NodeCall> firstTime) {
+      Consumer<NodeCall> execute) {
     this.host = host;
     this.core = core;
-    this.firstTime = firstTime;
+    this.execute = execute;
     // A delete on a handoff node knows only the session's mark, so the mark must omit nothing.
     this.common = () -> table.quorums().sloppy() ? Frontier.EMPTY : core.antiEntropy().common();
     this.implicit =
@@ -116,10 +116,10 @@ final class LeaderlessCalls {
     this.receipts = new LeaderlessReceipts(host, descriptor, machine, expiry, implicit);
   }
 
-  private LeaderlessScans scans(PartitionDescriptor of) {
+  private LeaderlessScans scans(PartitionDescriptor partition) {
     return new LeaderlessScans(
         host,
-        of,
+        partition,
         machine.indexes(),
         new LeaderlessScans.State(
             machine::applied,
@@ -165,8 +165,8 @@ final class LeaderlessCalls {
   List<NodeCall> open() {
     open = true;
     sync.start();
-    long keptMillis = host.limits().namesKeptNanos() / 1_000_000;
-    machine.sequences().rememberSince(() -> host.wallMillis() - keptMillis);
+    long retentionMillis = host.limits().namesKeptNanos() / 1_000_000;
+    machine.sequences().rememberSince(() -> host.wallMillis() - retentionMillis);
     List<NodeCall> now = WriteAttempts.withoutOvertaken(early, host.monotonicNanos());
     early = List.of();
     return now;
@@ -182,7 +182,7 @@ final class LeaderlessCalls {
   /// @param isKnown whether this replica has applied the write, or may have forgotten it
   /// @param isReplaced whether a migration has replaced the table. No attempt is then in flight, so
   ///   a conditional write that no replica knows was never executed
-  @Nullable LeaderlessEvent recall(NodeCall call, boolean isKnown, boolean isReplaced) {
+  @Nullable LeaderlessEvent retryLookup(NodeCall call, boolean isKnown, boolean isReplaced) {
     NodeCall attempt = DeleteViews.forLookup(call, host.monotonicNanos());
     Envelope envelope = attempt.request().envelope();
     WriteName name = WriteName.of(envelope.operation());
@@ -195,7 +195,7 @@ final class LeaderlessCalls {
     }
     LookupQuorums quorums = new LookupQuorums(host, terms, machine.rules(), rounds);
     int quorum =
-        terms.isDecided(call) ? quorums.decidedCopies(isReplaced) : terms.writeQuorum(call);
+        terms.needsPaxos(call) ? quorums.decidedCopies(isReplaced) : terms.writeQuorum(call);
     int copies = sync.earlierQuorum(call, quorum);
     boolean isBlocked = !isKnown && !isLate && quorums.isBlocked(envelope, copies);
     var rejection = isKnown || isLate ? LookupLimit.Rejection.NEVER : quorums.rejection(call);
@@ -203,9 +203,9 @@ final class LeaderlessCalls {
     LookupLimit limit = LookupLimit.of(attempt, isBlocked, isApplied, rejection, host);
     long now = host.monotonicNanos();
     return new LeaderlessEvent.LookUpRetry(
-        note(new Asked(call, terms.writeLevel(call), null, 0, limit)),
+        register(new PendingCall(call, terms.writeLevel(call), null, 0, limit)),
         write.encodedKey(),
-        ConditionEvaluator.written(write),
+        ConditionEvaluator.writtenValue(write),
         name,
         isLate ? Attempts.AGE_UNKNOWN : Math.max(1, attempt.ageNanos(now)),
         quorums.confinement(attempt, machine.sequences()),
@@ -229,13 +229,13 @@ final class LeaderlessCalls {
     return switch (call.request().operation()) {
       case Operation.Get get -> admitGet(call, get);
       case Operation.PagedRead _ -> {
-        scans.begin(withReadablePage(call), (Operation.Read) call.request().operation());
+        scans.serve(withReadablePage(call), (Operation.Read) call.request().operation());
         yield null;
       }
       case Operation.Write _
           when WriteAttempts.blocksRetries(call, terms)
               && !rounds.canWrite(terms.writeQuorum(call)) -> {
-        quorumMissing(call, TOO_FEW_WRITERS, rounds.writable());
+        rejectWithoutQuorum(call, TOO_FEW_WRITERS, rounds.writable());
         yield null;
       }
       case Operation.Put(var encodedKey, Condition.Always(), Value value, _)
@@ -308,11 +308,11 @@ final class LeaderlessCalls {
     if (call instanceof DeleteViews.ViewedDelete viewed) {
       return viewed.doubt() != DeleteViews.Doubt.NONE
               || (!WriteAttempts.mayBeRetry(call) && WriteAttempts.isLate(call, machine, core))
-          ? recall(viewed, viewed.doubt() == DeleteViews.Doubt.RETRIED, false)
+          ? retryLookup(viewed, viewed.doubt() == DeleteViews.Doubt.RETRIED, false)
           : put(call, draft, viewed.context(host.wallMillis()));
     }
     QuorumRounds.Goal readers = terms.deleteReaders(call, rounds);
-    DeleteViews views = new DeleteViews(host, core, terms, rounds, firstTime);
+    DeleteViews views = new DeleteViews(host, core, terms, rounds, execute);
     if (readers == null && !views.mayBeAbandoned(call)) {
       return put(call, draft, null);
     }
@@ -323,16 +323,16 @@ final class LeaderlessCalls {
   private record Draft(Bytes encodedKey, Value value) {}
 
   private @Nullable LeaderlessEvent admitGet(NodeCall call, Operation.Get get) {
-    LeaderlessCapabilities.Reading reading = terms.reading(call);
-    if (reading.quorum() > 1 && !table.quorums().sloppy() && !rounds.reaches(reading.quorum())) {
-      quorumMissing(call, TOO_FEW_READERS, rounds.reachable());
+    LeaderlessCapabilities.ReadPlan plan = terms.readPlan(call);
+    if (plan.quorum() > 1 && !table.quorums().sloppy() && !rounds.reaches(plan.quorum())) {
+      rejectWithoutQuorum(call, TOO_FEW_READERS, rounds.reachable());
       return null;
     }
     return new LeaderlessEvent.Get(
-        note(call, reading.given(), reading.durable()),
+        register(call, plan.level(), plan.durable()),
         get.encodedKey(),
-        reading.quorum(),
-        reading.durable(),
+        plan.quorum(),
+        plan.durable(),
         call.deadlineNanos());
   }
 
@@ -354,7 +354,7 @@ final class LeaderlessCalls {
               throw new IllegalStateException("decided by Paxos: " + call);
         };
     if (context != null
-        && !Contexts.isOf(context, call.request().envelope().epoch(), table, descriptor)) {
+        && !Contexts.belongsTo(context, call.request().envelope().epoch(), table, descriptor)) {
       call.refuse(
           Result.Reason.BAD_REQUEST,
           "the context belongs to another key or table: pass the context that a read of"
@@ -366,7 +366,7 @@ final class LeaderlessCalls {
 
   private LeaderlessEvent put(NodeCall call, Draft draft, @Nullable Context context) {
     return new LeaderlessEvent.Put(
-        note(call, terms.writeLevel(call), 0),
+        register(call, terms.writeLevel(call), 0),
         draft.encodedKey(),
         draft.value(),
         WriteName.of(call.request().envelope().operation()),
@@ -379,11 +379,11 @@ final class LeaderlessCalls {
         host.monotonicNanos() - call.arrivedNanos());
   }
 
-  private long note(NodeCall call, Level.Kind level, int copies) {
-    return note(new Asked(call, level, null, copies, null));
+  private long register(NodeCall call, Level.Kind level, int copies) {
+    return register(new PendingCall(call, level, null, copies, null));
   }
 
-  private long note(Asked pending) {
+  private long register(PendingCall pending) {
     long id = ++lastId;
     pending.call().waitsFor(Wait.REPLICAS, host.monotonicNanos());
     asked.put(id, pending);
@@ -391,7 +391,7 @@ final class LeaderlessCalls {
   }
 
   void answer(LeaderlessEffect.Answer answer) {
-    Asked done = asked.remove(answer.call());
+    PendingCall done = asked.remove(answer.call());
     if (done == null) {
       return;
     }
@@ -406,10 +406,10 @@ final class LeaderlessCalls {
               update.encodedKey(),
               item -> {
                 applied(written.call(), item);
-                counted(written);
+                respondToIncrement(written);
               });
         } else {
-          counted(written);
+          respondToIncrement(written);
         }
       }
       case LeaderlessEffect.Written(_, Version version, List<NodeId> stored) ->
@@ -417,9 +417,9 @@ final class LeaderlessCalls {
               new Result.Written(new Outcome.Applied(version)),
               receipts.ofWrite(call, done.level(), stored, version));
       case LeaderlessEffect.NotFound _ -> notFound(call);
-      case LeaderlessEffect.NotFoundHere(_, NodeId carriesOut) ->
-          LeaderlessScans.sendTo(
-              carriesOut, "a retried counter write must be sent to " + carriesOut, call);
+      case LeaderlessEffect.NotFoundHere(_, NodeId coordinator) ->
+          LeaderlessScans.redirect(
+              coordinator, "a retried counter write must be sent to " + coordinator, call);
       case LeaderlessEffect.WriteForgotten _, LeaderlessEffect.WriteUnknown _
           when done.lookup() != null
               && done.lookup().rejects(answer instanceof LeaderlessEffect.WriteUnknown) ->
@@ -430,20 +430,21 @@ final class LeaderlessCalls {
           call.answer(
               new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED)),
               receipts.ofWrite(call, done.level(), stored, Version.NONE));
-      case LeaderlessEffect.WriteRefused(_, var why) -> WriteAttempts.reject(call, why, items);
+      case LeaderlessEffect.WriteRefused(_, var reason) ->
+          WriteAttempts.reject(call, reason, items);
 
       case LeaderlessEffect.Read read -> respond(done, read);
       case LeaderlessEffect.ReadFailed(_, _, List<NodeId> answered) ->
-          quorumMissing(call, TOO_FEW_READERS, answered);
+          rejectWithoutQuorum(call, TOO_FEW_READERS, answered);
       case LeaderlessEffect.NotWrittenBack(_, List<NodeId> holding, long aheadMillis) ->
-          quorumMissing(call, ConditionEvaluator.notWrittenBack(aheadMillis), holding);
+          rejectWithoutQuorum(call, ConditionEvaluator.notWrittenBack(aheadMillis), holding);
     }
   }
 
-  private void respond(Asked done, LeaderlessEffect.Read read) {
+  private void respond(PendingCall done, LeaderlessEffect.Read read) {
     NodeCall call = done.call();
     if (scans.missesReplica(read.answered())) {
-      scans.sendHome(call);
+      scans.redirectToReplica(call);
       return;
     }
     reportRead(read.item(), done.copies());
@@ -472,13 +473,15 @@ final class LeaderlessCalls {
   void applied(long id, Item item) {
     if (machine.rules().counts()) {
       asked.computeIfPresent(
-          id, (_, of) -> new Asked(of.call(), of.level(), item, of.copies(), null));
+          id,
+          (_, previous) ->
+              new PendingCall(previous.call(), previous.level(), item, previous.copies(), null));
     }
   }
 
   /// Responds to an increment with the counter's new value on this replica.
-  private void counted(LeaderlessEffect.Written written) {
-    Asked done = asked.remove(written.call());
+  private void respondToIncrement(LeaderlessEffect.Written written) {
+    PendingCall done = asked.remove(written.call());
     if (done != null && done.counter() != null) {
       List<Item.Sibling> shown = machine.rules().shown(done.counter()).siblings();
       String sum = shown.isEmpty() ? "0" : shown.getFirst().value().asText();
@@ -491,8 +494,8 @@ final class LeaderlessCalls {
     }
   }
 
-  private void quorumMissing(NodeCall call, String why, List<NodeId> there) {
-    String message = String.format(Locale.ROOT, why, there.size(), terms.replicaCount());
+  private void rejectWithoutQuorum(NodeCall call, String reason, List<NodeId> responders) {
+    String message = String.format(Locale.ROOT, reason, responders.size(), terms.replicaCount());
     call.refuseForNow(Result.Reason.QUORUM_NOT_REACHED, message);
   }
 
@@ -500,10 +503,10 @@ final class LeaderlessCalls {
   /// conditional write is not, because an earlier attempt may be in flight on another replica, and
   /// could evaluate the condition later with a different result.
   private void notFound(NodeCall call) {
-    if (terms.isDecided(call) && !TableState.of(table).isReplaced()) {
+    if (terms.needsPaxos(call) && !TableState.of(table).isReplaced()) {
       call.answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED)), null);
     } else {
-      firstTime.accept(call instanceof DeleteViews.ViewedDelete viewed ? viewed.confirmed() : call);
+      execute.accept(call instanceof DeleteViews.ViewedDelete viewed ? viewed.confirmed() : call);
     }
   }
 
@@ -517,13 +520,15 @@ final class LeaderlessCalls {
     asked.clear();
   }
 
-  private static void close(Asked left) {
-    if (left.lookup() != null && left.lookup().rejects(false)) {
-      left.call().answer(Result.Refused.LOOKUP_BLOCKED, null);
-    } else if (left.call().request().operation() instanceof Operation.Write) {
-      left.call().answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.DISCONNECTED)), null);
+  private static void close(PendingCall pending) {
+    if (pending.lookup() != null && pending.lookup().rejects(false)) {
+      pending.call().answer(Result.Refused.LOOKUP_BLOCKED, null);
+    } else if (pending.call().request().operation() instanceof Operation.Write) {
+      pending
+          .call()
+          .answer(new Result.Written(new Outcome.Unknown(Outcome.Cause.DISCONNECTED)), null);
     } else {
-      left.call().refuse(Result.Reason.DRAINING, "the replica is stopping");
+      pending.call().refuse(Result.Reason.DRAINING, "the replica is stopping");
     }
   }
 }

@@ -45,40 +45,40 @@ record LeaderlessCapabilities(
   /// @param quorum the number of replicas that it reads
   /// @param durable the number of replicas that must store the result before it is returned, as for
   ///   an atomic read; 0 if it needs no write-back
-  record Reading(Level.Kind given, int quorum, int durable) {}
+  record ReadPlan(Level.Kind level, int quorum, int durable) {}
 
-  Reading reading(NodeCall call) {
-    Envelope asked = call.request().envelope();
+  ReadPlan readPlan(NodeCall call) {
+    Envelope envelope = call.request().envelope();
     int count = replicaCount();
     Quorums quorums = table.quorums();
-    Level.Kind kind = asked.level().rungs().getFirst().kind();
+    Level.Kind kind = envelope.level().rungs().getFirst().kind();
     // A session whose token has overflowed may have seen any acknowledged write.
     SessionNeed session = call.sessionNeed();
-    boolean isForgotten = kind == Level.Kind.SESSION && session != null && session.mark() == null;
-    boolean isOfOne = kind == Level.Kind.EVENTUAL || kind == Level.Kind.SESSION;
-    boolean isOfTable = kind == Level.Kind.OF_TABLE || isOfOne;
-    int least = isOfTable && !isForgotten ? 1 : regularReaders();
+    boolean hasOverflowed = kind == Level.Kind.SESSION && session != null && session.mark() == null;
+    boolean isSingleReplicaLevel = kind == Level.Kind.EVENTUAL || kind == Level.Kind.SESSION;
+    boolean usesTableQuorum = kind == Level.Kind.OF_TABLE || isSingleReplicaLevel;
+    int minimum = usesTableQuorum && !hasOverflowed ? 1 : regularReaders();
     // A handoff node has only what the replicas lack.
     boolean isReplica = descriptor.replicas().contains(self);
-    int usual = isOfOne && isReplica ? 1 : quorums.read();
+    int usual = isSingleReplicaLevel && isReplica ? 1 : quorums.read();
     int durable = kind == Level.Kind.ATOMIC ? writeQuorum() : 0;
-    int wanted = asked.quorum() == 0 ? usual : asked.quorum();
+    int wanted = envelope.quorum() == 0 ? usual : envelope.quorum();
     if (kind == Level.Kind.OF_TABLE && quorums.isRegular(wanted, count)) {
-      least = regularReaders();
+      minimum = regularReaders();
     }
-    int quorum = Math.max(durable, Math.max(least, wanted));
+    int quorum = Math.max(durable, Math.max(minimum, wanted));
     if (session != null && session.mark() == null && !quorums.sloppy() && quorum >= writeQuorum()) {
       // The session cannot record the result, so every later read quorum must have it.
       durable = writeQuorum();
     }
     boolean isRegular = quorums.isRegular(quorum, count) && quorum >= regularReaders();
-    Level.Kind given =
+    Level.Kind level =
         switch (kind) {
           case ATOMIC, CAUSAL, SESSION -> kind;
           case EVENTUAL, REGULAR, BOUNDED, LINEARIZABLE, OF_TABLE ->
               isRegular ? Level.Kind.REGULAR : Level.Kind.EVENTUAL;
         };
-    return new Reading(given, quorum, durable);
+    return new ReadPlan(level, quorum, durable);
   }
 
   int majority() {
@@ -153,7 +153,7 @@ record LeaderlessCapabilities(
   /// Returns the level for the receipt of a write that Paxos does not run in this attempt. An
   /// earlier attempt counts as complete only if it could not have proceeded with fewer replicas.
   Level.Kind writeLevel(NodeCall call) {
-    if (isDecided(call)) {
+    if (needsPaxos(call)) {
       int needed = Math.max(decisionReaders(false).wanted(), decisionCopies(true).wanted());
       return needed > majority() ? Level.Kind.EVENTUAL : Level.Kind.LINEARIZABLE;
     }
@@ -169,7 +169,7 @@ record LeaderlessCapabilities(
   }
 
   /// Returns whether a call must go through Paxos.
-  boolean isDecided(NodeCall call) {
+  boolean needsPaxos(NodeCall call) {
     return RequestRules.isDecided(RequestShape.of(call.request()), table);
   }
 }

@@ -51,7 +51,7 @@ final class LeaderlessLog {
   private final ArrayDeque<Consumer<Result>> rejections = new ArrayDeque<>();
 
   private final long recoveredIndex;
-  private List<LogEntry> turn = new ArrayList<>();
+  private List<LogEntry> batch = new ArrayList<>();
   private long lastIndex;
   private HybridTime lastTime;
   private Supplier<HybridTime> timeLimit = () -> new HybridTime(Long.MAX_VALUE);
@@ -69,7 +69,7 @@ final class LeaderlessLog {
   record Start(AppliedPosition applied, List<LogEntry> unapplied, long firstIndex) {}
 
   /// @param recovered called once all entries of the previous process are applied, and never before
-  ///   [#begin]
+  ///   [#replay]
   LeaderlessLog(
       ReplicaHost host,
       LeaderlessStateMachine machine,
@@ -89,7 +89,7 @@ final class LeaderlessLog {
     machine.stamps().applying(start.applied().time());
     recoveredIndex = lastIndex;
     firstIndex = start.firstIndex();
-    turn.addAll(start.unapplied());
+    batch.addAll(start.unapplied());
     ReplicaObserver probe = host.probe();
     machine.watch(
         write -> {
@@ -111,13 +111,13 @@ final class LeaderlessLog {
   }
 
   /// Applies the unapplied entries of the previous process.
-  void begin() {
-    List<LogEntry> left = turn;
-    turn = new ArrayList<>();
-    if (left.isEmpty()) {
+  void replay() {
+    List<LogEntry> unapplied = batch;
+    batch = new ArrayList<>();
+    if (unapplied.isEmpty()) {
       recovered.run();
     } else {
-      applier.add(left);
+      applier.add(unapplied);
     }
   }
 
@@ -184,28 +184,28 @@ final class LeaderlessLog {
   }
 
   /// @param then called with the entry's index when it is durable and applied
-  void append(Bytes record, HybridTime stamp, LongConsumer then) {
+  void append(Bytes record, HybridTime timestamp, LongConsumer then) {
     if (closed) {
       return;
     }
     List<Bytes> payloads = EntryFragments.split(record, host.entryBytesMax());
     for (Bytes payload : payloads.subList(0, payloads.size() - 1)) {
-      LogEntry fragment = next(stamp, payload);
+      LogEntry fragment = next(timestamp, payload);
       host.logEntry(fragment.index(), fragment::write);
     }
-    LogEntry last = next(stamp, payloads.getLast());
+    LogEntry last = next(timestamp, payloads.getLast());
     append(new LogEntry(last.index(), last.term(), last.time(), record), last::write, then);
   }
 
   /// Appends the record of an idempotent request and passes on its result. If the log closes first,
   /// the call is rejected, although a restarted replica may still apply the record.
-  void ask(NodeCall call, Bytes record, HybridTime stamp, Consumer<Result> then) {
-    append(record, stamp, _ -> {});
+  void appendRequest(NodeCall call, Bytes record, HybridTime timestamp, Consumer<Result> then) {
+    append(record, timestamp, _ -> {});
     onceApplied(() -> then.accept(lastResult), rejection -> call.answer(rejection, null));
   }
 
-  private LogEntry next(HybridTime stamp, Bytes payload) {
-    lastTime = stamp.compareTo(lastTime) > 0 ? stamp : lastTime;
+  private LogEntry next(HybridTime timestamp, Bytes payload) {
+    lastTime = timestamp.compareTo(lastTime) > 0 ? timestamp : lastTime;
     HybridTime limit = timeLimit.get();
     if (lastTime.compareTo(limit) > 0 && lastTime.millis() > host.wallMillis()) {
       // The hybrid clock of a new or idle replica is behind the wall clock.
@@ -229,7 +229,7 @@ final class LeaderlessLog {
           addBacklog(-bytes);
           then.accept(index);
         });
-    turn.add(entry);
+    batch.add(entry);
     host.touch();
   }
 
@@ -241,8 +241,8 @@ final class LeaderlessLog {
   }
 
   void endTurn() {
-    List<LogEntry> entries = turn;
-    turn = new ArrayList<>();
+    List<LogEntry> entries = batch;
+    batch = new ArrayList<>();
     if (Defect.COUNT_ITSELF_BEFORE_DURABLE.isPlanted()) {
       applier.add(entries);
       return;
@@ -258,17 +258,17 @@ final class LeaderlessLog {
   private void applied(List<Applier.Applied> entries) {
     ReplicaObserver probe = host.probe();
     if (probe != null) {
-      MigrationMarks marks = machine.copyRecords().marks();
+      MigrationMarks marks = machine.migrationRecords().marks();
       var progress =
           new LeaderlessProgress(
               machine.seen(), machine.sync().unlisted(), marks.lockedFor(), marks.openedFor());
       probe.steps().progressed(partition, progress);
     }
 
-    for (Applier.Applied one : entries) {
-      long index = one.entry().index();
+    for (Applier.Applied applied : entries) {
+      long index = applied.entry().index();
       if (index > recoveredIndex) {
-        lastResult = one.result();
+        lastResult = applied.result();
         waiting.remove().accept(index);
       } else {
         machine.takeCoordinatedWrite(index);

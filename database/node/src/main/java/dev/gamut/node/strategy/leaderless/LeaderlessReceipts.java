@@ -40,11 +40,12 @@ record LeaderlessReceipts(
     if (!call.request().envelope().receiptWanted()) {
       return null;
     }
-    List<NodeId> standIns = new ArrayList<>(answered);
-    standIns.retainAll(descriptor.peers().fallbacks());
+    List<NodeId> handoffNodes = new ArrayList<>(answered);
+    handoffNodes.retainAll(descriptor.peers().fallbacks());
     Receipt receipt =
-        new Receipt(level, 0, host.self(), descriptor.id(), asked, answered, standIns, 0, version);
-    boolean isSeen = version.dot().sequence() > 0 && isOfSession(call);
+        new Receipt(
+            level, 0, host.self(), descriptor.id(), asked, answered, handoffNodes, 0, version);
+    boolean isSeen = version.dot().sequence() > 0 && hasSession(call);
     return isSeen ? receipt.seeing(SessionMark.NONE.and(version.dot())) : receipt;
   }
 
@@ -56,7 +57,7 @@ record LeaderlessReceipts(
     return receipt == null ? null : receipt.seeing(SessionMark.NONE);
   }
 
-  private static boolean isOfSession(NodeCall call) {
+  private static boolean hasSession(NodeCall call) {
     return !call.request().envelope().session().isEmpty();
   }
 
@@ -79,8 +80,8 @@ record LeaderlessReceipts(
       Item found,
       Item stored) {
     Item versioned =
-        found.siblings().isEmpty() && isOfSession(call) ? Markers.removeAll(stored) : found;
-    Version version = ConditionEvaluator.latest(versioned.siblings());
+        found.siblings().isEmpty() && hasSession(call) ? Markers.removeAll(stored) : found;
+    Version version = ConditionEvaluator.latestVersion(versioned.siblings());
     Receipt receipt = of(call, level, asked, answered, version);
     return receipt == null
         ? null
@@ -91,16 +92,16 @@ record LeaderlessReceipts(
   /// item, because results omit tombstones, and the version of a counter is not that of a write.
   private SessionMark markOf(NodeCall call, Item stored) {
     SessionMark seen = SessionMark.NONE;
-    if (isOfSession(call)) {
-      Frontier everywhere = implicit.get();
+    if (hasSession(call)) {
+      Frontier converged = implicit.get();
       for (Item.Sibling sibling : stored.siblings()) {
         Dot dot = sibling.version().dot();
-        seen = dot.sequence() <= everywhere.base(dot.origin()) ? seen : seen.and(dot);
+        seen = dot.sequence() <= converged.base(dot.origin()) ? seen : seen.and(dot);
       }
       ReplicaGaps gaps = new ReplicaGaps(host, descriptor, machine);
       seen = !seen.isEmpty() && gaps.appliesTo(call) ? gaps.addTo(seen, stored) : seen;
       if (stored.siblings().size() > 1
-          && hasEarlierWrite(stored, seen, everywhere)
+          && hasEarlierWrite(stored, seen, converged)
           && SessionNeed.causalPast(call.request().envelope().session()) != null) {
         seen = seen.and(CausalPast.HAS_EARLIER_WRITE);
       }
@@ -108,10 +109,10 @@ record LeaderlessReceipts(
     return seen;
   }
 
-  private static boolean hasEarlierWrite(Item stored, SessionMark seen, Frontier everywhere) {
+  private static boolean hasEarlierWrite(Item stored, SessionMark seen, Frontier converged) {
     return Markers.removeAll(stored).siblings().stream()
         .map(Item.Sibling::dot)
-        .anyMatch(dot -> !everywhere.covers(dot) && dot.sequence() < seen.sequenceOf(dot.origin()));
+        .anyMatch(dot -> !converged.covers(dot) && dot.sequence() < seen.sequenceOf(dot.origin()));
   }
 
   /// Returns the receipt of an increment, whose result shows the totals of other replicas too.
@@ -125,11 +126,11 @@ record LeaderlessReceipts(
   /// stored the write.
   @Nullable Receipt ofWrite(NodeCall call, Level.Kind level, List<NodeId> stored, Version version) {
     // The retry of a delete can find an attempt that had the view of another site.
-    boolean lacksView = level == Level.Kind.REGULAR && isOfOtherSite(version);
+    boolean lacksView = level == Level.Kind.REGULAR && isFromOtherSite(version);
     return of(call, lacksView ? Level.Kind.EVENTUAL : level, replicasAnd(stored), stored, version);
   }
 
-  private boolean isOfOtherSite(Version version) {
+  private boolean isFromOtherSite(Version version) {
     long origin = Origins.owner(version.dot().origin());
     return machine.table().strategy().isOfSites()
         && descriptor.originOf(host.self()) != origin

@@ -84,29 +84,29 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final CallPreparation preparation;
   private final MigrationParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
-  private List<LeaderlessInitialState.Left> left;
+  private List<LeaderlessInitialState.Left> recentWrites;
   private boolean closed;
 
   /// The latest descriptor from the catalog, which may not be in effect yet.
   private PartitionDescriptor next;
 
   LeaderlessReplica(
-      ReplicaHost host, PartitionDescriptor descriptor, RecoveredLeaderlessState origin) {
+      ReplicaHost host, PartitionDescriptor descriptor, RecoveredLeaderlessState state) {
     this.host = host;
     this.descriptor = descriptor;
     this.next = descriptor;
-    this.machine = origin.machine();
-    this.core = origin.core();
-    this.incarnation = origin.incarnation();
-    this.left = origin.left();
+    this.machine = state.machine();
+    this.core = state.core();
+    this.incarnation = state.incarnation();
+    this.recentWrites = state.recentWrites();
     this.transferReader = new ItemTransferReader(host, descriptor, machine);
     this.calls =
         new LeaderlessCalls(host, descriptor, machine, transferReader, core, this::execute);
-    LeaderlessConfig config = origin.config();
+    LeaderlessConfig config = state.config();
     this.timers =
         new ReplicaTimers<>(
             host.loop(), LeaderlessTimer.class, kind -> step(new LeaderlessEvent.TimerFired(kind)));
-    this.log = new LeaderlessLog(host, machine, descriptor.id(), origin.log(), this::recovered);
+    this.log = new LeaderlessLog(host, machine, descriptor.id(), state.log(), this::recovered);
     int page = config.fetchBytesMax();
     BooleanSupplier isRetained = () -> coordinatesWrites() && !incarnation.isReleased();
     FeedMarkers markers = new FeedMarkers(host, core, log, this::log, this::converge, isRetained);
@@ -117,9 +117,11 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
             host,
             descriptor,
             new PaxosParticipant.Shared(
-                machine, core, log, transferReader, calls, PAXOS, this::seenMore),
-            origin.collecting());
-    var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
+                machine, core, log, transferReader, calls, PAXOS, this::onFrontierAdvanced),
+            state.collectionConfig());
+    var moves =
+        new ReplicaMoveTask.Shared(
+            machine, core, log, paxos, MOVING, page, this::onFrontierAdvanced);
     this.preparation =
         new CallPreparation(host, moves, transferReader, this::dispatch, this::resume);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
@@ -130,32 +132,34 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.batcher = new WriteBatcher(host, core);
     log.listen(changes::applied);
     this.gate = new CutoverGate(host, descriptor, machine, this::dispatch);
-    var copies =
-        new MigrationParticipant.Shared(machine, core, log, paxos, this::seenMore, this::converge);
-    this.copying = new MigrationParticipant(host, descriptor, copies, gate);
+    var migration =
+        new MigrationParticipant.Shared(
+            machine, core, log, paxos, this::onFrontierAdvanced, this::converge);
+    this.copying = new MigrationParticipant(host, descriptor, migration, gate);
   }
 
   /// Replays the log, and then starts to serve requests and exchange messages.
-  void begin() {
-    log.begin();
+  void start() {
+    log.replay();
   }
 
   private void recovered() {
     List<LeaderlessEffect> effects = new ArrayList<>();
-    left = left.stream().filter(each -> machine.isAppliedAsLogged(each.sibling())).toList();
+    recentWrites =
+        recentWrites.stream().filter(each -> machine.isAppliedAsLogged(each.sibling())).toList();
     core.setPermits(new WritePermits(this::writesMarkers, this::mayWrite));
     core.antiEntropy().restore(machine.sync());
     core.antiEntropy().convergedWrites().logged(incarnation.recoverConverged(gate.table()));
-    core.start(machine.seen(), left, host.now(), effects);
-    left = List.of();
-    changes.begin();
-    collector.begin();
+    core.start(machine.seen(), recentWrites, host.now(), effects);
+    recentWrites = List.of();
+    changes.start();
+    collector.start();
     effects.forEach(this::execute);
-    treeBuilder.begin();
+    treeBuilder.start();
     calls.open().forEach(this::dispatch);
-    machine.given().all().forEach(paxos::resume);
+    machine.proposedDots().all().forEach(paxos::resume);
     moveTask.reconfigure(descriptor);
-    leave();
+    leaveEpoch();
   }
 
   private boolean writesMarkers() {
@@ -171,9 +175,9 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     calls.alter(changed);
     changes.alter(changed);
     core.antiEntropy().convergedWrites().logged(incarnation.migratedWrites(changed));
-    boolean wasSilent = gate.isBeingFilled();
+    boolean wasTarget = gate.isBeingFilled();
     gate.alter(changed);
-    if (wasSilent && !gate.isBeingFilled() && calls.isOpen()) {
+    if (wasTarget && !gate.isBeingFilled() && calls.isOpen()) {
       converge();
       moveTask.completeMigration();
     }
@@ -185,20 +189,20 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   public void reconfigure(PartitionDescriptor changed) {
     next = changed;
     if (calls.isOpen()) {
-      log.onceApplied(this::leave);
+      log.onceApplied(this::leaveEpoch);
     }
   }
 
   /// Durably records that the replica has left its epoch, and then enters the next one.
-  private void leave() {
+  private void leaveEpoch() {
     PartitionDescriptor entered = next;
     if (entered.epoch() > descriptor.epoch()) {
       incarnation.enter(entered);
-      host.onceDurable(() -> enter(entered));
+      host.onceDurable(() -> enterEpoch(entered));
     }
   }
 
-  private void enter(PartitionDescriptor entered) {
+  private void enterEpoch(PartitionDescriptor entered) {
     if (closed || entered.epoch() <= descriptor.epoch()) {
       return;
     }
@@ -218,7 +222,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     step(new LeaderlessEvent.Converge());
   }
 
-  private void seenMore() {
+  private void onFrontierAdvanced() {
     applied(new Continuation.Housekeeping(), null);
   }
 
@@ -242,23 +246,23 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       call.refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
       return;
     }
-    if (calls.isOpen() && (isOfCopy(call) || preparation.defers(call))) {
+    if (calls.isOpen() && (interceptForMigration(call) || preparation.defers(call))) {
       return;
     }
-    if (calls.isOpen() && calls.terms().isDecided(call) && !machine.rules().replica()) {
-      calls.scans().sendHome(call);
+    if (calls.isOpen() && calls.terms().needsPaxos(call) && !machine.rules().replica()) {
+      calls.scans().redirectToReplica(call);
       return;
     }
-    if (calls.isOpen() && machine.rules().replica() && PaxosParticipant.isAskedToSettle(call)) {
+    if (calls.isOpen() && machine.rules().replica() && PaxosParticipant.requestsSettling(call)) {
       paxos.completeDecisions(descriptor, call, this::resume);
       return;
     }
-    boolean isKnown = calls.terms().isDecided(call) && WriteAttempts.mayBeApplied(call, core);
-    LeaderlessEvent recall = calls.recall(call, isKnown, gate.isReplaced());
-    if (recall == null) {
+    boolean isKnown = calls.terms().needsPaxos(call) && WriteAttempts.mayBeApplied(call, core);
+    LeaderlessEvent lookup = calls.retryLookup(call, isKnown, gate.isReplaced());
+    if (lookup == null) {
       execute(call);
     } else {
-      step(recall);
+      step(lookup);
     }
   }
 
@@ -272,21 +276,21 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
 
   /// Handles migration requests, calls to an unfinished migration target, and retries of writes to
   /// the replaced table. Returns false for any other call.
-  private boolean isOfCopy(NodeCall call) {
+  private boolean interceptForMigration(NodeCall call) {
     if (call.request().operation()
         instanceof Operation.MigrationOperation(MigrationRequest request)) {
       copying.handle(call, request);
       return true;
     }
     if (gate.isBeingFilled()) {
-      return gate.stops(call);
+      return gate.intercept(call);
     }
     Outcome earlier = gate.earlierOutcome(call);
     if (earlier != null && gate.isIdReused(call)) {
       call.answer(Result.Refused.idReused(call.request().envelope().operation()), null);
     } else if (earlier != null) {
       Level.Kind level =
-          calls.terms().isDecided(call) ? Level.Kind.LINEARIZABLE : Level.Kind.EVENTUAL;
+          calls.terms().needsPaxos(call) ? Level.Kind.LINEARIZABLE : Level.Kind.EVENTUAL;
       call.answer(new Result.Written(earlier), calls.receipts().ofInherited(call, level, earlier));
     }
     return earlier != null;
@@ -299,18 +303,18 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       return;
     }
     SessionRequests sessions = new SessionRequests(host, descriptor(), machine, core);
-    if (LeaderlessRoles.turnAway(next, host.self(), call)
-        || (calls.isOpen() && gate.stops(call))
-        || handover.turnAway(call, calls.terms())
-        || sessions.turnAway(call)
+    if (LeaderlessRoles.rejectIfNotServing(next, host.self(), call)
+        || (calls.isOpen() && gate.intercept(call))
+        || handover.rejectIfHandingOver(call, calls.terms())
+        || sessions.intercept(call)
         || redirectIfClockAhead(call)) {
       return;
     }
-    if (preparation.turnAway(call)) {
+    if (preparation.rejectIfForgotten(call)) {
       return;
     }
-    if (calls.isOpen() && calls.terms().isDecided(call)) {
-      paxos.begin(call);
+    if (calls.isOpen() && calls.terms().needsPaxos(call)) {
+      paxos.start(call);
       return;
     }
     if (calls.isOpen() && (changes.serve(call, calls.scans()) || preparation.holdsWrite(call))) {
@@ -336,7 +340,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       return false;
     }
     // The choice varies, so that two affected replicas do not keep redirecting to each other.
-    LeaderlessScans.sendTo(
+    LeaderlessScans.redirect(
         peers.get(RandomSource.seeded(host.monotonicNanos()).below(peers.size())),
         "this replica stores a timestamp that is too far in the future: a node's clock is or was"
             + " wrong; check NTP on the nodes",
@@ -413,13 +417,13 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       case LeaderlessEffect.ReadMissed missed ->
           transferReader.read(
               missed, items -> step(new LeaderlessEvent.MissedRead(missed.purpose(), items)));
-      case LeaderlessEffect.ReadAll walk ->
+      case LeaderlessEffect.ReadAll request ->
           transferReader.readAll(
-              walk,
-              (items, next) -> step(new LeaderlessEvent.WalkRead(walk.purpose(), items, next)));
+              request,
+              (items, next) -> step(new LeaderlessEvent.WalkRead(request.purpose(), items, next)));
       case LeaderlessEffect.ReadKeys(KeyQuery query, var purpose) ->
           treeBuilder.read(query, page -> step(new LeaderlessEvent.KeysRead(purpose, page)));
-      case LeaderlessEffect.Found found -> treeBuilder.told(found);
+      case LeaderlessEffect.Found found -> treeBuilder.report(found);
       case LeaderlessEffect.SetTimer(LeaderlessTimer kind, long atNanos) ->
           timers.set(kind, atNanos);
       case LeaderlessEffect.SeenByAll(Frontier common) -> machine.dotLog().forget(common);
@@ -435,12 +439,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     log.append(
         record,
         index -> {
-          LeaderlessStateMachine.Coordinated made = machine.takeCoordinatedWrite(index);
-          if (made != null && purpose instanceof Continuation.Write of) {
-            calls.applied(of.call(), made.item());
+          LeaderlessStateMachine.Coordinated coordinated = machine.takeCoordinatedWrite(index);
+          if (coordinated != null && purpose instanceof Continuation.Write write) {
+            calls.applied(write.call(), coordinated.item());
           }
           collector.applied(record);
-          applied(purpose, made == null ? null : made.write());
+          applied(purpose, coordinated == null ? null : coordinated.write());
         });
   }
 
@@ -532,7 +536,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   @Override
   public void addFigures(Map<String, Long> figures) {
     if (gate.isBeingFilled()) {
-      machine.copyRecords().marks().addFigures(figures);
+      machine.migrationRecords().marks().addFigures(figures);
     }
   }
 

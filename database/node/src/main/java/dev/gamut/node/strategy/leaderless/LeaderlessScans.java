@@ -98,26 +98,26 @@ final class LeaderlessScans {
   }
 
   /// Redirects a call that a handoff node cannot serve to a replica.
-  void sendHome(NodeCall call) {
-    NodeId home = reachableReplica().orElse(descriptor.replicas().getFirst());
-    sendTo(
-        home,
+  void redirectToReplica(NodeCall call) {
+    NodeId replica = reachableReplica().orElse(descriptor.replicas().getFirst());
+    redirect(
+        replica,
         "this node is only a fallback for the partition; send the request to one of its"
             + " replicas: "
-            + home,
+            + replica,
         call);
   }
 
-  static void sendTo(NodeId replica, String why, NodeCall call) {
-    call.answer(new Result.Refused(Result.Reason.NOT_LEADER, why, RETRY_MILLIS, replica), null);
+  static void redirect(NodeId replica, String reason, NodeCall call) {
+    call.answer(new Result.Refused(Result.Reason.NOT_LEADER, reason, RETRY_MILLIS, replica), null);
   }
 
   /// Serves a scan from this replica alone. Admission has rejected levels and quorums that need
   /// others.
-  void begin(NodeCall call, Operation.Read scan) {
-    boolean isOfBackup = scan instanceof Operation.ScanReplica || scan instanceof ReadChangedKeys;
-    if (!descriptor.replicas().contains(host.self()) && !isOfBackup) {
-      sendHome(call);
+  void serve(NodeCall call, Operation.Read scan) {
+    boolean isBackupRead = scan instanceof Operation.ScanReplica || scan instanceof ReadChangedKeys;
+    if (!descriptor.replicas().contains(host.self()) && !isBackupRead) {
+      redirectToReplica(call);
     } else {
       reader.serve(
           call,
@@ -151,7 +151,7 @@ final class LeaderlessScans {
   }
 
   private static Level.Kind levelOf(NodeCall call) {
-    Level.Kind asked = call.request().envelope().level().rungs().getFirst().kind();
-    return asked == Level.Kind.SESSION ? asked : Level.Kind.EVENTUAL;
+    Level.Kind requested = call.request().envelope().level().rungs().getFirst().kind();
+    return requested == Level.Kind.SESSION ? requested : Level.Kind.EVENTUAL;
   }
 }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 /// Starts a leaderless replica. Checks that the journal and the store belong to it, rebuilds the
 /// dot log from the journal, and passes the unapplied entries to the new [LeaderlessReplica].
 public final class LeaderlessStarter {
-  private static final Limit LEFT_MAX = new Limit("leaderless.recovered-ids", 1_024, 0, 4);
+  private static final Limit RECENT_WRITES_MAX = new Limit("leaderless.recovered-ids", 1_024, 0, 4);
 
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -54,10 +54,10 @@ public final class LeaderlessStarter {
   private @Nullable RecoveredGroup group;
   private AppliedPosition applied;
   private final int chunkBytes;
-  private final ConsistencyCheckConfig comparing;
-  private final GarbageCollectionConfig collecting;
+  private final ConsistencyCheckConfig checkConfig;
+  private final GarbageCollectionConfig collectionConfig;
   private final List<LogEntry> unapplied = new ArrayList<>();
-  private final ArrayDeque<LeaderlessInitialState.Left> left = new ArrayDeque<>();
+  private final ArrayDeque<LeaderlessInitialState.Left> recentWrites = new ArrayDeque<>();
   private Frontier assigned;
   private HybridTime lastTime;
 
@@ -77,11 +77,12 @@ public final class LeaderlessStarter {
     this.group = group;
     this.applied = applied;
     this.chunkBytes = tuning.snapshotChunkBytes();
-    this.comparing = tuning.comparing();
-    this.collecting = tuning.collecting();
+    this.checkConfig = tuning.comparing();
+    this.collectionConfig = tuning.collecting();
     this.lastTime = applied.time();
-    boolean forgetful = Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted();
-    this.assigned = forgetful ? machine.seen() : machine.seen().join(machine.given().dots());
+    boolean forgetsSequence = Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted();
+    this.assigned =
+        forgetsSequence ? machine.seen() : machine.seen().join(machine.proposedDots().dots());
   }
 
   /// @param done receives the replica, or null if it must wait for a newer catalog
@@ -97,7 +98,7 @@ public final class LeaderlessStarter {
     }
     if (group != null && group.damaged()) {
       // It is also unknown which replica the lost records belonged to.
-      damaged(group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE, done);
+      startDamaged(group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE, done);
       return;
     }
     if (logged == ReplicaIdentity.Standing.OLDER) {
@@ -132,48 +133,48 @@ public final class LeaderlessStarter {
     long last = group == null ? 0 : group.lastIndex();
     long first = group == null ? 1 : group.firstIndex();
     if (first > applied.index() + 1) {
-      damaged("the store is missing writes that the journal no longer retains", done);
+      startDamaged("the store is missing writes that the journal no longer retains", done);
     } else if (last < applied.index()) {
-      damaged("the store has applied writes that are missing from the journal", done);
+      startDamaged("the store has applied writes that are missing from the journal", done);
     } else if (last < first) {
       finish(first, incarnation, done);
     } else {
-      new LogReader(host, last, new EntryFragments(last, this::take))
+      new LogReader(host, last, new EntryFragments(last, this::recoverEntry))
           .read(
               first,
               () -> finish(first, incarnation, done),
-              () -> damaged(SilentReplica.UNREADABLE, done));
+              () -> startDamaged(SilentReplica.UNREADABLE, done));
     }
   }
 
-  private void take(LogEntry entry) {
+  private void recoverEntry(LogEntry entry) {
     lastTime = entry.time();
     try {
-      note(entry.payload());
+      recordAssignedDot(entry.payload());
     } catch (MalformedException e) {
       throw new IllegalStateException("entry " + entry.index() + " of " + descriptor.id(), e);
     }
     if (entry.index() <= applied.index()) {
-      machine.remember(entry);
+      machine.restoreDotLog(entry);
     } else {
       unapplied.add(entry);
     }
   }
 
   /// Records a dot that this replica assigned, so that it is never assigned again.
-  private void note(Bytes payload) throws MalformedException {
-    if (MigrationRecords.isOne(payload)
+  private void recordAssignedDot(Bytes payload) throws MalformedException {
+    if (MigrationRecords.isRecord(payload)
         || ClientSequences.isRecord(payload)
         || Defect.FORGET_SEQUENCE_AT_RESTART.isPlanted()) {
       return;
     }
-    PaxosMessage question = PaxosRecord.decode(payload);
-    if (question == null) {
-      if (LogRecord.decode(payload) instanceof LogRecord.CoordinatedWrite mint) {
-        assigned = assigned.with(mint.dot());
-        left(mint);
+    PaxosMessage request = PaxosRecord.decode(payload);
+    if (request == null) {
+      if (LogRecord.decode(payload) instanceof LogRecord.CoordinatedWrite coordinated) {
+        assigned = assigned.with(coordinated.dot());
+        addRecentWrite(coordinated);
       }
-    } else if (question instanceof PaxosMessage.Accept accept
+    } else if (request instanceof PaxosMessage.Accept accept
         && PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
         && Origins.owner(write.dot().origin()) == descriptor.originOf(host.self())) {
       assigned = assigned.with(write.dot());
@@ -182,26 +183,27 @@ public final class LeaderlessStarter {
 
   /// Retains the IDs of the latest writes that this replica coordinated, because their clients may
   /// have retried on another replica.
-  private void left(LogRecord.CoordinatedWrite mint) {
-    if (mint.sibling().name().isNone()) {
+  private void addRecentWrite(LogRecord.CoordinatedWrite coordinated) {
+    if (coordinated.sibling().name().isNone()) {
       return;
     }
     Item.Sibling named =
-        new Item.Sibling(mint.sibling().version(), Value.TOMBSTONE, mint.sibling().name());
-    left.add(new LeaderlessInitialState.Left(mint.encodedKey(), named));
-    if (LEFT_MAX.isExceededBy(left.size())) {
-      left.remove();
+        new Item.Sibling(
+            coordinated.sibling().version(), Value.TOMBSTONE, coordinated.sibling().name());
+    recentWrites.add(new LeaderlessInitialState.Left(coordinated.encodedKey(), named));
+    if (RECENT_WRITES_MAX.isExceededBy(recentWrites.size())) {
+      recentWrites.remove();
     }
   }
 
   private void finish(long firstIndex, Incarnation incarnation, Consumer<@Nullable Replica> done) {
     // For older writes, the replica no longer knows whether they were rejected.
-    left.removeIf(
+    recentWrites.removeIf(
         each ->
             each.sibling().dot().sequence()
-                <= assigned.last(each.sibling().dot().origin()) - RefusedDots.KEPT.get());
+                <= assigned.last(each.sibling().dot().origin()) - RefusedDots.RETAINED.get());
     LeaderlessConfig config =
-        LeaderlessConfig.defaults().with(chunkBytes, host.limits().namesKeptNanos(), comparing);
+        LeaderlessConfig.defaults().with(chunkBytes, host.limits().namesKeptNanos(), checkConfig);
     Leaderless core =
         new Leaderless(
             new LeaderlessInitialState(
@@ -212,7 +214,7 @@ public final class LeaderlessStarter {
                     descriptor.originOf(host.self()), assigned, incarnation::chooseOrigin),
                 lastTime,
                 descriptor.epoch() == PartitionDescriptor.FIRST_EPOCH,
-                askedSinceNanos(),
+                lookupsKnownSinceNanos(),
                 host.seed() >>> 8,
                 machine.tree()));
     LeaderlessReplica replica =
@@ -222,18 +224,18 @@ public final class LeaderlessStarter {
             new RecoveredLeaderlessState(
                 core,
                 config,
-                collecting,
+                collectionConfig,
                 machine,
                 new LeaderlessLog.Start(applied, unapplied, firstIndex),
-                List.copyOf(left),
+                List.copyOf(recentWrites),
                 incarnation));
     done.accept(replica);
-    replica.begin();
+    replica.start();
   }
 
   /// Returns the time before which the replica may have received lookups that it has forgotten.
   /// Those were sent to an earlier process or, on a counter table, to the replica that it replaces.
-  private long askedSinceNanos() {
+  private long lookupsKnownSinceNanos() {
     if (group != null) {
       return host.startedNanos();
     }
@@ -241,8 +243,8 @@ public final class LeaderlessStarter {
     return isNew || !machine.rules().counts() ? Long.MIN_VALUE : host.monotonicNanos();
   }
 
-  private void damaged(String why, Consumer<@Nullable Replica> done) {
+  private void startDamaged(String reason, Consumer<@Nullable Replica> done) {
     boolean lost = group != null && group.isLost();
-    done.accept(new DamagedReplica(host, descriptor, machine.table(), lost, why));
+    done.accept(new DamagedReplica(host, descriptor, machine.table(), lost, reason));
   }
 }

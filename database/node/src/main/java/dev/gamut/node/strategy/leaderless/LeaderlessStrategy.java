@@ -59,11 +59,11 @@ public final class LeaderlessStrategy implements Strategy {
 
   /// The damaged replica stays unresponsive until the catalog replaces it with a new one.
   @Override
-  public void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done) {
+  public void startDamaged(Recovered replica, String reason, Consumer<@Nullable Replica> done) {
     done.accept(
         replica.descriptor().replicas().size() == 1
-            ? new QuarantinedReplica(replica.host(), replica.descriptor(), why)
+            ? new QuarantinedReplica(replica.host(), replica.descriptor(), reason)
             : new DamagedReplica(
-                replica.host(), replica.descriptor(), machine(replica).table(), false, why));
+                replica.host(), replica.descriptor(), machine(replica).table(), false, reason));
   }
 }

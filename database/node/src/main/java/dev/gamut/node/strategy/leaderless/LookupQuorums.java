@@ -30,7 +30,7 @@ record LookupQuorums(
     if (Contexts.hasUnreachableNode(terms.descriptor(), host)) {
       return LookupLimit.Rejection.ALWAYS;
     }
-    return terms.isDecided(call) ? LookupLimit.Rejection.NEVER : LookupLimit.Rejection.ON_TIMEOUT;
+    return terms.needsPaxos(call) ? LookupLimit.Rejection.NEVER : LookupLimit.Rejection.ON_TIMEOUT;
   }
 
   /// Returns where the earlier attempts of a write may have been executed.
@@ -38,7 +38,9 @@ record LookupQuorums(
     Envelope envelope = call.request().envelope();
     WriteName name = WriteName.of(envelope.operation());
     if (!envelope.attempts().isOfSite() || sequences.wasLookedUp(name)) {
-      return name.isOfCaller() && WriteAttempts.deletesLatest(call, rules) && !terms.isDecided(call)
+      return name.isOfCaller()
+              && WriteAttempts.deletesLatest(call, rules)
+              && !terms.needsPaxos(call)
           ? new Confinement(false, List.of(), false, reachable())
           : Confinement.NONE;
     }

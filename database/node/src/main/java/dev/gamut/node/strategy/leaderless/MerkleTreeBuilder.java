@@ -53,13 +53,13 @@ final class MerkleTreeBuilder {
 
   /// Schedules periodic builds of the tree. A random initial delay staggers the partitions of a
   /// node.
-  void begin() {
+  void start() {
     if (machine.rules().replica() && descriptor.replicas().size() > 1) {
-      later(Math.floorMod(host.seed(), config.everyNanos()));
+      scheduleStep(Math.floorMod(host.seed(), config.everyNanos()));
     }
   }
 
-  private void later(long nanos) {
+  private void scheduleStep(long nanos) {
     timer = host.loop().schedule(host.monotonicNanos() + nanos, this::step);
   }
 
@@ -92,18 +92,18 @@ final class MerkleTreeBuilder {
     }
     Bytes next = page.next();
     tree.took(held, next == null ? null : StoreKeys.encodedKeyOf(next));
-    later(tree.isBuilding() ? config.pageNanos() : config.rebuildNanos());
+    scheduleStep(tree.isBuilding() ? config.pageNanos() : config.rebuildNanos());
   }
 
   /// Reads the next page of key hashes in the requested buckets.
-  void read(KeyQuery query, Consumer<KeyPage> answer) {
+  void read(KeyQuery query, Consumer<KeyPage> done) {
     Frontier before = machine.seen();
     BitSet wanted = query.bucketSet();
     MerkleBuckets.Span span = tree.buckets().next(wanted, query.from());
     Bytes end = StoreKeys.itemsTo(descriptor);
-    Bytes start = span == null ? end : start(span.from());
+    Bytes start = span == null ? end : startKey(span.from());
     if (span == null || start.compareTo(end) >= 0) {
-      answer.accept(new KeyPage(before, before, List.of(), null));
+      done.accept(new KeyPage(before, before, List.of(), null));
       return;
     }
     Bytes to = span.to();
@@ -117,15 +117,15 @@ final class MerkleTreeBuilder {
                 Bytes next = page.next();
                 Bytes more = next == null ? null : StoreKeys.encodedKeyOf(next);
                 List<KeyHashes> keys = keys(page, wanted);
-                Bytes on = more == null && !last ? to : more;
+                Bytes resumeKey = more == null && !last ? to : more;
                 // An unlisted write may have superseded a value, too.
                 Frontier after = machine.seen().join(machine.sync().unlisted().withoutGaps());
-                answer.accept(new KeyPage(before, after, keys, on));
+                done.accept(new KeyPage(before, after, keys, resumeKey));
               }
             });
   }
 
-  private Bytes start(Bytes from) {
+  private Bytes startKey(Bytes from) {
     Bytes first = StoreKeys.itemsFrom(descriptor);
     Bytes start = StoreKeys.item(descriptor.table(), from);
     return start.compareTo(first) < 0 ? first : start;
@@ -145,18 +145,18 @@ final class MerkleTreeBuilder {
     return keys;
   }
 
-  void told(LeaderlessEffect.Found found) {
+  void report(LeaderlessEffect.Found found) {
     switch (found) {
       case LeaderlessEffect.ComparisonEnded _ -> host.count(ReplicaEvent.COMPARISON);
       case LeaderlessEffect.Differs differs -> {
         host.count(ReplicaEvent.DIFFERENCE);
-        tell(differs);
+        logDifference(differs);
       }
     }
   }
 
   /// Logs a key that differs between two replicas.
-  private void tell(LeaderlessEffect.Differs differs) {
+  private void logDifference(LeaderlessEffect.Differs differs) {
     Object key = machine.keyAt(differs.encodedKey());
     host.event(
         LogLine.of(

@@ -33,11 +33,11 @@ import java.util.List;
 /// Handles the [MigrationRequest]s of a leaderless replica. In the target table it stores the
 /// copied items, and in the source table it drains writes for the cutover.
 final class MigrationParticipant {
-  private static final long LOOK_NANOS = 1_000_000;
+  private static final long POLL_NANOS = 1_000_000;
 
   /// The maximum number of recent operation IDs passed to the target. Clients wait during the
   /// transfer.
-  private static final Limit NAMES_MAX = new Limit("leaderless.migrated-ids", 4_096, 1, 16);
+  private static final Limit OPERATION_IDS_MAX = new Limit("leaderless.migrated-ids", 4_096, 1, 16);
 
   private final ReplicaHost host;
   private final Shared replica;
@@ -53,14 +53,14 @@ final class MigrationParticipant {
 
   /// The components shared with the replica.
   ///
-  /// @param seenMore notifies the protocol that the frontier has advanced
+  /// @param onFrontierAdvanced notifies the protocol that the frontier has advanced
   /// @param converge starts anti-entropy immediately
   record Shared(
       LeaderlessStateMachine machine,
       Leaderless core,
       LeaderlessLog log,
       PaxosParticipant paxos,
-      Runnable seenMore,
+      Runnable onFrontierAdvanced,
       Runnable converge) {}
 
   MigrationParticipant(
@@ -101,11 +101,11 @@ final class MigrationParticipant {
         replica.machine().seen().write(seen);
         call.answer(new Result.MigrationState(seen.take(), latest()), null);
       }
-      case MigrationRequest.ForTarget of -> fill(call, of);
+      case MigrationRequest.ForTarget step -> fill(call, step);
       case MigrationRequest.MergeFences merge ->
           replica
               .log()
-              .ask(
+              .appendRequest(
                   call,
                   MigrationRecords.encode(merge),
                   HybridTime.ZERO,
@@ -131,7 +131,7 @@ final class MigrationParticipant {
       call.refuseForNow(Result.Reason.RECOVERING, "this node has no complete replica");
       return;
     }
-    Fences fences = replica.machine().copyRecords().fences();
+    Fences fences = replica.machine().migrationRecords().fences();
     fences.read(
         read,
         MigrationRecords.position(replica.log().writtenIndex()),
@@ -143,28 +143,28 @@ final class MigrationParticipant {
       call.refuse(Result.Reason.BAD_REQUEST, "the cutover has already completed");
       return;
     }
-    HybridTime stamp = HybridTime.ZERO;
+    HybridTime timestamp = HybridTime.ZERO;
     if (request instanceof MigrationRequest.Adopt(_, List<Adopted> items)) {
       for (Adopted each : items) {
         Item item = each.item();
-        stamp = item == null ? stamp : later(stamp, item.time());
+        timestamp = item == null ? timestamp : later(timestamp, item.time());
       }
     }
-    replica.core().clock().observe(stamp, host.now());
+    replica.core().clock().observe(timestamp, host.now());
     replica
         .log()
-        .ask(
+        .appendRequest(
             call,
             MigrationRecords.encode(request),
-            stamp,
+            timestamp,
             result -> {
-              replica.seenMore().run();
+              replica.onFrontierAdvanced().run();
               if (request instanceof MigrationRequest.Open) {
                 inheritEvictions();
               }
               call.answer(
-                  result instanceof Result.MigrationState noted
-                      ? new Result.MigrationState(noted.state(), version(now()))
+                  result instanceof Result.MigrationState state
+                      ? new Result.MigrationState(state.state(), version(now()))
                       : result,
                   null);
             });
@@ -175,7 +175,7 @@ final class MigrationParticipant {
   private void inheritEvictions() {
     LeaderlessStateMachine machine = replica.machine();
     machine
-        .copyRecords()
+        .migrationRecords()
         .inherited()
         .listSequences(
             (client, used) -> {
@@ -191,58 +191,60 @@ final class MigrationParticipant {
     if (lock.from().isNone()) {
       replica
           .log()
-          .ask(call, MigrationRecords.encode(lock), HybridTime.ZERO, _ -> onceAtRest(call, lock));
+          .appendRequest(
+              call, MigrationRecords.encode(lock), HybridTime.ZERO, _ -> awaitDrained(call, lock));
     } else if (pagedFor == lock.attempt() && lock.from().client() < pages.size()) {
-      answer(call, (int) lock.from().client());
+      respondWithPage(call, (int) lock.from().client());
     } else {
       call.answer(MigrationSteps.TAKEN_BACK, null);
     }
   }
 
-  private void onceAtRest(NodeCall call, MigrationRequest.LockAll lock) {
+  private void awaitDrained(NodeCall call, MigrationRequest.LockAll lock) {
     long now = host.monotonicNanos();
     if (isClosed || now >= call.deadlineNanos()) {
       call.refuseForNow(Result.Reason.RECOVERING, "earlier writes are still completing");
     } else if (!TableState.of(gate.table()).isLockedFor(lock.attempt())) {
       call.answer(MigrationSteps.TAKEN_BACK, null);
-    } else if (!isAtRest()) {
+    } else if (!isDrained()) {
       DefensiveBranch.CUTOVER_AWAITS_WRITES.taken();
-      var _ = host.loop().schedule(now + LOOK_NANOS, () -> onceAtRest(call, lock));
+      var _ = host.loop().schedule(now + POLL_NANOS, () -> awaitDrained(call, lock));
     } else {
       if (pagedFor != lock.attempt()) {
         pages = earlierWrites(lock.sizeMax());
         pagedFor = lock.attempt();
       }
-      answer(call, 0);
+      respondWithPage(call, 0);
     }
   }
 
   /// Returns whether the replica has applied every write to which it assigned a dot, and every
   /// proposal of a former replica that it may have helped to decide.
-  private boolean isAtRest() {
+  private boolean isDrained() {
     return replica.log().isIdle()
         && !replica.core().isBusy()
         && replica.paxos().isSettled()
-        && replica.machine().given().all().isEmpty()
+        && replica.machine().proposedDots().all().isEmpty()
         && orphans.areFinished();
   }
 
   private List<Bytes> earlierWrites(int sizeMax) {
     ClientSequences numbers = replica.machine().sequences();
-    List<CallerWrites> callers = new ArrayList<>(replica.core().callerWrites(NAMES_MAX.getInt()));
+    List<CallerWrites> callers =
+        new ArrayList<>(replica.core().callerWrites(OPERATION_IDS_MAX.getInt()));
     callers.addAll(numbers.forgotten());
     boolean isExact =
         host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
             && TableState.of(gate.table()).cutover() != null;
     return InheritedWrites.pages(
-        replica.machine().copyRecords().inherited(),
-        replica.machine().copyRecords().fences().toBytes(),
+        replica.machine().migrationRecords().inherited(),
+        replica.machine().migrationRecords().fences().toBytes(),
         isExact ? ForgottenWrites.enumerate(callers, numbers) : callers,
         gate.table(),
         new InheritedWrites.Paging(sizeMax, host.wallMillis()));
   }
 
-  private void answer(NodeCall call, int page) {
+  private void respondWithPage(NodeCall call, int page) {
     // The cursor's client field holds the number of the next page.
     WriteName next = page + 1 < pages.size() ? new WriteName(page + 1, 0) : WriteName.NONE;
     call.answer(new Result.MigrationState(pages.get(page), next, latest()), null);

@@ -26,9 +26,9 @@ final class OrphanedProposals {
   private PartitionDescriptor descriptor;
 
   /// The epochs in which the last pass started and completed.
-  private long begunIn;
+  private long startedEpoch;
 
-  private long endedIn;
+  private long completedEpoch;
   private boolean isClosed;
 
   OrphanedProposals(
@@ -48,15 +48,15 @@ final class OrphanedProposals {
 
   /// Returns whether every orphaned proposal has been passed to this replica's proposer.
   boolean areFinished() {
-    return descriptor.peers().former().isEmpty() || endedIn == descriptor.epoch();
+    return descriptor.peers().former().isEmpty() || completedEpoch == descriptor.epoch();
   }
 
   /// Starts a pass, unless this epoch has had one or the partition's replicas are changing.
   void finish() {
     boolean isSettled = !TableCopy.isChangingReplicas(descriptor);
-    if (isSettled && !areFinished() && begunIn != descriptor.epoch()) {
-      begunIn = descriptor.epoch();
-      read(Bytes.EMPTY, begunIn);
+    if (isSettled && !areFinished() && startedEpoch != descriptor.epoch()) {
+      startedEpoch = descriptor.epoch();
+      read(Bytes.EMPTY, startedEpoch);
     }
   }
 
@@ -74,7 +74,7 @@ final class OrphanedProposals {
               .forEach(entry -> paxos.decide(entry.key()));
           Bytes next = page.next();
           if (next == null) {
-            endedIn = epoch;
+            completedEpoch = epoch;
           } else {
             read(next, epoch);
           }

@@ -47,7 +47,7 @@ final class PartitionPolls {
 
   private final ReplicaHost host;
   private final Predicate<NodeCall> mustBePrompt;
-  private final Map<Long, Running> running = new LinkedHashMap<>();
+  private final Map<Long, RunningPoll> running = new LinkedHashMap<>();
   private long lastId;
 
   /// Sloppy puts that have waited for an unresponsive node. That delay can cause their rejection
@@ -71,7 +71,7 @@ final class PartitionPolls {
     }
   }
 
-  private record Running(
+  private record RunningPoll(
       long id, NodeCall call, Poll poll, List<NodeId> missing, long untilNanos) {}
 
   /// @param mustBePrompt selects the calls that can be rejected after a slow poll
@@ -101,19 +101,19 @@ final class PartitionPolls {
             : Math.min(remaining / 2, host.withRoundTrips(optionalNanos, 1));
     // Responses to the previous process can still arrive.
     lastId = lastId == 0 ? FIRST_ID + (host.seed() >>> 8) : lastId + 1;
-    Running started = new Running(lastId, call, poll, others, now + waitNanos);
+    RunningPoll started = new RunningPoll(lastId, call, poll, others, now + waitNanos);
     running.put(lastId, started);
     send(started);
     return true;
   }
 
-  private void send(Running one) {
-    finishIfDone(one);
-    if (running.containsKey(one.id())) {
-      LeaderlessMessage request = one.poll().request(one.id());
-      one.missing().forEach(node -> send(node, request));
-      long nextNanos = Math.min(host.monotonicNanos() + RESEND_NANOS.get(), one.untilNanos());
-      var _ = host.loop().schedule(nextNanos, () -> send(one));
+  private void send(RunningPoll pending) {
+    finishIfDone(pending);
+    if (running.containsKey(pending.id())) {
+      LeaderlessMessage request = pending.poll().request(pending.id());
+      pending.missing().forEach(node -> send(node, request));
+      long nextNanos = Math.min(host.monotonicNanos() + RESEND_NANOS.get(), pending.untilNanos());
+      var _ = host.loop().schedule(nextNanos, () -> send(pending));
     }
   }
 
@@ -122,23 +122,24 @@ final class PartitionPolls {
   }
 
   void responded(NodeId from, long id, LeaderlessMessage response) {
-    Running one = running.get(id);
-    if (one != null && one.missing().remove(from)) {
-      one.poll().accept(response);
-      finishIfDone(one);
+    RunningPoll pending = running.get(id);
+    if (pending != null && pending.missing().remove(from)) {
+      pending.poll().accept(response);
+      finishIfDone(pending);
     }
   }
 
-  private void finishIfDone(Running one) {
-    boolean isComplete = one.missing().isEmpty() || one.poll().isCompleteWithout(one.missing());
+  private void finishIfDone(RunningPoll pending) {
+    boolean isComplete =
+        pending.missing().isEmpty() || pending.poll().isCompleteWithout(pending.missing());
     boolean isOver =
-        host.monotonicNanos() >= one.untilNanos()
-            || one.missing().stream().allMatch(host::isUnreachable);
-    if ((isComplete || isOver) && running.remove(one.id()) != null) {
-      if (!isComplete && host.monotonicNanos() >= one.untilNanos()) {
-        recordTimeout(one.call());
+        host.monotonicNanos() >= pending.untilNanos()
+            || pending.missing().stream().allMatch(host::isUnreachable);
+    if ((isComplete || isOver) && running.remove(pending.id()) != null) {
+      if (!isComplete && host.monotonicNanos() >= pending.untilNanos()) {
+        recordTimeout(pending.call());
       }
-      one.poll().finish(isComplete);
+      pending.poll().finish(isComplete);
     }
   }
 
@@ -157,8 +158,8 @@ final class PartitionPolls {
   List<NodeCall> cancel() {
     List<NodeCall> calls =
         running.values().stream()
-            .filter(one -> one.poll().defersCall())
-            .map(Running::call)
+            .filter(pending -> pending.poll().defersCall())
+            .map(RunningPoll::call)
             .toList();
     running.clear();
     return calls;

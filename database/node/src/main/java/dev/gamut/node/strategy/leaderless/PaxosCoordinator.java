@@ -47,7 +47,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
           Result.Reason.QUORUM_NOT_REACHED, "this node cannot reach a majority of the replicas");
 
   private final ReplicaHost host;
-  private final PaxosHost home;
+  private final PaxosHost replica;
   private final MergeRules rules;
   private final Proposer proposer;
   private final DecisionWriteBack writeBack;
@@ -63,11 +63,11 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
 
   /// @param origin the origin of this replica's dots and ballots
   PaxosCoordinator(
-      ReplicaHost host, Acceptors acceptors, long origin, MergeRules rules, PaxosHost home) {
+      ReplicaHost host, Acceptors acceptors, long origin, MergeRules rules, PaxosHost replica) {
     this.host = host;
-    this.home = home;
+    this.replica = replica;
     this.rules = rules;
-    this.writeBack = new DecisionWriteBack(host.self(), home);
+    this.writeBack = new DecisionWriteBack(host.self(), replica);
     this.proposer =
         new Proposer(host.self(), acceptors, origin, PaxosConfig.defaults(), host.seed());
   }
@@ -76,22 +76,22 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   ///
   /// It must see all acknowledged unconditional writes. The promises of a majority usually show
   /// them. A quorum read runs first if that takes more replicas, or can replace the prepare phase.
-  void begin(NodeCall call, Bytes encodedKey) {
-    LeaderlessCapabilities terms = home.terms();
-    if (!home.rounds().reaches(terms.majority())) {
+  void start(NodeCall call, Bytes encodedKey) {
+    LeaderlessCapabilities terms = replica.terms();
+    if (!replica.rounds().reaches(terms.majority())) {
       call.answer(ISOLATED, null);
       return;
     }
     PaxosOperation attempt = new PaxosOperation(encodedKey, call);
     long id = ++lastId;
     attempts.put(id, attempt);
-    attempt.patience = host.loop().schedule(call.deadlineNanos(), () -> expired(id));
+    attempt.deadlineTimer = host.loop().schedule(call.deadlineNanos(), () -> expired(id));
     boolean isRead = ConditionEvaluator.isRead(call);
     QuorumRounds.Goal readers = terms.decisionReaders(isRead);
-    boolean mayLackWrites = terms.mayLackWrites(home.rounds());
+    boolean mayLackWrites = terms.mayLackWrites(replica.rounds());
     if (readers.wanted() > terms.majority()
         || (mayLackWrites && !isRead && proposer.mayContinue(encodedKey))) {
-      home.rounds().read(encodedKey, readers, call.deadlineNanos(), read -> afterRead(id, read));
+      replica.rounds().read(encodedKey, readers, call.deadlineNanos(), read -> afterRead(id, read));
     } else {
       boolean needsViews = mayLackWrites || (isRead && !terms.table().quorums().conditionalOnly());
       prepare(call, attempt, new PaxosEvent.Begin(id, encodedKey, needsViews, isRead));
@@ -101,11 +101,11 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   /// Starts the Paxos round. For a session, it first reads the local item, which has the session's
   /// past, because the other replicas alone can form the majority of promises.
   private void prepare(NodeCall call, PaxosOperation attempt, PaxosEvent.Begin begin) {
-    if (call.sessionNeed() == null || home.terms().table().quorums().conditionalOnly()) {
+    if (call.sessionNeed() == null || replica.terms().table().quorums().conditionalOnly()) {
       step(begin);
       return;
     }
-    home.item(
+    replica.item(
         attempt.encodedKey,
         item -> {
           attempt.read = item;
@@ -122,7 +122,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     }
     if (read.reached() == QuorumRounds.Reached.NONE) {
       attempts.remove(id);
-      attempt.answer(home, home.terms().tooFewReaders(), List.of());
+      attempt.answer(replica, replica.terms().tooFewReaders(), List.of());
       return;
     }
     if (read.reached() == QuorumRounds.Reached.REQUIRED) {
@@ -132,21 +132,21 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     step(new PaxosEvent.Begin(id, attempt.encodedKey, ConditionEvaluator.isRead(attempt.call)));
   }
 
-  private void begin(long id, PaxosOperation attempt) {
+  private void start(long id, PaxosOperation attempt) {
     attempts.put(id, attempt);
     step(new PaxosEvent.Begin(id, attempt.encodedKey));
   }
 
   /// Rejects the calls that have proposed nothing, so that their clients can try another node.
   void rejectIfIsolated() {
-    if (attempts.isEmpty() || home.rounds().reaches(home.terms().majority())) {
+    if (attempts.isEmpty() || replica.rounds().reaches(replica.terms().majority())) {
       return;
     }
     new LinkedHashMap<>(attempts)
         .forEach(
             (id, attempt) -> {
               if (attempt.call != null && attempt.version == null && attempts.remove(id, attempt)) {
-                attempt.answer(home, ISOLATED, List.of());
+                attempt.answer(replica, ISOLATED, List.of());
                 step(new PaxosEvent.Cancel(id));
               }
             });
@@ -157,14 +157,14 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
   void resume(Bytes encodedKey, Version version) {
     PaxosOperation attempt = new PaxosOperation(encodedKey, null);
     attempt.version = version;
-    begin(++lastId, attempt);
+    start(++lastId, attempt);
   }
 
   /// Runs a round that decides the key's last proposal, or a later one.
   void decide(Bytes encodedKey, Runnable done) {
     PaxosOperation attempt = new PaxosOperation(encodedKey, null);
     attempt.done = done;
-    begin(++lastId, attempt);
+    start(++lastId, attempt);
   }
 
   /// Runs rounds for a key until this replica's acceptor has committed `accepted` or a later
@@ -178,16 +178,16 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       completing.put(encodedKey, accepted);
     }
     if (awaited == null) {
-      beginCompletion(encodedKey);
+      startCompletion(encodedKey);
     }
   }
 
-  private void beginCompletion(Bytes encodedKey) {
+  private void startCompletion(Bytes encodedKey) {
     PaxosOperation attempt = new PaxosOperation(encodedKey, null);
     attempt.isCompletion = true;
     // An acceptor that has meanwhile accepted a higher ballot is still in doubt afterward.
-    attempt.done = () -> beginCompletion(encodedKey);
-    begin(++lastId, attempt);
+    attempt.done = () -> startCompletion(encodedKey);
+    start(++lastId, attempt);
   }
 
   /// Called when this replica's acceptor has applied a commit.
@@ -244,12 +244,12 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     switch (effect) {
       case PaxosEffect.Send(NodeId to, PaxosMessage message) -> {
         if (to.equals(host.self())) {
-          home.ask(message);
+          replica.sendToLocalAcceptor(message);
         } else {
-          home.send(to, message);
+          replica.send(to, message);
         }
       }
-      case PaxosEffect.Choose choose -> poll(choose);
+      case PaxosEffect.Choose choose -> collectViews(choose);
       case PaxosEffect.Decided(long id, List<NodeId> accepted) -> decided(id, accepted);
       case PaxosEffect.NothingDecided(long id, List<NodeId> accepted) ->
           nothingDecided(id, accepted);
@@ -265,9 +265,9 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
 
   /// Collects the items that the promises reported. A continuation has no promises, and uses the
   /// local item because this replica made the last decision.
-  private void poll(PaxosEffect.Choose choose) {
+  private void collectViews(PaxosEffect.Choose choose) {
     if (choose.views().isEmpty()) {
-      home.item(choose.key(), item -> choose(choose, Map.of(host.self(), item)));
+      replica.item(choose.key(), item -> choose(choose, Map.of(host.self(), item)));
       return;
     }
     Map<NodeId, Item> views = new LinkedHashMap<>();
@@ -277,7 +277,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
 
   private void choose(PaxosEffect.Choose choose, Map<NodeId, Item> views) {
     long id = choose.operation();
-    endIfLate(id);
+    expireIfLate(id);
     PaxosOperation attempt = attempts.get(id);
     if (attempt == null) {
       step(new PaxosEvent.Finish(id));
@@ -291,49 +291,53 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     attempt.setView(views);
     if (proposer.isVoid(id)) {
       // The round restarts whatever is proposed. A dot assigned here would not be logged.
-      nothing(id, attempt);
+      proposeNoChange(id, attempt);
       return;
     }
     evaluate(choose, attempt, List.copyOf(views.keySet()));
   }
 
-  private void evaluate(PaxosEffect.Choose choose, PaxosOperation attempt, List<NodeId> shown) {
+  private void evaluate(
+      PaxosEffect.Choose choose, PaxosOperation attempt, List<NodeId> responders) {
     long id = choose.operation();
     Item known = attempt.view;
     Item merged = rules.settle(known);
     Item visible = merged.at(host.wallMillis());
-    Version given = attempt.version;
+    Version assigned = attempt.version;
     NodeCall call = attempt.call;
-    if (call != null && given == null && isIdReused(call, merged)) {
+    if (call != null && assigned == null && isIdReused(call, merged)) {
       attempt.answer(
-          home, ConditionEvaluator.refused(call, LeaderlessEffect.Reason.ID_REUSED), shown);
+          replica,
+          ConditionEvaluator.rejection(call, LeaderlessEffect.Reason.ID_REUSED),
+          responders);
       finish(id);
       return;
     }
-    Version took =
-        given != null && merged.seen().covers(given.dot())
-            ? decided(attempt, given, merged)
-            : earlier(attempt, merged);
-    if (took != null && given != null && !took.dot().equals(given.dot())) {
-      attempt.earlier = took;
-      nothing(id, attempt);
-    } else if (took != null) {
-      if (given != null && merged.seen().covers(given.dot())) {
-        settle(attempt.encodedKey, given, known);
+    Version applied =
+        assigned != null && merged.seen().covers(assigned.dot())
+            ? decided(attempt, assigned, merged)
+            : earlierAttemptVersion(attempt, merged);
+    if (applied != null && assigned != null && !applied.dot().equals(assigned.dot())) {
+      attempt.earlier = applied;
+      proposeNoChange(id, attempt);
+    } else if (applied != null) {
+      if (assigned != null && merged.seen().covers(assigned.dot())) {
+        settle(attempt.encodedKey, assigned, known);
       }
-      acknowledge(attempt, took, shown);
+      acknowledge(attempt, applied, responders);
       finish(id);
-    } else if (call != null && ConditionEvaluator.isWanted(call, rules.shown(visible))) {
+    } else if (call != null
+        && ConditionEvaluator.isConditionSatisfied(call, rules.shown(visible))) {
       propose(id, attempt, call, merged);
     } else if (choose.views().isEmpty() || !ConditionEvaluator.isRead(call)) {
       // A write is rejected only once no proposal of any of its attempts can be decided.
-      nothing(id, attempt);
+      proposeNoChange(id, attempt);
     } else {
-      if (home.terms().table().quorums().sloppy() && !attempt.seesConditionalWrite()) {
+      if (replica.terms().table().quorums().sloppy() && !attempt.seesConditionalWrite()) {
         attempt.level = Level.Kind.EVENTUAL;
       }
       writeBack.respondAfterRepair(
-          attempt, ConditionEvaluator.seen(call, rules.shown(visible)), shown);
+          attempt, ConditionEvaluator.readResult(call, rules.shown(visible)), responders);
       finish(id);
     }
   }
@@ -345,70 +349,74 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
           attempt, new Result.Written(new Outcome.Applied(version)), answered);
     } else {
       // The client's retry looks the write up, and waits until enough replicas have it.
-      attempt.answer(home, ConditionEvaluator.late(true), answered);
+      attempt.answer(replica, ConditionEvaluator.timeoutResult(true), answered);
     }
   }
 
   /// Stores a write of this replica that another proposer has decided. The only replica that has
   /// applied it may lose its data, which would leave a gap. An item with a future timestamp must
   /// wait.
-  private void settle(Bytes encodedKey, Version given, Item known) {
-    long waitMillis = Math.min(home.aheadMillis(known.time()), SETTLE_RETRY_MILLIS_MAX);
+  private void settle(Bytes encodedKey, Version assigned, Item known) {
+    long waitMillis = Math.min(replica.aheadMillis(known.time()), SETTLE_RETRY_MILLIS_MAX);
     if (waitMillis <= 0) {
-      home.settle(encodedKey, given.dot(), known);
+      replica.settle(encodedKey, assigned.dot(), known);
     } else {
       long atNanos = host.monotonicNanos() + waitMillis * MILLI;
-      var _ = host.loop().schedule(atNanos, () -> resume(encodedKey, given));
+      var _ = host.loop().schedule(atNanos, () -> resume(encodedKey, assigned));
     }
   }
 
   /// Checked in each round, because a different write with the same ID may have arrived since.
   private boolean isIdReused(NodeCall call, Item merged) {
-    return home.isIdReused(call) || ConditionEvaluator.isIdReused(call, merged);
+    return replica.isIdReused(call) || ConditionEvaluator.isIdReused(call, merged);
   }
 
   /// Returns the version that another attempt of this write produced, or null. That attempt may
   /// have been applied after this one arrived, and may already be superseded.
-  private @Nullable Version earlier(PaxosOperation attempt, Item merged) {
+  private @Nullable Version earlierAttemptVersion(PaxosOperation attempt, Item merged) {
     if (attempt.earlier != null) {
       return attempt.earlier;
     }
-    Version there = ConditionEvaluator.earlier(attempt.call, merged);
-    return there == null ? home.decided(attempt) : there;
+    Version stored = ConditionEvaluator.earlierAttemptVersion(attempt.call, merged);
+    return stored == null ? replica.appliedVersion(attempt) : stored;
   }
 
   /// Returns the version with which a dot was decided. The proposals of an attempt share the dot
   /// but have different timestamps, and any of them may have been decided.
-  private Version decided(PaxosOperation attempt, Version given, Item merged) {
-    Item.Sibling sibling = merged.sibling(given.dot());
-    Version known = sibling == null ? home.decided(attempt) : sibling.version();
-    return known != null && known.dot().equals(given.dot()) ? known : given;
+  private Version decided(PaxosOperation attempt, Version assigned, Item merged) {
+    Item.Sibling sibling = merged.sibling(assigned.dot());
+    Version known = sibling == null ? replica.appliedVersion(attempt) : sibling.version();
+    return known != null && known.dot().equals(assigned.dot()) ? known : assigned;
   }
 
   /// Proposes that the key remains unchanged.
-  private void nothing(long id, PaxosOperation attempt) {
-    TransferredItem same = TransferredItem.of(attempt.encodedKey, attempt.view);
-    step(new PaxosEvent.ProposeNothing(id, new LogRecord.Merge(List.of(same)).encode()));
+  private void proposeNoChange(long id, PaxosOperation attempt) {
+    TransferredItem unchanged = TransferredItem.of(attempt.encodedKey, attempt.view);
+    step(new PaxosEvent.ProposeNothing(id, new LogRecord.Merge(List.of(unchanged)).encode()));
   }
 
   private void propose(long id, PaxosOperation attempt, NodeCall call, Item merged) {
-    Version given = attempt.version;
-    if (given != null && home.aheadMillis(merged.time()) > 0) {
+    Version assigned = attempt.version;
+    if (assigned != null && replica.aheadMillis(merged.time()) > 0) {
       // Adopting that timestamp would block this replica's writes to all keys.
-      giveUp(attempt);
-      nothing(id, attempt);
+      respondWithTimeout(attempt);
+      proposeNoChange(id, attempt);
       return;
     }
     Version version =
-        given == null ? home.give(merged.time()) : home.renew(given.dot(), merged.time());
+        assigned == null
+            ? replica.assignVersion(merged.time())
+            : replica.renew(assigned.dot(), merged.time());
     if (version == null) {
       attempt.answer(
-          home, ConditionEvaluator.refused(call, LeaderlessEffect.Reason.CLOCK_AHEAD), List.of());
+          replica,
+          ConditionEvaluator.rejection(call, LeaderlessEffect.Reason.CLOCK_AHEAD),
+          List.of());
       finish(id);
       return;
     }
     attempt.version = version;
-    home.keep(attempt.encodedKey, attempt.view);
+    replica.recordConflicts(attempt.encodedKey, attempt.view);
     Value value =
         switch ((Operation.Write) call.request().operation()) {
           case Operation.Put put -> put.value();
@@ -417,7 +425,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     WriteName name = WriteName.of(call.request().envelope().operation());
     Item.Sibling sibling = new Item.Sibling(version, value, name);
     Write write =
-        new Write(attempt.encodedKey, sibling, merged.seen(), home.markersReplacing(merged));
+        new Write(attempt.encodedKey, sibling, merged.seen(), replica.markersReplacing(merged));
     writeBack.proposed(attempt, proposer.round(id), write);
     step(new PaxosEvent.Propose(id, new LogRecord.ReplicatedWrite(write).encode()));
   }
@@ -441,27 +449,27 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
       return;
     }
     attempt.done.run();
-    Version given = attempt.version;
-    if (given != null) {
-      home.settle(attempt.encodedKey, given.dot(), Item.NOTHING);
+    Version assigned = attempt.version;
+    if (assigned != null) {
+      replica.settle(attempt.encodedKey, assigned.dot(), Item.NOTHING);
     }
     Version earlier = attempt.earlier;
     if (earlier == null) {
       Item visible = rules.shown(rules.settle(attempt.view).at(host.wallMillis()));
-      attempt.answer(home, ConditionEvaluator.seen(attempt.call, visible), accepted);
+      attempt.answer(replica, ConditionEvaluator.readResult(attempt.call, visible), accepted);
     } else {
       attempt.holders.clear();
       acknowledge(attempt, earlier, accepted);
     }
   }
 
-  private void giveUp(PaxosOperation attempt) {
-    attempt.answer(home, ConditionEvaluator.late(attempt.version != null), List.of());
+  private void respondWithTimeout(PaxosOperation attempt) {
+    attempt.answer(replica, ConditionEvaluator.timeoutResult(attempt.version != null), List.of());
   }
 
   /// Checks the deadline, because after a process pause a response can arrive before the timer
   /// fires.
-  private void endIfLate(long id) {
+  private void expireIfLate(long id) {
     PaxosOperation attempt = attempts.get(id);
     NodeCall call = attempt == null ? null : attempt.call;
     if (call != null && host.monotonicNanos() >= call.deadlineNanos()) {
@@ -476,7 +484,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     if (attempt == null || attempt.call == null) {
       return;
     }
-    giveUp(attempt);
+    respondWithTimeout(attempt);
     if (attempt.version == null) {
       attempts.remove(id);
       step(new PaxosEvent.Cancel(id));
@@ -488,7 +496,7 @@ final class PaxosCoordinator extends EventProcessor<PaxosEvent> {
     if (timer != null) {
       timer.cancel();
     }
-    attempts.values().forEach(this::giveUp);
+    attempts.values().forEach(this::respondWithTimeout);
     attempts.clear();
   }
 }

@@ -30,7 +30,7 @@ interface PaxosHost {
   void store(Bytes encodedKey, Item item, Runnable done);
 
   /// Sends a request to the local acceptor. The response goes to [PaxosCoordinator#received].
-  void ask(PaxosMessage question);
+  void sendToLocalAcceptor(PaxosMessage request);
 
   void send(NodeId to, PaxosMessage message);
 
@@ -40,7 +40,7 @@ interface PaxosHost {
   /// Assigns a new dot and timestamp, or returns null if the timestamp would be too far ahead. The
   /// proposal must be passed to the local acceptor in the same event loop iteration; see
   /// [dev.gamut.replication.leaderless.Leaderless#give].
-  @Nullable Version give(HybridTime after);
+  @Nullable Version assignVersion(HybridTime after);
 
   Version renew(Dot dot, HybridTime after);
 
@@ -48,7 +48,7 @@ interface PaxosHost {
   long aheadMillis(HybridTime timestamp);
 
   /// Returns the version of an operation's write if this replica has recently applied it, or null.
-  @Nullable Version decided(PaxosOperation attempt);
+  @Nullable Version appliedVersion(PaxosOperation attempt);
 
   /// Returns whether this replica knows a different write with the same operation ID.
   boolean isIdReused(NodeCall call);
@@ -60,7 +60,7 @@ interface PaxosHost {
   void settle(Bytes encodedKey, Dot dot, Item known);
 
   /// Records the values of an item that lose a conflict, before a proposal supersedes them.
-  void keep(Bytes encodedKey, Item known);
+  void recordConflicts(Bytes encodedKey, Item known);
 
   /// Sends the result of an operation to its client.
   ///

@@ -23,7 +23,7 @@ final class PaxosOperation {
   @Nullable NodeCall call;
 
   /// Fires at the call's deadline.
-  Loop.@Nullable Timer patience;
+  Loop.@Nullable Timer deadlineTimer;
 
   /// The version of its latest proposal, or null until it has a dot. After a restart, this may be
   /// the version of any proposal with that dot.
@@ -88,14 +88,14 @@ final class PaxosOperation {
   ///
   /// @param answered the replicas that took part
   void answer(PaxosHost host, Result result, List<NodeId> answered) {
-    NodeCall asked = call;
-    if (asked == null) {
+    NodeCall pending = call;
+    if (pending == null) {
       return;
     }
     call = null;
-    if (patience != null) {
-      patience.cancel();
+    if (deadlineTimer != null) {
+      deadlineTimer.cancel();
     }
-    host.answer(asked, result, answered, this);
+    host.answer(pending, result, answered, this);
   }
 }

@@ -53,7 +53,7 @@ final class PaxosParticipant implements PaxosHost {
   private final Shared replica;
   private final PartitionId partition;
   private final long origin;
-  private final PaxosCoordinator conditional;
+  private final PaxosCoordinator coordinator;
   private final AcceptorGarbageCollector collector;
 
   /// The sequence number of the last logged dot that this process assigned to a proposal.
@@ -69,7 +69,7 @@ final class PaxosParticipant implements PaxosHost {
       ItemTransferReader transferReader,
       LeaderlessCalls calls,
       int channel,
-      Runnable seenMore) {}
+      Runnable onFrontierAdvanced) {}
 
   PaxosParticipant(
       ReplicaHost host,
@@ -81,7 +81,7 @@ final class PaxosParticipant implements PaxosHost {
     this.partition = descriptor.id();
     this.origin = descriptor.originOf(host.self());
     this.isIncomplete = LeaderlessRoles.isIncomplete(descriptor, host.self());
-    this.conditional =
+    this.coordinator =
         new PaxosCoordinator(
             host,
             LeaderlessRoles.acceptors(
@@ -94,14 +94,14 @@ final class PaxosParticipant implements PaxosHost {
             host,
             descriptor,
             new AcceptorGarbageCollector.Shared(
-                replica.machine(), replica.log(), conditional, replica.channel()),
+                replica.machine(), replica.log(), coordinator, replica.channel()),
             config);
   }
 
   /// Restarts all rounds, in a new epoch or after locking for a cutover.
   void reconfigure(PartitionDescriptor next) {
     isIncomplete = LeaderlessRoles.isIncomplete(next, host.self());
-    conditional.reconfigure(
+    coordinator.reconfigure(
         LeaderlessRoles.acceptors(next, host.self(), replica.machine().identity().cutover()));
     collector.reconfigure(next);
   }
@@ -109,34 +109,34 @@ final class PaxosParticipant implements PaxosHost {
   /// Collects acceptor states, and rejects waiting calls if no majority is reachable.
   void runMaintenance() {
     collector.runMaintenance();
-    conditional.rejectIfIsolated();
+    coordinator.rejectIfIsolated();
   }
 
   /// Returns whether this replica's proposer has no operation in flight. Its decisions may not be
   /// applied locally yet.
   boolean isSettled() {
-    return conditional.isIdle();
+    return coordinator.isIdle();
   }
 
-  void begin(NodeCall call) {
+  void start(NodeCall call) {
     switch (call.request().operation()) {
-      case Operation.Write write -> conditional.begin(call, write.encodedKey());
-      case Operation.Get(Bytes encodedKey) -> conditional.begin(call, encodedKey);
+      case Operation.Write write -> coordinator.start(call, write.encodedKey());
+      case Operation.Get(Bytes encodedKey) -> coordinator.start(call, encodedKey);
       default -> throw new IllegalStateException("not for one key: " + call);
     }
   }
 
   /// Determines the outcome of a dot that the previous process assigned to a proposal.
-  void resume(ProposedDots.Given given) {
-    conditional.resume(given.encodedKey(), given.version());
+  void resume(ProposedDots.ProposedDot dot) {
+    coordinator.resume(dot.encodedKey(), dot.version());
   }
 
   /// Runs a round that decides the key's last proposal, or a later one.
   void decide(Bytes encodedKey) {
-    conditional.decide(encodedKey, () -> {});
+    coordinator.decide(encodedKey, () -> {});
   }
 
-  static boolean isAskedToSettle(NodeCall call) {
+  static boolean requestsSettling(NodeCall call) {
     Operation operation = call.request().operation();
     return (operation instanceof Operation.ScanReplica scan && scan.settles())
         || (operation instanceof ReadChangedKeys keys && keys.settles());
@@ -154,7 +154,7 @@ final class PaxosParticipant implements PaxosHost {
     long now = host.monotonicNanos();
     var reader = new AcceptorStateReader(host, descriptor, replica.machine(), PAGE_COUNT.getInt());
     long untilNanos = now + (call.deadlineNanos() - now) / 2;
-    new PendingDecisions(host, reader, conditional, untilNanos, then).start();
+    new PendingDecisions(host, reader, coordinator, untilNanos, then).start();
   }
 
   private static NodeCall settled(NodeCall call) {
@@ -165,8 +165,8 @@ final class PaxosParticipant implements PaxosHost {
                 switch (result) {
                   case Result.ReplicaPage page ->
                       new Result.ReplicaPage(page.page(), page.known(), true);
-                  case TrackedChanges of ->
-                      new TrackedChanges(of.state(), of.page(), of.position(), true);
+                  case TrackedChanges changes ->
+                      new TrackedChanges(changes.state(), changes.page(), changes.position(), true);
                   default -> result;
                 },
                 receipt));
@@ -180,8 +180,8 @@ final class PaxosParticipant implements PaxosHost {
     check(message);
     switch (message) {
       case PaxosMessage.Prepare _, PaxosMessage.Accept _, PaxosMessage.Commit _ ->
-          hear(from, message);
-      case PaxosMessage.Answer answer -> conditional.received(from, answer);
+          handleRequest(from, message);
+      case PaxosMessage.Answer answer -> coordinator.received(from, answer);
       case PaxosMessage.OfFloor ofFloor -> collector.received(from, ofFloor);
       case PaxosMessage.Adopt _, PaxosMessage.Raise _, PaxosMessage.Drop _ ->
           throw new MalformedException("only a log has that");
@@ -216,24 +216,24 @@ final class PaxosParticipant implements PaxosHost {
   /// A request is dropped if the disk is full, because the remaining space is reserved for records
   /// that free space. It is also dropped if its timestamp is too far ahead. Adopting that timestamp
   /// would let one wrong clock block writes on all replicas until that time.
-  private void hear(NodeId from, PaxosMessage question) {
-    long ahead = aheadMillis(timestamp(question));
+  private void handleRequest(NodeId from, PaxosMessage request) {
+    long ahead = aheadMillis(timestamp(request));
     if (ahead > 0) {
-      refuse(from, ahead);
+      reportClockSkew(from, ahead);
     } else if (host.hasDiskSpace()) {
-      log(from, question);
+      log(from, request);
     }
   }
 
-  private void refuse(NodeId from, long aheadMillis) {
+  private void reportClockSkew(NodeId from, long aheadMillis) {
     if (!from.equals(host.self())) {
-      LeaderlessMessage refusal = new LeaderlessMessage.ClockSkewRejected(0, aheadMillis);
-      host.send(from, out -> LeaderlessCodec.write(out.u8(LeaderlessReplica.PLAIN), refusal));
+      LeaderlessMessage rejection = new LeaderlessMessage.ClockSkewRejected(0, aheadMillis);
+      host.send(from, out -> LeaderlessCodec.write(out.u8(LeaderlessReplica.PLAIN), rejection));
     }
   }
 
-  private static HybridTime timestamp(PaxosMessage question) {
-    return switch (question) {
+  private static HybridTime timestamp(PaxosMessage request) {
+    return switch (request) {
       case PaxosMessage.Commit commit -> PaxosRecord.proposal(commit.proposal()).time();
       case PaxosMessage.Accept accept -> PaxosRecord.proposal(accept.proposal()).time();
       default -> HybridTime.ZERO;
@@ -241,27 +241,27 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   /// Logs a request. The acceptor responds once it is durable and applied.
-  private void log(NodeId from, PaxosMessage question) {
-    HybridTime stamp = timestamp(question);
-    if (question instanceof PaxosMessage.Commit commit
+  private void log(NodeId from, PaxosMessage request) {
+    HybridTime timestamp = timestamp(request);
+    if (request instanceof PaxosMessage.Commit commit
         && PaxosRecord.proposal(commit.proposal())
             instanceof LogRecord.ReplicatedWrite(Write write)) {
       replica.core().decided(write, now());
     }
-    replica.core().clock().observe(stamp, now());
+    replica.core().clock().observe(timestamp, now());
     replica
         .log()
         .append(
-            PaxosRecord.encode(question),
-            stamp,
+            PaxosRecord.encode(request),
+            timestamp,
             index -> {
               PaxosMessage answer = replica.machine().acceptor().take(index);
-              replica.seenMore().run();
-              if (question instanceof PaxosMessage.Commit commit) {
-                conditional.committed(commit.key(), commit.ballot());
+              replica.onFrontierAdvanced().run();
+              if (request instanceof PaxosMessage.Commit commit) {
+                coordinator.committed(commit.key(), commit.ballot());
               }
               if (answer != null) {
-                observe(question, answer);
+                observe(request, answer);
                 send(from, isIncomplete ? withoutHistory(answer) : answer);
               }
             });
@@ -275,12 +275,12 @@ final class PaxosParticipant implements PaxosHost {
         : answer;
   }
 
-  private void observe(PaxosMessage question, PaxosMessage answer) {
+  private void observe(PaxosMessage request, PaxosMessage answer) {
     ReplicaObserver probe = host.probe();
-    if (probe == null || !(question instanceof PaxosMessage.OfKey request)) {
+    if (probe == null || !(request instanceof PaxosMessage.OfKey keyed)) {
       return;
     }
-    AcceptorKey key = new AcceptorKey(partition, origin, request.key());
+    AcceptorKey key = new AcceptorKey(partition, origin, keyed.key());
     if (answer instanceof PaxosMessage.Promise(_, Ballot ballot, var state, long settledBelow, _)) {
       Ballot reported = state.isInDoubt() ? state.accepted() : state.committed();
       probe.steps().promising(key, number(ballot), number(reported), settledBelow);
@@ -328,16 +328,16 @@ final class PaxosParticipant implements PaxosHost {
   /// Otherwise the log would have later dots but not this one, and after a crash no replica would
   /// know that its write had failed.
   @Override
-  public void ask(PaxosMessage question) {
-    if (bringsDot(question)) {
-      log(host.self(), question);
+  public void sendToLocalAcceptor(PaxosMessage request) {
+    if (introducesDot(request)) {
+      log(host.self(), request);
     } else {
-      hear(host.self(), question);
+      handleRequest(host.self(), request);
     }
   }
 
-  private boolean bringsDot(PaxosMessage question) {
-    if (question instanceof PaxosMessage.Accept accept
+  private boolean introducesDot(PaxosMessage request) {
+    if (request instanceof PaxosMessage.Accept accept
         && PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
         && replica.core().clock().dots().isCurrent(write.dot())
         && write.dot().sequence() > loggedSequence) {
@@ -350,7 +350,7 @@ final class PaxosParticipant implements PaxosHost {
   @Override
   public void send(NodeId to, PaxosMessage message) {
     if (to.equals(host.self()) && message instanceof PaxosMessage.Answer answer) {
-      conditional.received(to, answer);
+      coordinator.received(to, answer);
     } else {
       host.send(to, out -> PaxosCodec.write(out.u8(replica.channel()), message));
     }
@@ -366,7 +366,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public @Nullable Version give(HybridTime after) {
+  public @Nullable Version assignVersion(HybridTime after) {
     Version version = replica.core().give(after, now());
     return version == null ? null : ofProposal(version);
   }
@@ -388,7 +388,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public @Nullable Version decided(PaxosOperation attempt) {
+  public @Nullable Version appliedVersion(PaxosOperation attempt) {
     NodeCall call = attempt.call;
     return call == null
         ? null
@@ -405,7 +405,7 @@ final class PaxosParticipant implements PaxosHost {
             .isOfAnother(
                 write.encodedKey(),
                 WriteName.of(call.request().envelope().operation()),
-                ConditionEvaluator.written(write));
+                ConditionEvaluator.writtenValue(write));
   }
 
   @Override
@@ -416,7 +416,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public void keep(Bytes encodedKey, Item known) {
+  public void recordConflicts(Bytes encodedKey, Item known) {
     if (replica.machine().rules().lost(encodedKey, Item.NOTHING, known).isEmpty()) {
       return;
     }
@@ -431,7 +431,7 @@ final class PaxosParticipant implements PaxosHost {
         .append(
             record,
             _ -> {
-              replica.seenMore().run();
+              replica.onFrontierAdvanced().run();
               done.run();
             });
   }
@@ -448,6 +448,6 @@ final class PaxosParticipant implements PaxosHost {
 
   void close() {
     collector.close();
-    conditional.close();
+    coordinator.close();
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads paged state, such as Paxos promises or removed writes, from several replicas in turn.
 /// Repeats a request that receives no response.
 final class PeerScan {
-  private static final Limit PATIENCE_NANOS =
+  private static final Limit TIMEOUT_NANOS =
       new Limit(
           "leaderless.peer-scan-timeout",
           Duration.ofSeconds(2),
@@ -21,51 +21,52 @@ final class PeerScan {
           Duration.ofMillis(200));
 
   private final ReplicaHost host;
-  private final Question question;
-  private final ArrayDeque<NodeId> left = new ArrayDeque<>();
+  private final PageRequester requester;
+  private final ArrayDeque<NodeId> remainingPeers = new ArrayDeque<>();
   private Bytes from = Bytes.EMPTY;
-  private Frontier told = Frontier.EMPTY;
-  private long asked;
-  private long askedNanos;
+  private Frontier reportedFrontier = Frontier.EMPTY;
+  private long requestId;
+  private long requestedNanos;
 
   /// Requests a page from a peer.
-  interface Question {
-    void ask(NodeId peer, long id, Bytes from);
+  interface PageRequester {
+    void request(NodeId peer, long id, Bytes from);
   }
 
-  PeerScan(ReplicaHost host, Question question) {
+  PeerScan(ReplicaHost host, PageRequester requester) {
     this.host = host;
-    this.question = question;
+    this.requester = requester;
   }
 
   /// Restarts the scan with the given peers.
-  void begin(Collection<NodeId> peers) {
-    left.clear();
-    left.addAll(peers);
+  void start(Collection<NodeId> peers) {
+    remainingPeers.clear();
+    remainingPeers.addAll(peers);
     from = Bytes.EMPTY;
-    told = Frontier.EMPTY;
-    asked = 0;
+    reportedFrontier = Frontier.EMPTY;
+    requestId = 0;
   }
 
   /// Returns whether every peer has sent its last page.
   boolean isDone() {
-    return left.isEmpty();
+    return remainingPeers.isEmpty();
   }
 
   /// Returns the union of the pages' frontiers. It includes every write that the pages report as
   /// decided.
-  Frontier told() {
-    return told;
+  Frontier reportedFrontier() {
+    return reportedFrontier;
   }
 
   /// Requests the next page, unless a request is in flight and has not timed out.
   void proceed() {
-    boolean late = asked != 0 && PATIENCE_NANOS.isReachedBy(host.monotonicNanos() - askedNanos);
-    if (!left.isEmpty() && (asked == 0 || late)) {
+    boolean late =
+        requestId != 0 && TIMEOUT_NANOS.isReachedBy(host.monotonicNanos() - requestedNanos);
+    if (!remainingPeers.isEmpty() && (requestId == 0 || late)) {
       // A repeated request keeps its id, because the first response may only be slow.
-      asked = late ? asked : Math.max(1, host.seed() >>> 8);
-      askedNanos = host.monotonicNanos();
-      question.ask(left.getFirst(), asked, from);
+      requestId = late ? requestId : Math.max(1, host.seed() >>> 8);
+      requestedNanos = host.monotonicNanos();
+      requester.request(remainingPeers.getFirst(), requestId, from);
     }
   }
 
@@ -73,20 +74,20 @@ final class PeerScan {
   boolean handlePage(NodeId sender, AcceptorStateReader.Page page) {
     boolean isExpected = advance(sender, page.id(), page.next());
     if (isExpected) {
-      told = told.join(page.seen());
+      reportedFrontier = reportedFrontier.join(page.seen());
     }
     return isExpected;
   }
 
   /// Moves past a page of any content, or returns false if it is not the requested one.
   boolean advance(NodeId sender, long id, @Nullable Bytes next) {
-    if (asked == 0 || id != asked || !sender.equals(left.peekFirst())) {
+    if (requestId == 0 || id != requestId || !sender.equals(remainingPeers.peekFirst())) {
       return false;
     }
-    asked = 0;
+    requestId = 0;
     from = next == null ? Bytes.EMPTY : next;
     if (next == null) {
-      left.removeFirst();
+      remainingPeers.removeFirst();
     }
     return true;
   }

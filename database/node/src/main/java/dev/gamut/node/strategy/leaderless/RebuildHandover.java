@@ -70,14 +70,14 @@ final class RebuildHandover {
     long untilNanos = host.monotonicNanos() + PAUSE_NANOS;
     pausedUntilNanos = untilNanos;
     if (owed == null) {
-      replica.log().onceApplied(() -> noteOwed(untilNanos));
+      replica.log().onceApplied(() -> recordOwed(untilNanos));
     } else if (!incarnation.isReleased() && isHandedOver(partition, owed) && flush(partition)) {
       incarnation.release();
       proposeIfReleased(partition);
     }
   }
 
-  private void noteOwed(long untilNanos) {
+  private void recordOwed(long untilNanos) {
     if (host.monotonicNanos() < untilNanos
         && replica.core().pendingWrites() == 0
         && replica.paxos().isSettled()) {
@@ -120,11 +120,11 @@ final class RebuildHandover {
   }
 
   /// Rejects a call that another replica must coordinate, or returns false.
-  boolean turnAway(NodeCall call, LeaderlessCapabilities terms) {
+  boolean rejectIfHandingOver(NodeCall call, LeaderlessCapabilities terms) {
     boolean isWrite = call.request().operation() instanceof Operation.Write;
     boolean isRejected =
         isPaused()
-            ? isWrite || terms.isDecided(call)
+            ? isWrite || terms.needsPaxos(call)
             : isWrite && incarnation.isReleased() && call.request().envelope().quorum() == 1;
     if (isRejected) {
       call.refuseForNow(Result.Reason.RECOVERING, "this replica is about to be rebuilt");

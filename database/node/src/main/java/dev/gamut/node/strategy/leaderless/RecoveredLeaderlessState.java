@@ -13,8 +13,8 @@ import java.util.List;
 record RecoveredLeaderlessState(
     Leaderless core,
     LeaderlessConfig config,
-    GarbageCollectionConfig collecting,
+    GarbageCollectionConfig collectionConfig,
     LeaderlessStateMachine machine,
     LeaderlessLog.Start log,
-    List<LeaderlessInitialState.Left> left,
+    List<LeaderlessInitialState.Left> recentWrites,
     Incarnation incarnation) {}

@@ -31,8 +31,8 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
       return false;
     }
     ClientSequences sequences = replica.machine().sequences();
-    boolean isOfOtherSite = endsConfinement(from);
-    var page = ClientSequences.lookup(name, List.of(from), isOfOtherSite, host.wallMillis());
+    boolean isFromOtherSite = endsConfinement(from);
+    var page = ClientSequences.lookup(name, List.of(from), isFromOtherSite, host.wallMillis());
     Bytes record = sequences.recordOf(page);
     if (record != null && host.mayAppend(record.length()) && !host.backpressure().isBacklogFull()) {
       replica.log().append(record, HybridTime.ZERO, _ -> redeliver.run());
@@ -47,7 +47,7 @@ record RemoteLookups(ReplicaHost host, ReplicaMoveTask.Shared replica) {
     }
     page.forEach(sequences::addRemote);
     if (sequences.wasLookedUp(name) && replica.paxos().terms().table().strategy().isOfSites()) {
-      share(name, isOfOtherSite ? site() : List.of(from));
+      share(name, isFromOtherSite ? site() : List.of(from));
     }
     return false;
   }

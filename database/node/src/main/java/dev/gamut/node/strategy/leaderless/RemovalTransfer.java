@@ -42,11 +42,11 @@ final class RemovalTransfer {
     this.records = new PeerScan(host, this::request);
   }
 
-  void begin(List<NodeId> sources) {
+  void start(List<NodeId> sources) {
     boolean isNeeded =
         replica.machine().isSuccessor() && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
-    retention.begin(isNeeded ? sources : List.of());
-    records.begin(isNeeded ? sources : List.of());
+    retention.start(isNeeded ? sources : List.of());
+    records.start(isNeeded ? sources : List.of());
   }
 
   /// Requests the next page if it is due, and returns whether all pages have been applied.
@@ -74,7 +74,7 @@ final class RemovalTransfer {
     }
     Bytes from = position.slice(END.length(), position.length());
     var request = new MigrationRequest.ReadFences(Position.START, replica.pageBytesMax(), from);
-    Fences fences = replica.machine().copyRecords().fences();
+    Fences fences = replica.machine().migrationRecords().fences();
     fences.read(
         request,
         Position.START,

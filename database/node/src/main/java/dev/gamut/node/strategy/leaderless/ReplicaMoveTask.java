@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// Items are transferred by anti-entropy; this class copies the acceptor states. [DotGapRepair]
 /// closes the gaps that former replicas leave.
 final class ReplicaMoveTask {
-  private static final long LOOK_NANOS = 100_000_000;
+  private static final long POLL_NANOS = 100_000_000;
 
   /// The interval at which a catalog change is suggested again, because a suggestion can be lost.
   private static final Limit SUGGEST_NANOS =
@@ -52,7 +52,7 @@ final class ReplicaMoveTask {
 
   private static final Limit STATES_MAX = new Limit("paxos.move-page-count", 512, 1, 4);
 
-  private static final int ASK = 0;
+  private static final int REQUEST = 0;
 
   /// Type 1 is reserved: it denotes a page without a floor.
   private static final int PAGE = 4;
@@ -81,7 +81,7 @@ final class ReplicaMoveTask {
   /// The components shared with the replica.
   ///
   /// @param pageBytesMax the size limit of a page in one message or log record
-  /// @param seenMore notifies the protocol that the frontier has advanced
+  /// @param onFrontierAdvanced notifies the protocol that the frontier has advanced
   record Shared(
       LeaderlessStateMachine machine,
       Leaderless core,
@@ -89,7 +89,7 @@ final class ReplicaMoveTask {
       PaxosParticipant paxos,
       int channel,
       int pageBytesMax,
-      Runnable seenMore) {}
+      Runnable onFrontierAdvanced) {}
 
   ReplicaMoveTask(ReplicaHost host, PartitionDescriptor descriptor, Shared replica) {
     this.host = host;
@@ -97,18 +97,19 @@ final class ReplicaMoveTask {
     this.replica = replica;
     this.stateReader =
         new AcceptorStateReader(host, descriptor, replica.machine(), STATES_MAX.getInt());
-    this.scan = new PeerScan(host, this::ask);
+    this.scan = new PeerScan(host, this::requestPage);
     this.sequences = new SequenceExchange(host, replica);
     this.conflicts = new ConflictHandover(host, replica, descriptor.id());
     this.removals = new RemovalTransfer(host, replica);
     this.changes = new FeedTransfer(host, replica);
-    this.gapRepair = new DotGapRepair(host, descriptor, replica, new PeerScan(host, this::ask));
+    this.gapRepair =
+        new DotGapRepair(host, descriptor, replica, new PeerScan(host, this::requestPage));
     replica.core().antiEntropy().limitFloor(this::reportableFloor);
   }
 
   /// Returns the clock floor that a handoff node may report, and advances its conflict handover.
   private HybridTime reportableFloor(HybridTime floor) {
-    boolean isExempt = guest() != null || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
+    boolean isExempt = ownMove() != null || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
     return isExempt
         ? floor
         : conflicts.limit(
@@ -127,10 +128,10 @@ final class ReplicaMoveTask {
     owedConflicts = 0;
     suggestedNanos = Long.MIN_VALUE;
     List<NodeId> sourceReplicas = LeaderlessRoles.sourceReplicas(table(), next, host.self());
-    removals.begin(sourceReplicas);
-    changes.begin(sourceReplicas);
-    scan.begin(sourceReplicas);
-    if (!sourceReplicas.isEmpty() || guest() != null) {
+    removals.start(sourceReplicas);
+    changes.start(sourceReplicas);
+    scan.start(sourceReplicas);
+    if (!sourceReplicas.isEmpty() || ownMove() != null) {
       host.event(
           LogLine.of(
               "replica-moves",
@@ -138,7 +139,7 @@ final class ReplicaMoveTask {
               next.id(),
               "stage",
               LeaderlessRoles.label(next, host.self())));
-      later();
+      schedulePoll();
     }
   }
 
@@ -194,7 +195,7 @@ final class ReplicaMoveTask {
 
   /// Returns the move in which this node is the guest, that is, neither a replica nor a handoff
   /// node; null if there is none.
-  private @Nullable Move guest() {
+  private @Nullable Move ownMove() {
     Move move = descriptor.peers().move();
     return move != null && move.guest().equals(host.self()) ? move : null;
   }
@@ -203,34 +204,34 @@ final class ReplicaMoveTask {
     return replica.machine().table();
   }
 
-  private void later() {
+  private void schedulePoll() {
     if (timer != null) {
       timer.cancel();
     }
-    timer = host.loop().schedule(host.monotonicNanos() + LOOK_NANOS, this::poll);
+    timer = host.loop().schedule(host.monotonicNanos() + POLL_NANOS, this::poll);
   }
 
   private void poll() {
-    boolean takesOver = !LeaderlessRoles.sourceReplicas(table(), descriptor, host.self()).isEmpty();
-    if (closed || (guest() == null && !takesOver)) {
+    boolean isCopying = !LeaderlessRoles.sourceReplicas(table(), descriptor, host.self()).isEmpty();
+    if (closed || (ownMove() == null && !isCopying)) {
       return;
     }
-    boolean done = takesOver ? hasJoined() : hasLeft();
+    boolean done = isCopying ? hasJoined() : hasLeft();
     if (done && isDue(suggestedNanos, SUGGEST_NANOS.get())) {
       suggestedNanos = host.monotonicNanos();
       ReplicaObserver probe = host.probe();
-      if (probe != null && takesOver) {
+      if (probe != null && isCopying) {
         probe.steps().joining(descriptor, replica.core().seen());
       } else if (probe != null) {
         probe.steps().leaving(descriptor, replica.core().seen());
       }
       long epoch = descriptor.epoch();
       host.suggest(
-          guest() == null
+          ownMove() == null
               ? new CatalogChange.Rebuilt(descriptor.id(), epoch, host.self())
               : new CatalogChange.AdvanceMove(descriptor.id(), epoch, false));
     }
-    later();
+    schedulePoll();
   }
 
   private boolean isDue(long sinceNanos, long everyNanos) {
@@ -244,14 +245,14 @@ final class ReplicaMoveTask {
         && (replica.paxos().isSettled() || !LeaderlessRoles.promises(descriptor, host.self()))
         && !replica.core().isBusy()
         && replica.core().antiEntropy().isHandedOver()
-        && hasHandedNotes()
+        && hasHandedOverConflicts()
         && sequences.isHandedOverTo(
             LeaderlessRoles.targetReplica(table(), descriptor, host.self()));
   }
 
   /// Hands over the conflict ledger, which may have the only record of the values that this replica
   /// discarded, and returns whether that is complete.
-  private boolean hasHandedNotes() {
+  private boolean hasHandedOverConflicts() {
     owedConflicts = owedConflicts == 0 ? replica.machine().ledger().nextNumber() : owedConflicts;
     return conflicts.isHandedOver(
         owedConflicts, List.of(LeaderlessRoles.targetReplica(table(), descriptor, host.self())));
@@ -263,14 +264,16 @@ final class ReplicaMoveTask {
       return false;
     }
     proceedOnceAdopted();
-    return scan.isDone() && adopting == 0 && replica.core().seen().coversAll(scan.told());
+    return scan.isDone()
+        && adopting == 0
+        && replica.core().seen().coversAll(scan.reportedFrontier());
   }
 
-  private void ask(NodeId acceptor, long id, Bytes from) {
+  private void requestPage(NodeId acceptor, long id, Bytes from) {
     if (acceptor.equals(host.self())) {
-      page(id, from, page -> handlePage(acceptor, page));
+      readPage(id, from, page -> handlePage(acceptor, page));
     } else {
-      host.send(acceptor, out -> out.u8(replica.channel()).u8(ASK).varint(id).bytes(from));
+      host.send(acceptor, out -> out.u8(replica.channel()).u8(REQUEST).varint(id).bytes(from));
     }
   }
 
@@ -278,7 +281,7 @@ final class ReplicaMoveTask {
   ///
   /// The requester treats the page's frontier as all writes that this replica has. There is
   /// therefore no response while dots are unlisted, and the requester retries.
-  private void page(long id, Bytes from, Consumer<AcceptorStateReader.Page> answer) {
+  private void readPage(long id, Bytes from, Consumer<AcceptorStateReader.Page> answer) {
     replica
         .log()
         .onceApplied(
@@ -302,7 +305,7 @@ final class ReplicaMoveTask {
     switch (in.u8()) {
       case SequenceExchange.PAGE -> sequences.receivePage(sender, in);
       case SequenceExchange.ACKNOWLEDGMENT -> sequences.acknowledged(sender, in.varint());
-      case ASK -> lockAndSendPage(sender, in.varint(), in.bytes());
+      case REQUEST -> lockAndSendPage(sender, in.varint(), in.bytes());
       case PAGE -> handlePage(sender, AcceptorStateReader.Page.read(in));
       case ConflictHandover.PAGE -> conflicts.receivePage(sender, in.varint(), in.bytes());
       case ConflictHandover.ACKNOWLEDGMENT -> conflicts.acknowledged(in.varint());
@@ -331,7 +334,8 @@ final class ReplicaMoveTask {
     if (!closed) {
       // A joining replica then logs the numbers before it has finished.
       sequences.send(to);
-      page(id, from, page -> host.send(to, out -> page.write(out.u8(replica.channel()).u8(PAGE))));
+      readPage(
+          id, from, page -> host.send(to, out -> page.write(out.u8(replica.channel()).u8(PAGE))));
     }
   }
 

@@ -34,7 +34,7 @@ record ReusedIds(ReplicaMoveTask.Shared shared, ItemTransferReader items) {
     items.stored(
         write.encodedKey(),
         item -> {
-          if (hasOtherValue(item, name, ConditionEvaluator.written(write))) {
+          if (hasOtherValue(item, name, ConditionEvaluator.writtenValue(write))) {
             call.answer(Result.Refused.idReused(id), null);
           } else {
             proceed.run();

@@ -81,7 +81,7 @@ final class SequenceExchange {
     sequences.forgetRemote();
     replica
         .machine()
-        .copyRecords()
+        .migrationRecords()
         .inherited()
         .listSequences(
             (client, used) ->

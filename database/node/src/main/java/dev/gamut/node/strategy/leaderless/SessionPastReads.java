@@ -70,9 +70,9 @@ record SessionPastReads(
     SessionNeed session = call.sessionNeed();
     PartitionDescriptor partition = replica.terms().descriptor();
     if (session != null
-        && hasFutureStamp(call, session)
+        && hasFutureTimestamp(call, session)
         && call.request().operation() instanceof Operation.Write write) {
-      readInsteadOfStamp(call, session, write.encodedKey(), partition);
+      readInsteadOfTimestamp(call, session, write.encodedKey(), partition);
       return true;
     }
     if (session == null || !partition.replicas().contains(host.self())) {
@@ -108,16 +108,16 @@ record SessionPastReads(
     return polls.start(call, partition, !isOptional, read);
   }
 
-  private boolean hasFutureStamp(NodeCall call, SessionNeed session) {
+  private boolean hasFutureTimestamp(NodeCall call, SessionNeed session) {
     return clock.isFuture(session.stamp(), host.now())
-        && SessionRequests.needsStamp(call, machine.rules().conflict());
+        && SessionRequests.needsTimestamp(call, machine.rules().conflict());
   }
 
-  private void readInsteadOfStamp(
+  private void readInsteadOfTimestamp(
       NodeCall call, SessionNeed session, Bytes key, PartitionDescriptor partition) {
     Read read = new Read(call, key, session.mark(), Need.INSTEAD_OF_STAMP, partition);
     if (!partition.replicas().contains(host.self()) || partition.isRebuilding(host.self())) {
-      read.end(isOfOwnHints(session.mark(), partition));
+      read.end(hasSeenOnlyOwnHints(session.mark(), partition));
     } else if (!polls.start(call, partition, false, read)) {
       resume.accept(new PutWithPast(call, Frontier.EMPTY));
     }
@@ -125,7 +125,7 @@ record SessionPastReads(
 
   /// Returns whether a session has seen only writes of this handoff node, which its clock follows.
   /// The marks of a sloppy table omit nothing but the writes of a predecessor.
-  private boolean isOfOwnHints(@Nullable SessionMark mark, PartitionDescriptor partition) {
+  private boolean hasSeenOnlyOwnHints(@Nullable SessionMark mark, PartitionDescriptor partition) {
     long origin = partition.originOf(host.self());
     return mark != null
         && machine.table().quorums().sloppy()
@@ -137,7 +137,7 @@ record SessionPastReads(
   private boolean lacksWriteQuorum(NodeCall call) {
     LeaderlessCapabilities terms = replica.terms();
     return call.request().operation() instanceof Operation.Write
-        && !terms.isDecided(call)
+        && !terms.needsPaxos(call)
         && !WriteAttempts.mayBeRetry(call)
         && WriteAttempts.blocksRetries(call, terms)
         && !replica.rounds().reachesWriters(terms.writeQuorum(call));
@@ -147,7 +147,8 @@ record SessionPastReads(
   private boolean quorumSuffices(NodeCall call) {
     return !machine.table().strategy().isOfSites()
         && !machine.table().quorums().sloppy()
-        && (call.request().operation() instanceof Operation.Get || replica.terms().isDecided(call));
+        && (call.request().operation() instanceof Operation.Get
+            || replica.terms().needsPaxos(call));
   }
 
   private static Level.Kind level(NodeCall call) {
@@ -168,7 +169,7 @@ record SessionPastReads(
         case OF_TABLE, BOUNDED, REGULAR, ATOMIC, LINEARIZABLE -> Need.REQUIRED;
       };
     }
-    if (operation instanceof Operation.Update || replica.terms().isDecided(call)) {
+    if (operation instanceof Operation.Update || replica.terms().needsPaxos(call)) {
       return Need.IF_REACHABLE;
     }
     ConflictPolicy policy = machine.rules().conflict();
@@ -188,18 +189,18 @@ record SessionPastReads(
         call, (result, receipt) -> call.answer(result, receipt == null ? null : eventual(receipt)));
   }
 
-  private static Receipt eventual(Receipt given) {
+  private static Receipt eventual(Receipt receipt) {
     return new Receipt(
             Level.Kind.EVENTUAL,
-            given.rung(),
-            given.servedBy(),
-            given.partition(),
-            given.asked(),
-            given.answered(),
-            given.standIns(),
-            given.position(),
-            given.version())
-        .seeing(given.seen());
+            receipt.rung(),
+            receipt.servedBy(),
+            receipt.partition(),
+            receipt.asked(),
+            receipt.answered(),
+            receipt.standIns(),
+            receipt.position(),
+            receipt.version())
+        .seeing(receipt.seen());
   }
 
   /// Counts the wait as a delay in transit, during which another attempt may have been executed.
@@ -286,11 +287,11 @@ record SessionPastReads(
       boolean mayBeReverted =
           need == Need.REQUIRED
               && partition.replicas().stream().anyMatch(node -> hasAssigned(node, last));
-      boolean isGone = partition.peers().former().contains(Origins.owner(origin));
+      boolean isRemoved = partition.peers().former().contains(Origins.owner(origin));
       // A current replica reports its writes to other keys only in the context.
       Item proof =
-          isGone && !contextProvesWrites() ? new Item(found.siblings(), Frontier.EMPTY) : found;
-      return (mayBeReverted || isGone)
+          isRemoved && !contextProvesWrites() ? new Item(found.siblings(), Frontier.EMPTY) : found;
+      return (mayBeReverted || isRemoved)
           && Math.max(machine.applied().last(origin), proof.seen().last(origin)) < last.sequence();
     }
 
@@ -353,13 +354,13 @@ record SessionPastReads(
       }
       hasEnded = true;
       if (need == Need.INSTEAD_OF_STAMP) {
-        HybridTime stamp = requireNonNull(call.sessionNeed()).stamp();
-        Frontier past = isComplete ? Frontier.EMPTY : Marker.SessionPast.until(stamp);
+        HybridTime timestamp = requireNonNull(call.sessionNeed()).stamp();
+        Frontier past = isComplete ? Frontier.EMPTY : Marker.SessionPast.until(timestamp);
         resume.accept(new PutWithPast(delayed(call), past));
       } else if (isComplete || need == Need.IF_REACHABLE) {
         NodeCall resumed = mark == null ? withPast(delayed(call), isComplete) : call;
         resume.accept(
-            isComplete || !replica.terms().isDecided(call) ? resumed : withoutPast(resumed));
+            isComplete || !replica.terms().needsPaxos(call) ? resumed : withoutPast(resumed));
       } else {
         call.answer(Result.Refused.BEHIND_SESSION, null);
       }

@@ -37,17 +37,17 @@ record SessionRequests(
     LeaderlessStateMachine machine,
     Leaderless core) {
   /// Rejects or redirects a call that this node cannot execute for its session, or returns false.
-  boolean turnAway(NodeCall call) {
+  boolean intercept(NodeCall call) {
     SessionNeed need = call.sessionNeed();
     if (need == null) {
       return false;
     }
     if (call.request().operation() instanceof Operation.Write) {
-      return needsReplica(call, need) || isFromTheFuture(call, need.stamp());
+      return needsReplica(call, need) || rejectIfFuture(call, need.stamp());
     }
     Level.Kind level = call.request().envelope().level().rungs().getFirst().kind();
     SessionMark mark = need.mark();
-    boolean isOfSession =
+    boolean isSessionRead =
         level == Level.Kind.SESSION
             || level == Level.Kind.CAUSAL
             || (mark != null
@@ -55,7 +55,7 @@ record SessionRequests(
                 && call.request().operation() instanceof Operation.PagedRead);
     boolean hasAll = mark == null || has(mark, call);
     if (mark == null
-        && isOfSession
+        && isSessionRead
         && machine.table().strategy().isOfSites()
         && call.request().operation() instanceof Operation.PagedRead) {
       call.refuse(
@@ -65,13 +65,13 @@ record SessionRequests(
               + " regular");
       return true;
     }
-    if (!isOfSession || Defect.SKIP_SESSION_MARK.isPlanted()) {
+    if (!isSessionRead || Defect.SKIP_SESSION_MARK.isPlanted()) {
       return false;
     }
     // A handoff node holds only undelivered hints. It cannot serve even an empty mark, because
     // marks omit the writes that every replica has.
     if (!machine.rules().replica()) {
-      LeaderlessScans.sendTo(
+      LeaderlessScans.redirect(
           anyReplica(),
           "a handoff node cannot serve session reads: retry when a replica is reachable, or read at"
               + " level eventual",
@@ -96,7 +96,7 @@ record SessionRequests(
   }
 
   /// Returns whether a write relies on its session's timestamp to replace the session's past.
-  static boolean needsStamp(NodeCall call, ConflictPolicy policy) {
+  static boolean needsTimestamp(NodeCall call, ConflictPolicy policy) {
     return policy == ConflictPolicy.LAST_WRITER_WINS
         && call.request().operation() instanceof Operation.Write write
         && (write.condition() instanceof Condition.Always
@@ -140,7 +140,7 @@ record SessionRequests(
             && operation instanceof Operation.Delete
             && replacesPast(operation, machine.rules().conflict());
     if (needsReplica) {
-      LeaderlessScans.sendTo(
+      LeaderlessScans.redirect(
           anyReplica(),
           "the session token has overflowed, so its deletes need all replicas: retry when they are"
               + " reachable, or start a new session",
@@ -162,7 +162,7 @@ record SessionRequests(
             ? withReceipt(call, page -> page.seeing(gaps.addTo(page.seen(), Item.NOTHING)))
             : call;
     return machine.rules().conflict() == ConflictPolicy.LAST_WRITER_WINS
-        ? withReceipt(withGaps, this::stamped)
+        ? withReceipt(withGaps, this::withLatestTimestamp)
         : withGaps;
   }
 
@@ -172,7 +172,7 @@ record SessionRequests(
         (result, receipt) -> call.answer(result, receipt == null ? null : change.apply(receipt)));
   }
 
-  private Receipt stamped(Receipt page) {
+  private Receipt withLatestTimestamp(Receipt page) {
     Version latest = new Version(core.clock().latest(), page.version().dot());
     return latest.compareTo(page.version()) <= 0
         ? page
@@ -195,14 +195,14 @@ record SessionRequests(
     return replicas.get(RandomSource.seeded(host.monotonicNanos()).below(replicas.size()));
   }
 
-  private boolean isFromTheFuture(NodeCall call, HybridTime stamp) {
-    if (!core.clock().isFuture(stamp, host.now())) {
-      core.clock().adopt(stamp);
+  private boolean rejectIfFuture(NodeCall call, HybridTime timestamp) {
+    if (!core.clock().isFuture(timestamp, host.now())) {
+      core.clock().adopt(timestamp);
       return false;
     }
     if (host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
         && (call instanceof SessionPastReads.PutWithPast
-            || !needsStamp(call, machine.rules().conflict()))) {
+            || !needsTimestamp(call, machine.rules().conflict()))) {
       return false;
     }
     call.refuseForNow(

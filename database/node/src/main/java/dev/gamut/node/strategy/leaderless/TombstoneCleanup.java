@@ -82,8 +82,8 @@ final class TombstoneCleanup {
     this.collector = collector;
   }
 
-  void collectable(Frontier passed) {
-    collectable = passed;
+  void collectable(Frontier dots) {
+    collectable = dots;
   }
 
   /// Registers dots that may be untracked tombstones. Their writes must be in the store.

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// not have them.
 final class TombstoneCollector {
   /// How long expired values are retained, in case this node's clock is ahead of the others.
-  private static final long EXPIRED_KEPT_MILLIS = 5_000;
+  private static final long EXPIRED_RETENTION_MILLIS = 5_000;
 
   /// The maximum number of keys in one record, whose items are all in memory while it is applied.
   private static final Limit KEYS_MAX = new Limit("leaderless.collected-keys", 1_024, 1, 3);
@@ -67,24 +67,24 @@ final class TombstoneCollector {
             host,
             descriptor,
             !machine.rules().replica(),
-            (encodedKeys, passed, done) -> {
-              collect(encodedKeys, passed);
+            (encodedKeys, dots, done) -> {
+              collect(encodedKeys, dots);
               applied.onceApplied(done);
             });
   }
 
   /// Called after recovery. Any write of an earlier process may be an untracked tombstone.
-  void begin() {
+  void start() {
     cleanup.addUntracked(machine.applied().withoutGaps());
   }
 
-  void collectable(PartitionDescriptor current, Frontier passed) {
+  void collectable(PartitionDescriptor current, Frontier dots) {
     ReplicaObserver probe = host.probe();
     if (probe != null) {
-      probe.steps().discarding(current, passed);
+      probe.steps().discarding(current, dots);
     }
-    collectable = passed;
-    cleanup.collectable(passed);
+    collectable = dots;
+    cleanup.collectable(dots);
     collectNext();
   }
 
@@ -133,7 +133,7 @@ final class TombstoneCollector {
         encodedKeys.add(each.encodedKey());
       }
     }
-    log(encodedKeys, some -> new LogRecord.Expire(some, millis, collectable));
+    log(encodedKeys, keys -> new LogRecord.Expire(keys, millis, collectable));
     if (hasMarked) {
       markers.replicate();
     }
@@ -143,9 +143,9 @@ final class TombstoneCollector {
   private void collect(List<Bytes> encodedKeys, Frontier collectable) {
     log(
         encodedKeys,
-        some -> {
+        keys -> {
           pendingRecords++;
-          return new LogRecord.Collect(some, collectable);
+          return new LogRecord.Collect(keys, collectable);
         });
   }
 
@@ -169,7 +169,7 @@ final class TombstoneCollector {
     isExpiring = expires;
     if (items == null) {
       Expiry expiry = Expiry.byClock(host);
-      LongSupplier expiredBy = () -> expiry.now() - EXPIRED_KEPT_MILLIS;
+      LongSupplier expiredBy = () -> expiry.now() - EXPIRED_RETENTION_MILLIS;
       items =
           new ItemMaintenance(
               host,
@@ -190,7 +190,7 @@ final class TombstoneCollector {
     long bytesMax = host.dotLogBytesMax(machine.dotLog().sizeBytes());
     machine
         .dotLog()
-        .bound(bytesMax, host.logPressure(), applied.writtenIndex(), cleanup::addUntracked);
+        .evict(bytesMax, host.logPressure(), applied.writtenIndex(), cleanup::addUntracked);
     cleanup.runMaintenance();
   }
 
@@ -198,8 +198,8 @@ final class TombstoneCollector {
   private void trimChanges() {
     long now = host.wallMillis();
     if (now >= nextTrimMillis && machine.changes().needsTrimming(now)) {
-      nextTrimMillis = now + EXPIRED_KEPT_MILLIS;
-      log.accept(new LogRecord.Expire(List.of(), now - EXPIRED_KEPT_MILLIS, collectable));
+      nextTrimMillis = now + EXPIRED_RETENTION_MILLIS;
+      log.accept(new LogRecord.Expire(List.of(), now - EXPIRED_RETENTION_MILLIS, collectable));
     }
   }
 

@@ -35,7 +35,7 @@ record UndatedWrites(
     PartitionPolls polls,
     Leaderless core,
     ClientSequences sequences,
-    MigrationRecords copy) {
+    MigrationRecords migration) {
   /// The result of a check.
   ///
   /// @param isRetry whether a node has applied the write, or may have forgotten it
@@ -86,7 +86,7 @@ record UndatedWrites(
     return core.known(key, name) != null
         || core.isOfAnotherKey(key, name)
         || core.mayHaveForgotten(name)
-        || copy.inherited().adopted(name) != null
+        || migration.inherited().adopted(name) != null
         || sequences.mayHaveForgotten(name);
   }
 

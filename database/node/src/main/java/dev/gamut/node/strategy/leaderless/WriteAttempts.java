@@ -154,7 +154,7 @@ final class WriteAttempts {
 
   /// Rejects a write. If its item cannot mark another put, the rejection is temporary.
   static void reject(NodeCall call, LeaderlessEffect.Reason reason, ItemTransferReader items) {
-    Result usual = ConditionEvaluator.refused(call, reason);
+    Result usual = ConditionEvaluator.rejection(call, reason);
     if (reason == LeaderlessEffect.Reason.TOO_MANY_SIBLINGS
         && call.request().operation() instanceof Operation.Put put) {
       Result temporary =

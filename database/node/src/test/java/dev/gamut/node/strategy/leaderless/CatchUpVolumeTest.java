@@ -103,7 +103,7 @@ final class CatchUpVolumeTest {
 
   /// Returns the number of transferred items.
   private int fullSync() throws MalformedException {
-    source.machine.dotLog().bound(0, 0, Long.MAX_VALUE, _ -> {});
+    source.machine.dotLog().evict(0, 0, Long.MAX_VALUE, _ -> {});
     catchUp();
     return responseSizes.stream().mapToInt(Integer::intValue).sum();
   }

@@ -96,8 +96,8 @@ final class HandoffTransferTest {
     LogEntry written = apply(write(A, 1, Frontier.EMPTY));
     LogEntry discarded = discard(A, dots(1, 1));
     apply(write(B, 2, Frontier.EMPTY));
-    node.machine.remember(written);
-    node.machine.remember(discarded);
+    node.machine.restoreDotLog(written);
+    node.machine.restoreDotLog(discarded);
     fetch(dots(1, 2));
     assertEquals(dots(2, 2), TransferredItem.dotsOf(page));
   }
@@ -106,7 +106,7 @@ final class HandoffTransferTest {
   void aLateDuplicateOfADiscardedWriteIsNotReportedAfterARestart() {
     apply(write(A, 1, Frontier.EMPTY));
     discard(A, dots(1, 1));
-    node.machine.remember(apply(write(A, 1, Frontier.EMPTY)));
+    node.machine.restoreDotLog(apply(write(A, 1, Frontier.EMPTY)));
     fetch(dots(1, 1));
     assertEquals(List.of(), page);
   }
@@ -128,7 +128,7 @@ final class HandoffTransferTest {
     LogEntry written = apply(write(A, 1, Frontier.EMPTY));
     apply(write(A, 2, Frontier.EMPTY));
     discard(A, dots(1, 1));
-    node.machine.remember(written);
+    node.machine.restoreDotLog(written);
     fetch(dots(1, 1));
     assertEquals(List.of(), page);
     fetch(dots(1, 2));

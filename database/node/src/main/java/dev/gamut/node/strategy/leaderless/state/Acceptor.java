@@ -139,11 +139,11 @@ public final class Acceptor {
   /// Adds the changes of a log record to the batch, and retains the response for [#take].
   void apply(long index, PaxosMessage record, Store.Batch batch, Runnable done) {
     switch (record) {
-      case PaxosMessage.OfKey question ->
+      case PaxosMessage.OfKey request ->
           state(
-              question.key(),
+              request.key(),
               before -> {
-                ask(index, question, before, batch);
+                applyRequest(index, request, before, batch);
                 done.run();
               });
       case PaxosMessage.Raise(BallotFloor to) -> {
@@ -160,7 +160,7 @@ public final class Acceptor {
   List<Bytes> keysToRead(PaxosMessage record) {
     List<Bytes> keys =
         switch (record) {
-          case PaxosMessage.OfKey question -> List.of(question.key());
+          case PaxosMessage.OfKey request -> List.of(request.key());
           case PaxosMessage.Drop drop -> drop.keys();
           case PaxosMessage.Raise _, PaxosMessage.Answer _, PaxosMessage.OfFloor _ -> List.of();
         };
@@ -186,14 +186,14 @@ public final class Acceptor {
     }
   }
 
-  private void ask(
-      long index, PaxosMessage.OfKey question, AcceptorState before, Store.Batch batch) {
-    AcceptorResult taken = AcceptorResult.of(question, before, floor);
-    PaxosMessage answer = taken.answer();
+  private void applyRequest(
+      long index, PaxosMessage.OfKey request, AcceptorState before, Store.Batch batch) {
+    AcceptorResult result = AcceptorResult.of(request, before, floor);
+    PaxosMessage answer = result.answer();
     if (answer != null) {
       answers.put(index, answer);
     }
-    put(question.key(), before, taken.state(), batch);
+    put(request.key(), before, result.state(), batch);
   }
 
   private void put(Bytes key, AcceptorState before, AcceptorState after, Store.Batch batch) {
@@ -223,7 +223,7 @@ public final class Acceptor {
   private void drop(PaxosMessage.Drop drop, Store.Batch batch, Runnable done) {
     raise(new BallotFloor(0, drop.settledBelow()));
     List<Bytes> keys = drop.keys();
-    int[] left = {keys.size()};
+    int[] remaining = {keys.size()};
     for (Bytes key : keys) {
       state(
           key,
@@ -231,8 +231,8 @@ public final class Acceptor {
             if (floor.mayDrop(before, drop.settledBelow())) {
               put(key, before, AcceptorState.NOTHING, batch);
             }
-            left[0]--;
-            if (left[0] == 0) {
+            remaining[0]--;
+            if (remaining[0] == 0) {
               done.run();
             }
           });
@@ -243,7 +243,7 @@ public final class Acceptor {
   }
 
   /// Adds the item to a promise.
-  void show(long index, Bytes view) {
+  void attachItem(long index, Bytes view) {
     if (answers.get(index) instanceof PaxosMessage.Promise promise) {
       answers.put(index, promise.showing(view));
     }

@@ -155,11 +155,11 @@ public final class ClientSequences implements WriteNumbers {
 
   /// Returns the numbers for [#wasLookedUpBy] and, if `isOfOtherSite`, for [#wasLookedUp].
   public static SortedMap<Long, UsedNumbers> lookup(
-      WriteName name, List<NodeId> nodes, boolean isOfOtherSite, long nowMillis) {
+      WriteName name, List<NodeId> nodes, boolean isFromOtherSite, long nowMillis) {
     UsedNumbers used = UsedNumbers.grantedBy(SequenceWindow.of(name.sequence()), nowMillis);
     SortedMap<Long, UsedNumbers> page = new TreeMap<>();
     nodes.forEach(node -> page.put(lookupsOf(node) + name.client(), used));
-    if (isOfOtherSite) {
+    if (isFromOtherSite) {
       page.put(LOOKED_UP + name.client(), used);
     }
     return page;

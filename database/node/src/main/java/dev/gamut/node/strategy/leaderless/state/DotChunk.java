@@ -25,7 +25,7 @@ final class DotChunk {
   private long[] origins = new long[FIRST_ENTRIES];
   private long[] sequences = new long[FIRST_ENTRIES];
   private int[] ends = new int[FIRST_ENTRIES];
-  private byte[] marks = new byte[FIRST_ENTRIES];
+  private byte[] flags = new byte[FIRST_ENTRIES];
   private byte[] encodedKeys = new byte[FIRST_ENTRIES * Long.BYTES];
   private int from;
   private int to;
@@ -36,8 +36,8 @@ final class DotChunk {
   private @Nullable Frontier span;
 
   /// Returns the memory size of an entry.
-  static int sizeOf(int placeLength) {
-    return ENTRY_BYTES + placeLength;
+  static int sizeOf(int keyLength) {
+    return ENTRY_BYTES + keyLength;
   }
 
   int from() {
@@ -69,12 +69,12 @@ final class DotChunk {
   }
 
   void add(long index, Dot dot, Bytes encodedKey, boolean unsettled) {
-    byte mark = unsettled ? UNSETTLED : 0;
+    byte entryFlags = unsettled ? UNSETTLED : 0;
     add(
         index,
         dot.origin(),
         dot.sequence(),
-        mark,
+        entryFlags,
         encodedKey.array(),
         encodedKey.offset(),
         encodedKey.length());
@@ -85,14 +85,20 @@ final class DotChunk {
         other.indexes[at],
         other.origins[at],
         other.sequences[at],
-        other.marks[at],
+        other.flags[at],
         other.encodedKeys,
         other.start(at),
         other.ends[at] - other.start(at));
   }
 
   private void add(
-      long index, long origin, long sequence, byte mark, byte[] array, int offset, int length) {
+      long index,
+      long origin,
+      long sequence,
+      byte entryFlags,
+      byte[] array,
+      int offset,
+      int length) {
     if (to == indexes.length) {
       grow(to * 2);
     }
@@ -104,7 +110,7 @@ final class DotChunk {
     indexes[to] = index;
     origins[to] = origin;
     sequences[to] = sequence;
-    marks[to] = mark;
+    flags[to] = entryFlags;
     tally(to, 1);
     ends[to] = start + length;
     to++;
@@ -114,7 +120,7 @@ final class DotChunk {
     indexes = Arrays.copyOf(indexes, capacity);
     origins = Arrays.copyOf(origins, capacity);
     sequences = Arrays.copyOf(sequences, capacity);
-    marks = Arrays.copyOf(marks, capacity);
+    flags = Arrays.copyOf(flags, capacity);
     ends = Arrays.copyOf(ends, capacity);
   }
 
@@ -128,12 +134,12 @@ final class DotChunk {
 
   private void tally(int at, int change) {
     unsettledCount += isUnsettled(at) ? change : 0;
-    collectingCount += marks[at] == (UNSETTLED | COLLECTING) ? change : 0;
+    collectingCount += flags[at] == (UNSETTLED | COLLECTING) ? change : 0;
   }
 
-  private void mark(int at, int mark) {
+  private void setFlags(int at, int entryFlags) {
     tally(at, -1);
-    marks[at] = (byte) mark;
+    flags[at] = (byte) entryFlags;
     tally(at, 1);
   }
 
@@ -194,35 +200,35 @@ final class DotChunk {
 
   /// Returns whether the entry's item may have a tombstone or context that must be collected.
   boolean isUnsettled(int at) {
-    return (marks[at] & UNSETTLED) != 0;
+    return (flags[at] & UNSETTLED) != 0;
   }
 
   /// Returns whether the entry is unsettled, and no record that collects it is pending.
   boolean isUncollected(int at) {
-    return marks[at] == UNSETTLED;
+    return flags[at] == UNSETTLED;
   }
 
   void collecting(int at) {
-    mark(at, marks[at] | COLLECTING);
+    setFlags(at, flags[at] | COLLECTING);
   }
 
   void settle(int at) {
-    mark(at, marks[at] & ~UNSETTLED);
+    setFlags(at, flags[at] & ~UNSETTLED);
   }
 
   /// Returns whether an entry can be removed, given the dots that every replica has seen.
-  boolean isGone(int at, Frontier common) {
+  boolean isRemovable(int at, Frontier common) {
     return !isUnsettled(at) && isIn(common, at);
   }
 
-  int countGone(Frontier common) {
+  int countRemovable(Frontier common) {
     if (unsettledCount == count() || !mayHaveAny(common)) {
       return 0;
     }
-    int gone = 0;
+    int removable = 0;
     for (int i = from; i < to; i++) {
-      gone += isGone(i, common) ? 1 : 0;
+      removable += isRemovable(i, common) ? 1 : 0;
     }
-    return gone;
+    return removable;
   }
 }

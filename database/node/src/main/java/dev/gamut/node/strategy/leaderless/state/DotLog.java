@@ -30,12 +30,12 @@ public final class DotLog {
   /// @param index the index of the log entry that applied the dot
   /// @param unsettled whether the item must be checked again when the dot is collectable
   void add(long index, Dot dot, Bytes encodedKey, boolean unsettled) {
-    room(chunks).add(index, dot, encodedKey, unsettled);
+    writableChunk(chunks).add(index, dot, encodedKey, unsettled);
     count++;
     sizeBytes += DotChunk.sizeOf(encodedKey.length());
   }
 
-  private static DotChunk room(ArrayDeque<DotChunk> chunks) {
+  private static DotChunk writableChunk(ArrayDeque<DotChunk> chunks) {
     DotChunk last = chunks.peekLast();
     if (last == null || last.isFull()) {
       last = new DotChunk();
@@ -51,11 +51,11 @@ public final class DotLog {
   /// @param evictUpTo the log index up to which entries are evicted regardless of the size
   /// @param written the log index up to which writes are in the store
   /// @param untracked receives each evicted dot that may be a tombstone
-  public void bound(long bytesMax, long needless, long written, Consumer<Dot> untracked) {
+  public void evict(long bytesMax, long evictUpTo, long written, Consumer<Dot> untracked) {
     for (DotChunk first = chunks.peek();
         first != null
             && first.index(first.from()) <= written
-            && (sizeBytes > bytesMax || first.index(first.from()) <= needless);
+            && (sizeBytes > bytesMax || first.index(first.from()) <= evictUpTo);
         first = chunks.peek()) {
       if (first.isUnsettled(first.from())) {
         untracked.accept(first.dot(first.from()));
@@ -88,16 +88,16 @@ public final class DotLog {
     ArrayDeque<DotChunk> kept = new ArrayDeque<>();
     boolean open = false;
     for (DotChunk chunk : chunks) {
-      int gone = chunk.countGone(common);
-      if (gone == 0) {
+      int removable = chunk.countRemovable(common);
+      if (removable == 0) {
         kept.add(chunk);
         open = false;
-      } else if (gone < chunk.count()) {
+      } else if (removable < chunk.count()) {
         if (!open) {
           kept.add(new DotChunk());
           open = true;
         }
-        keep(chunk, common, kept);
+        copyRemaining(chunk, common, kept);
       }
     }
     chunks = kept;
@@ -110,10 +110,10 @@ public final class DotLog {
   }
 
   /// Appends the remaining entries of a chunk to `kept`.
-  private static void keep(DotChunk chunk, Frontier common, ArrayDeque<DotChunk> kept) {
+  private static void copyRemaining(DotChunk chunk, Frontier common, ArrayDeque<DotChunk> kept) {
     for (int i = chunk.from(); i < chunk.to(); i++) {
-      if (!chunk.isGone(i, common)) {
-        room(kept).copy(chunk, i);
+      if (!chunk.isRemovable(i, common)) {
+        writableChunk(kept).copy(chunk, i);
       }
     }
   }

@@ -15,27 +15,29 @@ import java.util.Map;
 /// Updates a replica's [DotLog] as log records are applied, or read again during recovery.
 final class DotLogWriter {
   private final DotLog dotLog;
-  private final boolean home;
+  private final boolean isReplica;
 
-  DotLogWriter(DotLog dotLog, boolean home) {
+  DotLogWriter(DotLog dotLog, boolean isReplica) {
     this.dotLog = dotLog;
-    this.home = home;
+    this.isReplica = isReplica;
   }
 
-  void note(long index, LogRecord record, Frontier before, Map<Bytes, Item> items) {
+  void add(long index, LogRecord record, Frontier before, Map<Bytes, Item> items) {
     switch (record) {
-      case LogRecord.CoordinatedWrite mint -> note(index, mint.dot(), mint.encodedKey(), items);
+      case LogRecord.CoordinatedWrite coordinated ->
+          add(index, coordinated.dot(), coordinated.encodedKey(), items);
       case LogRecord.ReplicatedWrite(Write write) -> {
         if (!before.covers(write.dot())) {
-          note(index, write.dot(), write.encodedKey(), items);
+          add(index, write.dot(), write.encodedKey(), items);
         }
       }
-      case LogRecord.Merge(List<TransferredItem> handed) ->
-          handed.forEach(each -> note(index, each.dots().minus(before), each.encodedKey(), items));
+      case LogRecord.Merge(List<TransferredItem> transferred) ->
+          transferred.forEach(
+              each -> add(index, each.dots().minus(before), each.encodedKey(), items));
       case LogRecord.PartialMerge(List<TransferredItem> merged, Frontier listed, _) -> {
         Frontier added = listed.minus(before);
         if (!added.isEmpty()) {
-          merged.forEach(each -> note(index, each.dots().meet(added), each.encodedKey(), items));
+          merged.forEach(each -> add(index, each.dots().meet(added), each.encodedKey(), items));
         }
       }
       case LogRecord.Collect(List<Bytes> encodedKeys, Frontier collected) ->
@@ -50,21 +52,21 @@ final class DotLogWriter {
     }
   }
 
-  private void note(long index, Frontier dots, Bytes encodedKey, Map<Bytes, Item> items) {
+  private void add(long index, Frontier dots, Bytes encodedKey, Map<Bytes, Item> items) {
     dots.forEach(
         (origin, first, last) -> {
           for (long i = first; i <= last; i++) {
-            note(index, new Dot(origin, i), encodedKey, items);
+            add(index, new Dot(origin, i), encodedKey, items);
           }
         });
   }
 
   /// Adds an entry. It is unsettled if its item is unknown because the previous process applied it.
   /// On a handoff node it is always unsettled, because hints are removed only by collection.
-  private void note(long index, Dot dot, Bytes encodedKey, Map<Bytes, Item> items) {
+  private void add(long index, Dot dot, Bytes encodedKey, Map<Bytes, Item> items) {
     Item item = items.get(encodedKey);
     boolean settled =
-        home
+        isReplica
             && item != null
             && item.context().isEmpty()
             && item.live().size() == item.siblings().size();

@@ -41,29 +41,29 @@ final class ItemStore {
       readOne(encodedKey, item -> done.accept(Collections.singletonMap(encodedKey, item)));
       return;
     }
-    Map<Bytes, Item> held = new HashMap<>();
+    Map<Bytes, Item> loaded = new HashMap<>();
     List<Bytes> unread = new ArrayList<>();
     for (Bytes encodedKey : encodedKeys) {
       Item pending = unwritten.get(encodedKey);
       if (pending != null) {
-        held.put(encodedKey, pending);
-      } else if (held.putIfAbsent(encodedKey, Item.NOTHING) == null) {
+        loaded.put(encodedKey, pending);
+      } else if (loaded.putIfAbsent(encodedKey, Item.NOTHING) == null) {
         unread.add(encodedKey);
       }
     }
     if (unread.isEmpty()) {
-      done.accept(held);
+      done.accept(loaded);
       return;
     }
-    int[] left = {unread.size()};
+    int[] remaining = {unread.size()};
     for (Bytes encodedKey : unread) {
       readStored(
           encodedKey,
           item -> {
-            held.put(encodedKey, item);
-            left[0]--;
-            if (left[0] == 0) {
-              done.accept(held);
+            loaded.put(encodedKey, item);
+            remaining[0]--;
+            if (remaining[0] == 0) {
+              done.accept(loaded);
             }
           });
     }

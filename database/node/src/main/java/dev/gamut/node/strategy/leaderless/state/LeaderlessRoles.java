@@ -18,22 +18,23 @@ public final class LeaderlessRoles {
   private LeaderlessRoles() {}
 
   public static ReplicaSet.Members members(TableSpec table, PartitionDescriptor partition) {
-    List<NodeId> homes = partition.replicas();
+    List<NodeId> replicas = partition.replicas();
     int inSite = partition.countInSite(table);
-    List<NodeId> fallbacks = partition.peers().fallbacks();
+    List<NodeId> handoffNodes = partition.peers().fallbacks();
     Move move = partition.peers().move();
     List<NodeId> rebuilding = partition.peers().rebuilding();
     if (move == null) {
-      return new ReplicaSet.Members(homes, inSite, fallbacks, null, null, false, null, rebuilding);
+      return new ReplicaSet.Members(
+          replicas, inSite, handoffNodes, null, null, false, null, rebuilding);
     }
-    NodeId place = homes.contains(move.from()) ? move.from() : move.to();
+    NodeId replaced = replicas.contains(move.from()) ? move.from() : move.to();
     boolean joins = move.stage() == Move.Stage.JOINING;
     return new ReplicaSet.Members(
-        homes,
+        replicas,
         inSite,
-        fallbacks,
+        handoffNodes,
         joins ? move.to() : null,
-        place,
+        replaced,
         move.lost(),
         joins ? null : move.guest(),
         rebuilding);
@@ -79,25 +80,25 @@ public final class LeaderlessRoles {
   /// Returns the acceptors of a proposer. A node that leaves still logs its own proposals first.
   public static Acceptors acceptors(
       PartitionDescriptor partition, NodeId self, CutoverLock cutover) {
-    List<NodeId> homes = partition.replicas();
-    List<NodeId> asked = new ArrayList<>(homes);
-    if (!asked.contains(self)) {
-      asked.add(self);
+    List<NodeId> replicas = partition.replicas();
+    List<NodeId> acceptors = new ArrayList<>(replicas);
+    if (!acceptors.contains(self)) {
+      acceptors.add(self);
     }
     List<List<NodeId>> sets = new ArrayList<>();
-    sets.add(homes);
+    sets.add(replicas);
     Move move = partition.peers().move();
     if (move != null
         && move.stage() == Move.Stage.JOINING
         && !cutover.isOpenIn(partition.epoch())) {
-      if (!asked.contains(move.to())) {
-        asked.add(move.to());
+      if (!acceptors.contains(move.to())) {
+        acceptors.add(move.to());
       }
-      List<NodeId> then = new ArrayList<>(homes);
-      then.replaceAll(home -> home.equals(move.from()) ? move.to() : home);
-      sets.add(then);
+      List<NodeId> nextReplicas = new ArrayList<>(replicas);
+      nextReplicas.replaceAll(replica -> replica.equals(move.from()) ? move.to() : replica);
+      sets.add(nextReplicas);
     }
-    return new Acceptors(asked, sets);
+    return new Acceptors(acceptors, sets);
   }
 
   /// Returns the replica to which a leaving node hands over the state that only it has.
@@ -106,7 +107,8 @@ public final class LeaderlessRoles {
   }
 
   /// Rejects a call if the node is rebuilding, joining or leaving, or returns false.
-  public static boolean turnAway(PartitionDescriptor partition, NodeId node, NodeCall call) {
+  public static boolean rejectIfNotServing(
+      PartitionDescriptor partition, NodeId node, NodeCall call) {
     Operation operation = call.request().operation();
     Result.Refused refused =
         operation instanceof Operation.NodeRead || operation instanceof Operation.NewestCatalog

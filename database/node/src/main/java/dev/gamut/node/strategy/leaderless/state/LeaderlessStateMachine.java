@@ -50,7 +50,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final TableSpec table;
   private final Bytes seenKey;
   private final Bytes syncKey;
-  private final ItemStore held;
+  private final ItemStore itemStore;
   private final FutureStamps stamps;
   private final LocalIndexes indexes;
   private final DotLog dotLog = new DotLog();
@@ -59,20 +59,20 @@ public final class LeaderlessStateMachine implements StateMachine {
   private final ShownChanges changes;
   private final RefusedDots refused;
   private final ClientSequences sequences;
-  private final ProposedDots given;
+  private final ProposedDots proposedDots;
   private final ConflictLedger ledger;
   private final ReplicaIdentity identity;
   private final LogRecordCache records;
-  private final MigrationRecords copying;
+  private final MigrationRecords migrationRecords;
   private final MigrationWatch migration;
 
   /// The results of coordinated writes by log index, until the replica takes them.
   private final Map<Long, Coordinated> coordinated = new HashMap<>();
 
-  private final PendingItemReads looks = new PendingItemReads();
+  private final PendingItemReads pendingReads = new PendingItemReads();
   private final MerkleTree tree;
   private MergeRules rules;
-  private DotLogWriter notes;
+  private DotLogWriter dotLogWriter;
   private Frontier seen = Frontier.EMPTY;
   private Frontier written = Frontier.EMPTY;
   private SyncState sync = SyncState.NONE;
@@ -96,9 +96,9 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.indexes = indexes;
     this.table = table;
     this.identity = new ReplicaIdentity(store, descriptor, self);
-    boolean home = !identity.isHandoffNode();
-    this.rules = new MergeRules(table.quorums().conflict(), Item.SIBLING_COUNT_MAX, home);
-    this.notes = new DotLogWriter(dotLog, home);
+    boolean isReplica = !identity.isHandoffNode();
+    this.rules = new MergeRules(table.quorums().conflict(), Item.SIBLING_COUNT_MAX, isReplica);
+    this.dotLogWriter = new DotLogWriter(dotLog, isReplica);
     this.tree =
         new MerkleTree(new MerkleBuckets(table.partitionBy(), descriptor.from(), descriptor.to()));
     this.seenKey = seenKey(descriptor);
@@ -106,24 +106,25 @@ public final class LeaderlessStateMachine implements StateMachine {
     this.migration = new MigrationWatch(store, descriptor);
     ItemWriter writer = new ItemWriter(descriptor.table(), indexes, null, migration);
     this.stamps = new FutureStamps(rules.conflict());
-    this.held = new ItemStore(store, descriptor.table(), writer, stamps);
+    this.itemStore = new ItemStore(store, descriptor.table(), writer, stamps);
     this.acceptor = new Acceptor(store, descriptor);
     this.refused = new RefusedDots(store, descriptor);
     this.sequences = new ClientSequences(store, descriptor);
-    this.given = new ProposedDots(store, descriptor, descriptor.originOf(self));
+    this.proposedDots = new ProposedDots(store, descriptor, descriptor.originOf(self));
     this.ledger = ledger;
     this.feed = feed;
     this.changes = new ShownChanges(feed, rules, table);
     this.records = new LogRecordCache(descriptor.id());
-    this.copying = new MigrationRecords(store, descriptor, held, tree, changes, migration);
-    feed.beginBehind(copying.marks()::openedAt);
+    this.migrationRecords =
+        new MigrationRecords(store, descriptor, itemStore, tree, changes, migration);
+    feed.beginBehind(migrationRecords.marks()::openedAt);
   }
 
   /// Takes the role that the log's marker records. Call it before any entry is replayed.
   public void resumeRole(Bytes mark) {
     identity.resumeRole(mark);
     rules = new MergeRules(rules.conflict(), rules.siblingsMax(), !identity.isHandoffNode());
-    notes = new DotLogWriter(dotLog, rules.replica());
+    dotLogWriter = new DotLogWriter(dotLog, rules.replica());
   }
 
   /// Returns the store key of a replica's frontier.
@@ -175,8 +176,8 @@ public final class LeaderlessStateMachine implements StateMachine {
   }
 
   /// Returns the item reads that are in flight.
-  public PendingItemReads looks() {
-    return looks;
+  public PendingItemReads pendingReads() {
+    return pendingReads;
   }
 
   /// Returns the frontier of the items in the store.
@@ -223,8 +224,8 @@ public final class LeaderlessStateMachine implements StateMachine {
     return records;
   }
 
-  public MigrationRecords copyRecords() {
-    return copying;
+  public MigrationRecords migrationRecords() {
+    return migrationRecords;
   }
 
   @Override
@@ -235,8 +236,8 @@ public final class LeaderlessStateMachine implements StateMachine {
       done.result(new Result.Missing());
       return;
     }
-    if (MigrationRecords.isOne(entry.payload())) {
-      copying.apply(
+    if (MigrationRecords.isRecord(entry.payload())) {
+      migrationRecords.apply(
           entry,
           batch,
           (result, dots) -> {
@@ -246,9 +247,10 @@ public final class LeaderlessStateMachine implements StateMachine {
           });
       return;
     }
-    PaxosMessage question = records.question(entry);
-    if (question != null) {
-      acceptor.apply(entry.index(), question, batch, () -> answer(entry, question, batch, done));
+    PaxosMessage request = records.paxosRequest(entry);
+    if (request != null) {
+      acceptor.apply(
+          entry.index(), request, batch, () -> applyPaxosEffect(entry, request, batch, done));
       return;
     }
     apply(entry, records.record(entry), batch, done);
@@ -256,21 +258,22 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   /// Applies the effect of a Paxos request outside the acceptor. A commit is applied like any
   /// record, a promise receives the current item, and the dot of an own proposal is recorded.
-  private void answer(LogEntry entry, PaxosMessage question, Store.Batch batch, Done done) {
-    switch (question) {
+  private void applyPaxosEffect(
+      LogEntry entry, PaxosMessage request, Store.Batch batch, Done done) {
+    switch (request) {
       case PaxosMessage.Commit commit ->
           apply(entry, PaxosRecord.proposal(commit.proposal()), batch, done);
       case PaxosMessage.Prepare(_, Bytes key, _) -> {
-        held.read(
+        itemStore.read(
             List.of(key),
             items -> {
               Item item = items.getOrDefault(key, Item.NOTHING).fill(rules.known(seen));
-              acceptor.show(entry.index(), item.encode());
+              acceptor.attachItem(entry.index(), item.encode());
               done.result(new Result.Missing());
             });
       }
       case PaxosMessage.Accept accept -> {
-        given.proposed(accept, batch);
+        proposedDots.proposed(accept, batch);
         done.result(new Result.Missing());
       }
       default -> done.result(new Result.Missing());
@@ -279,8 +282,8 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   private void apply(LogEntry entry, LogRecord record, Store.Batch batch, Done done) {
     List<Bytes> keys = HandoffConflicts.keysToRead(record);
-    Runnable then = () -> held.read(keys, items -> apply(entry, record, items, batch, done));
-    copying.adoptFences(entry, record, batch, then);
+    Runnable then = () -> itemStore.read(keys, items -> apply(entry, record, items, batch, done));
+    migrationRecords.adoptFences(entry, record, batch, then);
   }
 
   private void apply(
@@ -316,12 +319,12 @@ public final class LeaderlessStateMachine implements StateMachine {
       coordinated.put(entry.index(), new Coordinated(write, item));
       stamps.coordinated(record, write);
       watcher.accept(write);
-    } else if (record instanceof LogRecord.CoordinatedWrite mint) {
-      refused.add(mint.dot());
+    } else if (record instanceof LogRecord.CoordinatedWrite rejected) {
+      refused.add(rejected.dot());
     } else if (!(record instanceof LogRecord.ReplicatedWrite) && !seen.equals(before)) {
       sequences.copiedItems();
     }
-    notes.note(entry.index(), record, before, applied.items());
+    dotLogWriter.add(entry.index(), record, before, applied.items());
     ledger.writeAhead().flush(() -> done.result(new Result.Missing()));
   }
 
@@ -330,17 +333,17 @@ public final class LeaderlessStateMachine implements StateMachine {
     if (ClientSequences.isRecord(entry.payload())) {
       return List.of();
     }
-    if (MigrationRecords.isOne(entry.payload())) {
-      return held.storeKeys(MigrationRecords.itemsToRead(entry));
+    if (MigrationRecords.isRecord(entry.payload())) {
+      return itemStore.storeKeys(MigrationRecords.itemsToRead(entry));
     }
-    PaxosMessage question = records.question(entry);
-    if (question == null) {
-      return held.storeKeys(HandoffConflicts.keysToRead(records.peek(entry)));
+    PaxosMessage request = records.paxosRequest(entry);
+    if (request == null) {
+      return itemStore.storeKeys(HandoffConflicts.keysToRead(records.peek(entry)));
     }
-    List<Bytes> keys = new ArrayList<>(acceptor.keysToRead(question));
+    List<Bytes> keys = new ArrayList<>(acceptor.keysToRead(request));
     keys.addAll(
-        held.storeKeys(
-            switch (question) {
+        itemStore.storeKeys(
+            switch (request) {
               case PaxosMessage.Prepare prepare -> List.of(prepare.key());
               case PaxosMessage.Commit commit -> List.of(commit.key());
               default -> List.of();
@@ -363,7 +366,7 @@ public final class LeaderlessStateMachine implements StateMachine {
   @Override
   public void listSequences(BiConsumer<Long, SequenceWindow> each) {
     sequences.list(each);
-    copying.inherited().listSequences(each);
+    migrationRecords.inherited().listSequences(each);
   }
 
   public ClientSequences sequences() {
@@ -384,15 +387,15 @@ public final class LeaderlessStateMachine implements StateMachine {
     return crowdedWrites;
   }
 
-  public ProposedDots given() {
-    return given;
+  public ProposedDots proposedDots() {
+    return proposedDots;
   }
 
   private void put(Bytes encodedKey, Item old, Item item, Store.Batch batch) {
     if (rules.replica()) {
       tree.replace(encodedKey, old, item);
     }
-    held.put(encodedKey, old, item, batch);
+    itemStore.put(encodedKey, old, item, batch);
     ledger.changed(encodedKey, old, item, batch);
     migration.changed(encodedKey, old, item, batch);
     sequences.applied(old, item);
@@ -401,16 +404,16 @@ public final class LeaderlessStateMachine implements StateMachine {
   }
 
   /// Restores the dot log entries of an already applied log entry during recovery.
-  public void remember(LogEntry entry) {
-    if (ClientSequences.isRecord(entry.payload()) || MigrationRecords.isOne(entry.payload())) {
+  public void restoreDotLog(LogEntry entry) {
+    if (ClientSequences.isRecord(entry.payload()) || MigrationRecords.isRecord(entry.payload())) {
       return;
     }
-    PaxosMessage question = records.question(entry);
-    if (question instanceof PaxosMessage.Commit commit) {
+    PaxosMessage request = records.paxosRequest(entry);
+    if (request instanceof PaxosMessage.Commit commit) {
       LogRecord decided = PaxosRecord.proposal(commit.proposal());
-      notes.note(entry.index(), decided, Frontier.EMPTY, Map.of());
-    } else if (question == null) {
-      notes.note(entry.index(), records.record(entry), Frontier.EMPTY, Map.of());
+      dotLogWriter.add(entry.index(), decided, Frontier.EMPTY, Map.of());
+    } else if (request == null) {
+      dotLogWriter.add(entry.index(), records.record(entry), Frontier.EMPTY, Map.of());
     }
   }
 
@@ -425,10 +428,10 @@ public final class LeaderlessStateMachine implements StateMachine {
     refused.save(batch);
     sequences.save(batch);
     acceptor.save(batch);
-    given.save(seen, batch);
+    proposedDots.save(seen, batch);
     ledger.save(batch);
     feed.save(batch);
-    copying.save(batch);
+    migrationRecords.save(batch);
   }
 
   private void saveSync(Store.Batch batch) {
@@ -446,10 +449,10 @@ public final class LeaderlessStateMachine implements StateMachine {
 
   @Override
   public void written() {
-    looks.changing(held.written());
+    pendingReads.changing(itemStore.written());
     tree.written();
     acceptor.written();
-    copying.fences().written();
+    migrationRecords.fences().written();
     written = seen;
     writtenSync = sync;
   }
@@ -462,9 +465,11 @@ public final class LeaderlessStateMachine implements StateMachine {
           seen = stamps.load(found);
           written = seen;
           Runnable last = () -> identity.load(() -> indexes.load(store, () -> feed.load(done)));
-          Runnable others = () -> given.load(() -> ledger.load(() -> sequences.load(last)));
+          Runnable others = () -> proposedDots.load(() -> ledger.load(() -> sequences.load(last)));
           refused.load(
-              () -> acceptor.load(() -> copying.load(isSuccessor(), () -> loadSync(others))));
+              () ->
+                  acceptor.load(
+                      () -> migrationRecords.load(isSuccessor(), () -> loadSync(others))));
         });
   }
 

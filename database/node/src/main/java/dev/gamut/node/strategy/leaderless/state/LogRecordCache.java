@@ -27,7 +27,7 @@ public final class LogRecordCache {
   }
 
   /// Returns the Paxos request in an entry, or null if the entry has another format.
-  @Nullable PaxosMessage question(LogEntry entry) {
+  @Nullable PaxosMessage paxosRequest(LogEntry entry) {
     try {
       return PaxosRecord.decode(entry.payload());
     } catch (MalformedException e) {

@@ -48,7 +48,7 @@ public final class MigrationRecords {
 
   private final Store store;
   private final PartitionDescriptor descriptor;
-  private final ItemStore held;
+  private final ItemStore itemStore;
   private final MerkleTree tree;
   private final ShownChanges changes;
   private final MigrationMarks marks;
@@ -61,7 +61,7 @@ public final class MigrationRecords {
   MigrationRecords(
       Store store,
       PartitionDescriptor descriptor,
-      ItemStore held,
+      ItemStore itemStore,
       MerkleTree tree,
       ShownChanges changes,
       MigrationWatch watch) {
@@ -69,7 +69,7 @@ public final class MigrationRecords {
     this.changes = changes;
     this.store = store;
     this.descriptor = descriptor;
-    this.held = held;
+    this.itemStore = itemStore;
     this.tree = tree;
     this.marks = new MigrationMarks(descriptor);
     this.fences = new Fences(store, descriptor);
@@ -82,7 +82,7 @@ public final class MigrationRecords {
     return out.take();
   }
 
-  public static boolean isOne(Bytes record) {
+  public static boolean isRecord(Bytes record) {
     return !record.isEmpty() && record.get(0) == FORMAT;
   }
 
@@ -118,22 +118,22 @@ public final class MigrationRecords {
   void apply(LogEntry entry, Store.Batch batch, BiConsumer<Result, Frontier> done) {
     MigrationRequest request = decode(entry.payload());
     Result.Refused refused =
-        request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
+        request instanceof MigrationRequest.ForTarget step ? marks.admit(step) : null;
     if (refused != null) {
       done.accept(refused, Frontier.EMPTY);
     } else if (request instanceof MigrationRequest.Adopt(_, List<Adopted> items)) {
-      held.read(
+      itemStore.read(
           items.stream().map(Adopted::encodedKey).distinct().toList(),
           old -> done.accept(new Result.Missing(), adopt(items, old, batch)));
     } else if (request instanceof MigrationRequest.Backfill page) {
-      held.read(
+      itemStore.read(
           page.encodedKeys(),
           items -> {
             changes.backfill(entry, page, items, batch);
             done.accept(new Result.Missing(), Frontier.EMPTY);
           });
     } else if (request instanceof MigrationRequest.Announce(_, List<Bytes> keys)) {
-      held.read(
+      itemStore.read(
           keys,
           items -> {
             changes.announced(entry, keys, items, batch);
@@ -148,7 +148,7 @@ public final class MigrationRecords {
           position(entry.index()),
           () ->
               done.accept(
-                  new Result.MigrationState(note(request, entry, batch), Version.NONE),
+                  new Result.MigrationState(applyStep(request, entry, batch), Version.NONE),
                   Frontier.EMPTY));
     }
   }
@@ -175,7 +175,7 @@ public final class MigrationRecords {
         });
   }
 
-  private Bytes note(MigrationRequest request, LogEntry entry, Store.Batch batch) {
+  private Bytes applyStep(MigrationRequest request, LogEntry entry, Store.Batch batch) {
     Consumer<FencingTokens> adoptFences = tokens -> fences.adopt(tokens, batch);
     switch (request) {
       case MigrationRequest.LockAll lock -> marks.lock(lock.attempt());
@@ -184,8 +184,8 @@ public final class MigrationRecords {
       case MigrationRequest.MergeOutcomes(_, List<Bytes> pages) ->
           pages.forEach(page -> InheritedWrites.adopt(page, Rule.MERGE, inherited, adoptFences));
       case MigrationRequest.MergeFences(FencingTokens tokens) -> adoptFences.accept(tokens);
-      case MigrationRequest.NoteProgress noted -> {
-        return marks.note(noted);
+      case MigrationRequest.NoteProgress progress -> {
+        return marks.note(progress);
       }
       case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
         watch.recordUntil(watchUntilMillis, batch);
@@ -212,12 +212,12 @@ public final class MigrationRecords {
     for (Adopted each : items) {
       Bytes key = each.encodedKey();
       Item before = current.getOrDefault(key, Item.NOTHING);
-      Item given = Objects.requireNonNullElse(each.item(), Item.NOTHING);
-      Item item = each.isAddition() ? before.merge(given) : given;
+      Item received = Objects.requireNonNullElse(each.item(), Item.NOTHING);
+      Item item = each.isAddition() ? before.merge(received) : received;
       current.put(key, item);
       marks.toggle(hash(key, before) ^ hash(key, item));
       tree.replace(key, before, item);
-      held.put(key, before, item, batch);
+      itemStore.put(key, before, item, batch);
       for (Item.Sibling sibling : item.siblings()) {
         Dot dot = sibling.dot();
         if (!seen.covers(dot)) {

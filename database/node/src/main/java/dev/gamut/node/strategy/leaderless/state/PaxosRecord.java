@@ -18,9 +18,9 @@ public final class PaxosRecord {
 
   private PaxosRecord() {}
 
-  public static Bytes encode(PaxosMessage question) {
+  public static Bytes encode(PaxosMessage request) {
     ByteWriter out = new ByteWriter(128).u8(FORMAT);
-    PaxosCodec.write(out, question);
+    PaxosCodec.write(out, request);
     return out.take();
   }
 

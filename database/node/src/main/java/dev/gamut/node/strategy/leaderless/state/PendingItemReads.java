@@ -15,15 +15,15 @@ public final class PendingItemReads {
 
   private static final RarePath OVERFLOW = new RarePath("leaderless.scan-changes");
 
-  private final List<Look> all = new ArrayList<>();
+  private final List<Read> all = new ArrayList<>();
   private final List<Scan> scans = new ArrayList<>();
 
   /// A read of one item, from its request until its response.
-  public static final class Look {
+  public static final class Read {
     private final Bytes encodedKey;
     private boolean changed;
 
-    private Look(Bytes encodedKey) {
+    private Read(Bytes encodedKey) {
       this.encodedKey = encodedKey;
     }
   }
@@ -42,7 +42,7 @@ public final class PendingItemReads {
   }
 
   /// Starts to track changes for a scan that is about to be requested.
-  public Scan beginScan() {
+  public Scan startScan() {
     Scan scan = new Scan();
     scans.add(scan);
     return scan;
@@ -54,22 +54,22 @@ public final class PendingItemReads {
   }
 
   /// Starts to track changes for an item that is about to be read from the store.
-  public Look begin(Bytes encodedKey) {
-    Look look = new Look(encodedKey);
-    all.add(look);
-    return look;
+  public Read startRead(Bytes encodedKey) {
+    Read read = new Read(encodedKey);
+    all.add(read);
+    return read;
   }
 
   /// Stops tracking a read, and returns whether its item changed concurrently.
-  public boolean end(Look look) {
-    all.remove(look);
-    return look.changed;
+  public boolean end(Read read) {
+    all.remove(read);
+    return read.changed;
   }
 
   /// Records that the items with these keys are being written to the store.
   void changing(Set<Bytes> encodedKeys) {
-    for (Look look : all) {
-      look.changed |= encodedKeys.contains(look.encodedKey);
+    for (Read read : all) {
+      read.changed |= encodedKeys.contains(read.encodedKey);
     }
     for (Scan scan : scans) {
       scan.overflowed |= scan.changed.size() + encodedKeys.size() > SCAN_CHANGES_MAX;

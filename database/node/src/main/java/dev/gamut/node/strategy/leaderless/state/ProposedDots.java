@@ -36,10 +36,10 @@ public final class ProposedDots {
   private final Store store;
   private final Bytes prefix;
   private final long origin;
-  private final TreeMap<Dot, Given> given = new TreeMap<>();
+  private final TreeMap<Dot, ProposedDot> given = new TreeMap<>();
 
   /// A proposed dot with its key, and the timestamp of one of its proposals.
-  public record Given(Bytes encodedKey, Version version) {}
+  public record ProposedDot(Bytes encodedKey, Version version) {}
 
   /// @param origin the origin that the catalog assigned to this replica
   public ProposedDots(Store store, PartitionDescriptor descriptor, long origin) {
@@ -54,7 +54,7 @@ public final class ProposedDots {
     if (PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
         && Origins.owner(write.dot().origin()) == origin) {
       Version version = write.sibling().version();
-      given.put(write.dot(), new Given(write.encodedKey(), version));
+      given.put(write.dot(), new ProposedDot(write.encodedKey(), version));
       ByteWriter out = new ByteWriter(Version.SIZE + write.encodedKey().length());
       version.write(out);
       batch.put(keyOf(write.dot()), out.raw(write.encodedKey()).take());
@@ -83,7 +83,7 @@ public final class ProposedDots {
     return given.keySet().stream().map(Frontier::of).reduce(Frontier.EMPTY, Frontier::join);
   }
 
-  public List<Given> all() {
+  public List<ProposedDot> all() {
     return new ArrayList<>(given.values());
   }
 
@@ -110,7 +110,7 @@ public final class ProposedDots {
     try {
       Version version = Version.read(in);
       Bytes encodedKey = found.slice(Version.SIZE, found.length());
-      given.put(version.dot(), new Given(encodedKey, version));
+      given.put(version.dot(), new ProposedDot(encodedKey, version));
     } catch (MalformedException e) {
       throw new IllegalStateException("a dot that was given to a proposal cannot be read", e);
     }

@@ -16,7 +16,7 @@ import dev.gamut.storage.Store;
 /// superseded. They are saved in the same batch as the items.
 public final class RefusedDots {
   /// The number of latest sequence numbers for which rejections are retained.
-  public static final Limit KEPT = new Limit("leaderless.refused-dots", 1_024, 4, 32);
+  public static final Limit RETAINED = new Limit("leaderless.refused-dots", 1_024, 4, 32);
 
   private final Store store;
   private final Bytes key;
@@ -31,8 +31,8 @@ public final class RefusedDots {
   void add(Dot dot) {
     dots = dots.with(dot);
     changed = true;
-    if (KEPT.isExceededBy(dot.sequence())) {
-      dots = dots.minus(Frontier.ofRange(dot.origin(), 1, dot.sequence() - KEPT.getInt()));
+    if (RETAINED.isExceededBy(dot.sequence())) {
+      dots = dots.minus(Frontier.ofRange(dot.origin(), 1, dot.sequence() - RETAINED.getInt()));
     }
   }
 

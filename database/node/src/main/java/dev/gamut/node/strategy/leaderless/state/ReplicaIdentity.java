@@ -107,11 +107,11 @@ public final class ReplicaIdentity {
         : standing;
   }
 
-  private Standing standing(long of) {
-    if (of == origin || Defect.REJOIN_WITH_OLD_STATE.isPlanted()) {
+  private Standing standing(long recordedOrigin) {
+    if (recordedOrigin == origin || Defect.REJOIN_WITH_OLD_STATE.isPlanted()) {
       return Standing.OWN;
     }
-    return of < origin ? Standing.OLDER : Standing.NEWER;
+    return recordedOrigin < origin ? Standing.OLDER : Standing.NEWER;
   }
 
   private static long originIn(Bytes record) {

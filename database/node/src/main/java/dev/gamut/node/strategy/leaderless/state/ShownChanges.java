@@ -62,7 +62,7 @@ public final class ShownChanges {
         !isCleaning && !Markers.removeAll(before).siblings().equals(values.siblings());
     boolean isRedelivery = !Markers.redeliveries(before).containsAll(Markers.redeliveries(after));
     if (isWrite || isRedelivery || !shownBefore.siblings().equals(shownAfter.siblings())) {
-      feed.changed(encodedKey, orNull(shownBefore), orNull(orDelete(shownAfter, after)));
+      feed.changed(encodedKey, orNull(shownBefore), orNull(orTombstone(shownAfter, after)));
     }
   }
 
@@ -74,7 +74,7 @@ public final class ShownChanges {
 
   private boolean isOmitted(LogEntry entry, Item item) {
     return item.siblings().stream().allMatch(this::wasLoaded)
-        || feed.omits(orDelete(shown(item), item), entry);
+        || feed.omits(orTombstone(shown(item), item), entry);
   }
 
   /// The origins of the partition's first replicas were also granted before the cutover.
@@ -85,7 +85,7 @@ public final class ShownChanges {
 
   /// Returns a stored item as a change reports it; null if nothing is stored.
   public @Nullable Item stateOf(Item stored) {
-    return orNull(orDelete(shown(stored), stored));
+    return orNull(orTombstone(shown(stored), stored));
   }
 
   /// Records the states of keys whose values a migration has changed. They have no dots, so their
@@ -165,7 +165,7 @@ public final class ShownChanges {
 
   /// Returns the visible item or, if the key is deleted, a tombstone with the version of the
   /// delete.
-  private static Item orDelete(Item shown, Item item) {
+  private static Item orTombstone(Item shown, Item item) {
     if (!shown.siblings().isEmpty() || item.siblings().isEmpty()) {
       return shown;
     }

@@ -149,7 +149,7 @@ final class DotLogTest {
   /// Returns the forgotten dots that may be tombstones.
   private List<Dot> bound(long bytesMax, long needless, long written) {
     List<Dot> untracked = new ArrayList<>();
-    log.bound(bytesMax, needless, written, untracked::add);
+    log.evict(bytesMax, needless, written, untracked::add);
     return untracked;
   }
 }

@@ -68,13 +68,14 @@ final class GivenDotsTest {
     propose(version(OWN, 4), Frontier.EMPTY);
     assertEquals(
         List.of(
-            new ProposedDots.Given(A, version(OWN, 3)), new ProposedDots.Given(A, version(OWN, 4))),
+            new ProposedDots.ProposedDot(A, version(OWN, 3)),
+            new ProposedDots.ProposedDot(A, version(OWN, 4))),
         afterRestart().all());
     assertEquals(4, afterRestart().dots().last(OWN));
     Store.Batch batch = new Store.Batch();
     dots.save(Frontier.of(new Dot(OWN, 4)), batch);
     store.write(batch);
-    assertEquals(List.of(new ProposedDots.Given(A, version(OWN, 3))), dots.all());
+    assertEquals(List.of(new ProposedDots.ProposedDot(A, version(OWN, 3))), dots.all());
     assertEquals(dots.all(), afterRestart().all());
   }
 

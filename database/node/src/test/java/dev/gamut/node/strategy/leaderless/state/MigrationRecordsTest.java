@@ -25,7 +25,7 @@ final class MigrationRecordsTest {
       throws MalformedException {
     Bytes stored = Bytes.wrap(HexFormat.of().parseHex(sample));
     assertEquals(sample, HexFormat.of().formatHex(MigrationRecords.encode(request).toByteArray()));
-    assertTrue(MigrationRecords.isOne(stored));
+    assertTrue(MigrationRecords.isRecord(stored));
     assertEquals(request, MigrationRequest.read(new ByteReader(stored.slice(1, stored.length()))));
   }
 

@@ -15,10 +15,10 @@ final class PendingItemReadsTest {
 
   @Test
   void aReadWhoseItemChangedMeanwhileIsKnown() {
-    PendingItemReads.Look first = looks.begin(A);
-    PendingItemReads.Look other = looks.begin(B);
+    PendingItemReads.Read first = looks.startRead(A);
+    PendingItemReads.Read other = looks.startRead(B);
     looks.changing(Set.of(A));
-    PendingItemReads.Look second = looks.begin(A);
+    PendingItemReads.Read second = looks.startRead(A);
     assertTrue(looks.end(first));
     assertFalse(looks.end(other));
     assertFalse(looks.end(second));
@@ -26,7 +26,7 @@ final class PendingItemReadsTest {
 
   @Test
   void aScanKnowsWhichItemsChangedBeforeItEnded() {
-    PendingItemReads.Scan scan = looks.beginScan();
+    PendingItemReads.Scan scan = looks.startScan();
     looks.changing(Set.of(A));
     looks.end(scan);
     looks.changing(Set.of(B));
@@ -36,7 +36,7 @@ final class PendingItemReadsTest {
 
   @Test
   void aScanTreatsAllItemsAsChangedAfterManyWrites() {
-    PendingItemReads.Scan scan = looks.beginScan();
+    PendingItemReads.Scan scan = looks.startScan();
     for (int i = 0; i < 5_000; i++) {
       looks.changing(Set.of(Bytes.utf8("key" + i)));
     }
@@ -45,7 +45,7 @@ final class PendingItemReadsTest {
 
   @Test
   void aReadThatIsOverHearsOfNoChange() {
-    PendingItemReads.Look look = looks.begin(A);
+    PendingItemReads.Read look = looks.startRead(A);
     assertFalse(looks.end(look));
     looks.changing(Set.of(A));
     assertFalse(looks.end(look));

@@ -50,10 +50,10 @@ final class RefusedDotsTest {
   void theLatestAreKeptUpToTheBound() {
     RefusedDots dots = loaded();
     dots.add(new Dot(1, 1));
-    dots.add(new Dot(1, RefusedDots.KEPT.get()));
+    dots.add(new Dot(1, RefusedDots.RETAINED.get()));
     assertTrue(dots.contains(new Dot(1, 1)));
-    dots.add(new Dot(1, RefusedDots.KEPT.get() + 1));
+    dots.add(new Dot(1, RefusedDots.RETAINED.get() + 1));
     assertFalse(dots.contains(new Dot(1, 1)));
-    assertTrue(dots.contains(new Dot(1, RefusedDots.KEPT.get())));
+    assertTrue(dots.contains(new Dot(1, RefusedDots.RETAINED.get())));
   }
 }
