@@ -8,13 +8,13 @@ import dev.gamut.model.NameDots;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.Origins;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.leaderless.message.MergeRules;
 import java.util.Arrays;
 
-/// The rules for the contexts that reads return and writes present.
+/// Validates and builds the causal contexts that reads return and writes supply.
 final class Contexts {
   private Contexts() {}
 
@@ -23,7 +23,7 @@ final class Contexts {
   ///
   /// An isolated node does not know the origins of new replicas. It accepts them next to a known
   /// one, or from a client with a later epoch.
-  static boolean isOf(
+  static boolean belongsTo(
       Context context, long requestEpoch, TableSpec table, PartitionDescriptor partition) {
     boolean mayBeNew = NameGeneration.partitionEpoch(requestEpoch) > partition.epoch();
     long[] owners = new long[context.seen().originCount()];
@@ -31,7 +31,9 @@ final class Contexts {
     Arrays.sort(owners);
     for (long origin : owners) {
       mayBeNew |= partition.isOrigin(origin);
-      if (!mayBeNew && !NameDots.isReserved(origin) && !TableCopy.mayHaveInherited(table, origin)) {
+      if (!mayBeNew
+          && !NameDots.isReserved(origin)
+          && !TableState.of(table).mayHaveInherited(origin)) {
         return false;
       }
     }

@@ -4,9 +4,9 @@ import dev.gamut.base.DefensiveBranch;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.InheritedWrites;
 import dev.gamut.node.statemachine.RetryMatcher;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -23,65 +23,71 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps callers from a leaderless replica while another table may have the place of its own
-/// ([TableCopy]): from one that is locked for the switch to a copy, and from one of a copy until
-/// its node knows that it has the place. They wait for the catalog's word.
+/// Blocks requests to a leaderless replica around the cutover of a migration ([TableState]).
+///
+/// A replica of the source table is blocked while it is locked for the cutover, and a replica of
+/// the target table until its node learns that the cutover has completed. Requests wait until the
+/// catalog reports the outcome. A replaced table rejects them.
 final class CutoverGate {
-  private static final Result.Refused SWITCHING =
+  private static final Result.Refused CUTOVER_PENDING =
       Result.Refused.forNow(
           Result.Reason.RECOVERING,
           "the table is being migrated, and this node has not yet learned from the catalog"
               + " whether the cutover completed");
 
-  /// A repeated write may say its age wrongly by so much, and clocks differ.
+  /// Allows for clock skew and for errors in the age that a retry reports.
   private static final long MARGIN_MILLIS = 2_000;
 
   private final ReplicaHost host;
   private final MigrationRecords records;
   private final RetryMatcher retries;
-  private final Consumer<NodeCall> again;
+  private final Consumer<NodeCall> redispatch;
   private TableSpec table;
   private boolean isBeingFilled;
   private boolean isReplaced;
 
-  /// The last attempt for which a lock is on its way into the log.
-  private long locking;
+  /// The latest cutover attempt for which a lock was requested. The lock may not be logged yet.
+  private long requestedLockAttempt;
 
   private List<Held> held = new ArrayList<>();
 
-  /// @param untilNanos when it is refused, so that its caller hears in time that nothing was done
+  /// @param untilNanos when the call is rejected, early enough for its client to learn that it was
+  ///   not executed
   private record Held(NodeCall call, long untilNanos) {}
 
-  /// @param again takes calls that have waited
+  /// @param redispatch receives the held calls when the table changes
   CutoverGate(
       ReplicaHost host,
       PartitionDescriptor descriptor,
       LeaderlessStateMachine machine,
-      Consumer<NodeCall> again) {
+      Consumer<NodeCall> redispatch) {
     this.host = host;
-    this.records = machine.copyRecords();
-    this.again = again;
+    this.records = machine.migrationRecords();
+    this.redispatch = redispatch;
     this.table = machine.table();
     this.retries = new RetryMatcher(descriptor, records.inherited());
     retries.setTable(table);
     alter(table);
   }
 
-  /// The table is as the catalog says now.
+  /// Applies a new table definition from the catalog, and dispatches the held calls again.
   void alter(TableSpec changed) {
     table = changed;
-    isBeingFilled = TableCopy.isCopy(changed);
-    isReplaced = TableCopy.isReplaced(changed);
+    TableState state = TableState.of(changed);
+    isBeingFilled = state.isTarget();
+    isReplaced = state.isReplaced();
     List<NodeCall> all = held.stream().map(Held::call).toList();
     held = new ArrayList<>();
-    (isOpen() ? WriteAttempts.withoutOvertaken(all, host.monotonicNanos()) : all).forEach(again);
+    (isOpen() ? WriteAttempts.withoutOvertaken(all, host.monotonicNanos()) : all)
+        .forEach(redispatch);
   }
 
   TableSpec table() {
     return table;
   }
 
-  /// Whether its replicas may differ for no reason that they know of, and so must not speak.
+  /// Returns whether the table is the target of a migration. Its replicas are filled independently,
+  /// outside the replication protocol, and must not exchange messages until the cutover.
   boolean isBeingFilled() {
     return isBeingFilled;
   }
@@ -91,13 +97,13 @@ final class CutoverGate {
   }
 
   void lock(long attempt) {
-    locking = Math.max(locking, attempt);
+    requestedLockAttempt = Math.max(requestedLockAttempt, attempt);
   }
 
   private boolean isLocked() {
     long logged = records.marks().lockedFor();
-    long attempt = Math.max(locking, logged);
-    return attempt != 0 && TableCopy.isLocked(table, attempt);
+    long attempt = Math.max(requestedLockAttempt, logged);
+    return attempt != 0 && TableState.of(table).isLockedFor(attempt);
   }
 
   /// Returns whether the replica serves requests.
@@ -105,21 +111,21 @@ final class CutoverGate {
     return !(isBeingFilled || isReplaced || isLocked());
   }
 
-  /// Whether a call waits, or is answered, instead of being carried out.
-  boolean stops(NodeCall call) {
+  /// Holds or rejects a call that cannot be executed, or returns false.
+  boolean intercept(NodeCall call) {
     if (isOpen() && isDelayed(call) && mayMissEarlierOutcome(call)) {
       // The delay alone gives a first attempt an age, and only its client knows that it is one.
       call.refuseForNow(
           Result.Reason.RECOVERING, "the write was delayed just after a migration: send it again");
       return true;
     }
-    if (isOpen() || !isStopped(call)) {
+    if (isOpen() || !isBlockable(call)) {
       return false;
     }
     if (isReplaced) {
-      // A write that was sent before has been looked up by now.
-      boolean isRepeated = call.request().operation() instanceof Operation.Write && age(call) > 0;
-      call.answer(isRepeated ? Result.Refused.NEVER_CARRIED_OUT : Refusals.REPLACED, null);
+      // The lookup of a retry precedes this check, so no earlier attempt was applied.
+      boolean isRetry = call.request().operation() instanceof Operation.Write && age(call) > 0;
+      call.answer(isRetry ? Result.Refused.NEVER_CARRIED_OUT : Refusals.REPLACED, null);
     } else {
       long now = host.monotonicNanos();
       DefensiveBranch.REQUEST_HELD_DURING_CUTOVER.taken();
@@ -129,7 +135,7 @@ final class CutoverGate {
     return true;
   }
 
-  private boolean isStopped(NodeCall call) {
+  private boolean isBlockable(NodeCall call) {
     return switch (call.request().operation()) {
       case Operation.ReadChanges read -> isBeingFilled || read.equals(FeedEnd.REQUEST);
       case Operation.ScanStored _, Operation.NodeRead _ -> false;
@@ -141,7 +147,8 @@ final class CutoverGate {
     return call.ageNanos(host.monotonicNanos());
   }
 
-  /// What became of a write in the table whose place this one has taken; null if it was not there.
+  /// Returns the outcome that a write had in the table that this one replaced, or null if it was
+  /// not applied there. The outcome is unknown if this replica may not have inherited it.
   @Nullable Outcome earlierOutcome(NodeCall call) {
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (!name.isOfCaller() || !(call.request().operation() instanceof Operation.Write)) {
@@ -164,12 +171,12 @@ final class CutoverGate {
   /// replica has those of the clients that it had evicted.
   private boolean mayMissEarlierOutcome(NodeCall call) {
     OperationId id = call.request().envelope().operation();
-    long switched = TableCopy.switchedMillis(table);
+    long cutoverMillis = TableState.of(table).cutoverMillis();
     long sentMillis = host.wallMillis() - age(call) / 1_000_000;
-    return switched != 0
+    return cutoverMillis != 0
         && WriteName.of(id).isOfCaller()
         && age(call) > 0
-        && sentMillis < switched + MARGIN_MILLIS
+        && sentMillis < cutoverMillis + MARGIN_MILLIS
         && (records.marks().openedFor() == 0
             || records.inherited().adopted(InheritedWrites.evictionOf(id)) != null);
   }
@@ -179,21 +186,21 @@ final class CutoverGate {
     return retries.isReused(call.request().envelope().operation(), call.request().operation());
   }
 
-  /// Refuses those who have waited for half of their time.
+  /// Rejects the held calls that have waited for half of their remaining time.
   void expire() {
-    refuse(host.monotonicNanos());
+    rejectDue(host.monotonicNanos());
   }
 
   void close() {
-    refuse(Long.MAX_VALUE);
+    rejectDue(Long.MAX_VALUE);
   }
 
-  private void refuse(long dueNanos) {
+  private void rejectDue(long dueNanos) {
     List<Held> all = held;
     held = new ArrayList<>();
     for (Held each : all) {
       if (each.untilNanos() <= dueNanos) {
-        each.call().answer(SWITCHING, null);
+        each.call().answer(CUTOVER_PENDING, null);
       } else {
         held.add(each);
       }

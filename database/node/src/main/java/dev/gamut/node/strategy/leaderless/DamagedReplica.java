@@ -5,8 +5,8 @@ import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.RebuildSafety;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.SilentReplica;
@@ -14,25 +14,30 @@ import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Result;
 import org.jspecify.annotations.Nullable;
 
-/// The place of a leaderless replica that has lost part of what it had. What it acknowledged may be
-/// gone, and what it promised, and the dots that it would give may have been given before: so it
-/// says nothing and serves nobody, and asks the catalog for another replica in its place. It does
-/// not ask where the others may lack something that it has acknowledged: nobody but an operator can
-/// decide that.
+/// Stands in for a leaderless replica that has lost data.
+///
+/// The replica may have lost acknowledged writes and Paxos promises, and could assign a dot twice.
+/// It therefore sends no messages, serves no requests, and asks the catalog for a rebuild. If the
+/// other replicas may be missing a write that it acknowledged, it leaves that decision to an
+/// operator.
 public final class DamagedReplica extends SilentReplica {
   private final ReplicaHost host;
   private TableSpec table;
   private final boolean lost;
-  private @Nullable String toldWhyNot;
+  private @Nullable String loggedRisk;
 
-  /// @param lost no restart can bring back what it had: waiting would save nothing
+  /// @param lost whether the data is permanently lost, so that waiting for a restart cannot help
   public DamagedReplica(
-      ReplicaHost host, PartitionDescriptor descriptor, TableSpec table, boolean lost, String why) {
+      ReplicaHost host,
+      PartitionDescriptor descriptor,
+      TableSpec table,
+      boolean lost,
+      String reason) {
     super(descriptor);
     this.host = host;
     this.lost = lost;
     this.table = table;
-    host.event(LogLine.of("replica-quarantined", "partition", descriptor.id(), "reason", why));
+    host.event(LogLine.of("replica-quarantined", "partition", descriptor.id(), "reason", reason));
   }
 
   @Override
@@ -49,12 +54,12 @@ public final class DamagedReplica extends SilentReplica {
 
   @Override
   public boolean isRecovering() {
-    return whyNotRebuilt() == null;
+    return rebuildRisk() == null;
   }
 
-  private @Nullable String whyNotRebuilt() {
-    if (TableCopy.isCopy(table)) {
-      // It has nothing that its table has not, and begins anew.
+  private @Nullable String rebuildRisk() {
+    if (TableState.of(table).isTarget()) {
+      // All data of a migration target is also in the source table, so a rebuild is safe.
       return null;
     }
     return lost
@@ -64,11 +69,11 @@ public final class DamagedReplica extends SilentReplica {
 
   @Override
   public void runMaintenance() {
-    String risk = whyNotRebuilt();
+    String risk = rebuildRisk();
     if (risk == null) {
       long origin = descriptor().originOf(host.self());
       host.suggest(new CatalogChange.RebuildReplica(descriptor().id(), host.self(), origin, lost));
-    } else if (!risk.equals(toldWhyNot)) {
+    } else if (!risk.equals(loggedRisk)) {
       host.event(
           LogLine.of(
               "replica-not-rebuilt",
@@ -82,7 +87,7 @@ public final class DamagedReplica extends SilentReplica {
                   + host.self()
                   + " --force"));
     }
-    toldWhyNot = risk;
+    loggedRisk = risk;
   }
 
   @Override

@@ -16,28 +16,28 @@ import dev.gamut.replication.paxos.AcceptorGarbageCollection.GarbageCollectionEv
 import dev.gamut.replication.paxos.AcceptorState;
 import java.util.List;
 
-/// Closes the gaps that a replica which is gone has left among its dots: writes that it began, and
-/// that nobody has who is left. While there is one, no base gets beyond it, and no tombstone behind
-/// it is collected.
+/// Closes the gaps in the dots of former replicas. A gap is a dot that such a replica assigned and
+/// that no remaining replica has. It stops the frontier's base from advancing, and so blocks the
+/// collection of later tombstones.
 ///
-/// Such a dot is void: it is in no item, and gets into none any more, unless it is part of a
-/// proposal that somebody has accepted and that may be decided yet. So the first replica hears what
-/// everybody has seen who takes part in this epoch, looks through all that acceptors are in doubt
-/// of, and then sees the dots that are nowhere, without a value. The others fetch that from it.
+/// Such a dot is in no item, and can enter one only if it is part of an accepted proposal that may
+/// still be decided. The partition's first replica therefore collects the frontiers of all
+/// participants in this epoch, scans the undecided proposals of all acceptors, and marks the dots
+/// that appear nowhere as seen, without a value. The other replicas fetch these marks from it.
 final class DotGapRepair {
   private final ReplicaHost host;
   private final Leaderless core;
   private final LeaderlessLog log;
-  private final Runnable seenMore;
+  private final Runnable onFrontierAdvanced;
   private final PeerScan scan;
   private PartitionDescriptor descriptor;
 
-  /// What is looked for.
-  private Frontier looked = Frontier.EMPTY;
+  /// The gaps that the current scan checks, except those found in undecided proposals.
+  private Frontier candidates = Frontier.EMPTY;
 
   private Frontier closing = Frontier.EMPTY;
 
-  /// @param scan of all acceptors, this replica's too
+  /// @param scan reads the states of all acceptors, including the local one
   DotGapRepair(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -47,43 +47,43 @@ final class DotGapRepair {
     this.descriptor = descriptor;
     this.core = replica.core();
     this.log = replica.log();
-    this.seenMore = replica.seenMore();
+    this.onFrontierAdvanced = replica.onFrontierAdvanced();
     this.scan = scan;
   }
 
-  /// The catalog's next epoch has begun.
+  /// Abandons the current scan, because a new epoch has started.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
-    looked = Frontier.EMPTY;
+    candidates = Frontier.EMPTY;
   }
 
-  /// Now and then.
+  /// Starts or advances a scan, and closes the remaining gaps when it is complete.
   void runMaintenance() {
     Frontier all =
-        isMine() && core.seen().coversAll(closing) ? core.antiEntropy().everybodys() : null;
+        isResponsible() && core.seen().coversAll(closing) ? core.antiEntropy().everybodys() : null;
     Frontier gaps = all == null ? Frontier.EMPTY : gaps(all);
     if (gaps.isEmpty()) {
-      looked = Frontier.EMPTY;
-    } else if (looked.isEmpty()) {
-      looked = gaps;
-      scan.begin(descriptor.replicas());
+      candidates = Frontier.EMPTY;
+    } else if (candidates.isEmpty()) {
+      candidates = gaps;
+      scan.start(descriptor.replicas());
       scan.proceed();
     } else if (scan.isDone()) {
-      close(looked.meet(gaps).minus(scan.told()));
-      looked = Frontier.EMPTY;
+      closeGaps(candidates.meet(gaps).minus(scan.reportedFrontier()));
+      candidates = Frontier.EMPTY;
     } else {
       scan.proceed();
     }
   }
 
-  private boolean isMine() {
+  private boolean isResponsible() {
     PartitionDescriptor.Peers peers = descriptor.peers();
     return descriptor.replicas().getFirst().equals(host.self())
         && peers.move() == null
         && peers.rebuilding().isEmpty();
   }
 
-  /// Of replicas that are gone.
+  /// Returns the gaps that a frontier has in the origins of former replicas.
   private Frontier gaps(Frontier all) {
     Frontier gaps = Frontier.EMPTY;
     for (long origin : Origins.ownedBy(descriptor.peers().former(), all)) {
@@ -94,20 +94,20 @@ final class DotGapRepair {
     return gaps;
   }
 
-  /// What an acceptor holds.
+  /// Excludes the dots of a page's undecided proposals from the candidates.
   void handlePage(NodeId sender, AcceptorStateReader.Page page) {
     if (!scan.handlePage(sender, page)) {
       return;
     }
     for (GarbageCollectionEvent.Held entry : page.entries()) {
       if (entry.state().isInDoubt()) {
-        looked = looked.minus(dots(entry.state()));
+        candidates = candidates.minus(dots(entry.state()));
       }
     }
     scan.proceed();
   }
 
-  /// The writes in what an acceptor has accepted.
+  /// Returns the dots of the writes in an acceptor's accepted proposal.
   static Frontier dots(AcceptorState state) {
     return switch (PaxosRecord.proposal(state.proposal())) {
       case LogRecord.ReplicatedWrite(Write write) -> Frontier.of(write.dot());
@@ -117,8 +117,9 @@ final class DotGapRepair {
     };
   }
 
-  /// Noted with a place, though nothing is there, so that the others can fetch it.
-  private void close(Frontier gaps) {
+  /// Marks the gaps as seen. They are logged with an empty item under the partition's first key,
+  /// because other replicas can fetch only dots that have a key.
+  private void closeGaps(Frontier gaps) {
     if (gaps.isEmpty()) {
       return;
     }
@@ -126,6 +127,6 @@ final class DotGapRepair {
     host.event(LogLine.of("gaps-closed", "partition", descriptor.id(), "writes", gaps.dotCount()));
     TransferredItem nothing = new TransferredItem(descriptor.from(), Item.NOTHING, gaps);
     LogRecord record = new LogRecord.Merge(List.of(nothing));
-    log.append(record, _ -> seenMore.run());
+    log.append(record, _ -> onFrontierAdvanced.run());
   }
 }

@@ -58,7 +58,7 @@ final class FailoverPage {
   private final Result.ChangesResult page;
   private final FeedFloor floor;
 
-  /// The first records of the page, as far as they are below the floor.
+  /// The leading records of the page that are below the floor.
   private final List<ChangeRecord> records = new ArrayList<>();
 
   /// The records of writes that this replica coordinated after the failover.
@@ -75,7 +75,7 @@ final class FailoverPage {
   private final SortedSet<Bytes> redelivered = new TreeSet<>();
   private final boolean hasFloor;
 
-  /// @param page has at least one record
+  /// @param page a page with at least one record
   FailoverPage(
       FeedMarkers markers,
       LeaderlessStateMachine machine,
@@ -130,7 +130,8 @@ final class FailoverPage {
     return time.millis() - SKEW_MILLIS > floor.failoverMillis() && !isFuture(time);
   }
 
-  /// A newer write changes its key on every replica, after all positions from before the failover.
+  /// Returns whether a change may precede the failover. A newer write changes its key on every
+  /// replica, after all positions from before the failover.
   private boolean isOld(ChangeRecord.ItemChange change) {
     Item after = change.after();
     return after == null || !isNew(after.time());
@@ -140,9 +141,9 @@ final class FailoverPage {
   ///
   /// @param isFinal whether the table has been replaced, so that all replicas have the same items
   /// @param isClosed whether the replica has stopped, in which case the page must be discarded
-  void correct(boolean isFinal, BooleanSupplier isClosed, Consumer<Result> answer) {
+  void correct(boolean isFinal, BooleanSupplier isClosed, Consumer<Result> respond) {
     if (suspect.isEmpty()) {
-      answer.accept(page);
+      respond.accept(page);
       return;
     }
     readItems(
@@ -154,12 +155,12 @@ final class FailoverPage {
               || isClosed.getAsBoolean()
               || redelivered.isEmpty()
               || !markers.areSupported()) {
-            answer.accept(result);
+            respond.accept(result);
           } else if (redelivered.stream().allMatch(this::mark)) {
             markers.replicate();
-            markers.log().onceApplied(() -> answer.accept(result), answer);
+            markers.log().onceApplied(() -> respond.accept(result), respond);
           } else {
-            answer.accept(CANNOT_WRITE);
+            respond.accept(CANNOT_WRITE);
           }
         });
   }
@@ -179,11 +180,11 @@ final class FailoverPage {
         items -> {
           Bytes next = items.next();
           if (next == null) {
-            remember(keys, items);
+            recordItems(keys, items);
             done.run();
           } else {
             Bytes unread = StoreKeys.encodedKeyOf(next);
-            remember(keys.headSet(unread), items);
+            recordItems(keys.headSet(unread), items);
             markers.host().loop().post(() -> readItems(keys.tailSet(unread), isClosed, done));
           }
         };
@@ -192,7 +193,7 @@ final class FailoverPage {
   }
 
   /// Retains only the first batch of items, to bound memory.
-  private void remember(SortedSet<Bytes> keys, Store.Page items) {
+  private void recordItems(SortedSet<Bytes> keys, Store.Page items) {
     Map<Bytes, Item> states = current.isEmpty() ? current : new HashMap<>();
     keys.forEach(key -> states.put(key, Item.NOTHING));
     for (Store.Entry entry : items.entries()) {
@@ -208,10 +209,11 @@ final class FailoverPage {
     }
   }
 
-  /// A current state that does not fit into the page is redelivered instead.
+  /// Returns the corrected page. A key whose current state does not fit is redelivered instead.
   private Result corrected() {
     List<Result.EncodedChange> all = new ArrayList<>(page.records());
-    long room = SIZE_MAX.getInt() - all.stream().mapToLong(each -> each.record().length()).sum();
+    long freeBytes =
+        SIZE_MAX.getInt() - all.stream().mapToLong(each -> each.record().length()).sum();
     for (int i = 0; i < records.size(); i++) {
       ChangeRecord record = records.get(i);
       List<ChangeRecord.ItemChange> changes = new ArrayList<>();
@@ -224,8 +226,8 @@ final class FailoverPage {
         Item item = current.getOrDefault(key, Item.NOTHING);
         var latest = new ChangeRecord.ItemChange(key, change.before(), shown.stateOf(item));
         long growth = latest.sizeBytes() - change.sizeBytes();
-        boolean fits = current.containsKey(key) && growth <= Math.max(0, room);
-        room -= fits ? growth : 0;
+        boolean fits = current.containsKey(key) && growth <= Math.max(0, freeBytes);
+        freeBytes -= fits ? growth : 0;
         changes.add(fits ? latest : change);
         boolean isRepeated = (ownLaterRecords.get(i) ? repeatedIfOwn : repeated).contains(key);
         if (!(fits && hasFloor) && !isRepeated) {

@@ -48,7 +48,7 @@ final class FeedTransfer {
   private final ChangeFeed feed;
   private final PeerScan scan;
 
-  /// What precedes the feed that is being read, and the oldest one that has been read.
+  /// The frontiers at which the feed being read, and the oldest feed read so far, start.
   private @Nullable Frontier current;
 
   private @Nullable Frontier oldest;
@@ -83,8 +83,8 @@ final class FeedTransfer {
     return Math.max(0, replica.log().applier().position().time().millis() - feed.backfillMillis());
   }
 
-  void begin(List<NodeId> sources) {
-    scan.begin(sources);
+  void start(List<NodeId> sources) {
+    scan.start(sources);
     this.sources = sources;
     current = oldest = null;
   }
@@ -210,12 +210,12 @@ final class FeedTransfer {
               range,
               found -> {
                 if (!isClosed) {
-                  take(from, found);
+                  handleScan(from, found);
                 }
               });
     }
 
-    private void take(Bytes from, Store.Page found) {
+    private void handleScan(Bytes from, Store.Page found) {
       if (!feed.isKept() || from.compareTo(retained().from()) < 0) {
         start();
         return;

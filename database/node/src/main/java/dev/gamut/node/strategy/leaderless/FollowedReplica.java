@@ -4,6 +4,7 @@ import dev.gamut.base.Frontier;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessRoles;
 import dev.gamut.node.strategy.leaderless.state.LeaderlessStateMachine;
@@ -18,8 +19,7 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.ReadChangedKeys;
 import dev.gamut.wire.Result;
 
-/// The followers of the changes of a leaderless partition at this replica, and for how long it
-/// keeps them.
+/// Serves the change feed of a leaderless replica, and manages its retention.
 final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   private final ReplicaHost host;
   private final LeaderlessStateMachine machine;
@@ -54,21 +54,21 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     }
   }
 
-  /// The log is applied that the last process left, and nobody has written yet.
-  void begin() {
+  /// Starts to manage retention. Called after the log is replayed, and before the first new write.
+  void start() {
     isOpen = true;
     retention.check();
   }
 
   void alter(TableSpec table) {
-    isReplaced = TableCopy.isReplaced(table);
+    isReplaced = TableState.of(table).isReplaced();
     if (table.changesMillis() == 0) {
       feed.backfill(0);
     }
     retention.want(table.changesMillis());
   }
 
-  /// The catalog's next epoch has begun. It may complete the build that the feed waits for.
+  /// Enters a new epoch, which may complete the move or rebuild that the feed waits for.
   void reconfigure(PartitionDescriptor next) {
     descriptor = next;
     retention.check();
@@ -78,7 +78,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     retention.check();
   }
 
-  /// More of the log is applied.
+  /// Notifies waiting readers that more log entries have been applied.
   void applied() {
     reader.applied();
   }
@@ -86,9 +86,9 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
   /// Responds to a read of the changes; returns false for any other call.
   boolean serve(NodeCall call, LeaderlessScans scans) {
     switch (call.request().operation()) {
-      case Operation.ReadChanges asked when machine.rules().replica() -> read(call, asked);
-      case Operation.ReadChanges _ -> scans.sendHome(call);
-      case ReadChangedKeys asked when machine.rules().replica() -> read(call, asked);
+      case Operation.ReadChanges request when machine.rules().replica() -> read(call, request);
+      case Operation.ReadChanges _ -> scans.redirectToReplica(call);
+      case ReadChangedKeys request when machine.rules().replica() -> read(call, request);
       default -> {
         return false;
       }
@@ -96,13 +96,13 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
     return true;
   }
 
-  private void read(NodeCall call, Operation.ReadChanges asked) {
-    reader.read(asked, call.deadlineNanos(), result -> correct(call, result));
+  private void read(NodeCall call, Operation.ReadChanges request) {
+    reader.read(request, call.deadlineNanos(), result -> correct(call, result));
   }
 
-  private void read(NodeCall call, ReadChangedKeys asked) {
+  private void read(NodeCall call, ReadChangedKeys request) {
     new ChangedKeys(feed, position(), host.store()::scan)
-        .ofReplica(host.store(), asked, result -> answer(call, result));
+        .ofReplica(host.store(), request, result -> answer(call, result));
   }
 
   private void correct(NodeCall call, Result result) {
@@ -116,7 +116,7 @@ final class FollowedReplica implements FeedProgress, ChangeRetention.Log {
 
   private void answer(NodeCall call, Result result) {
     if (isClosed) {
-      // Its data may be gone.
+      // Its data may have been deleted during the read.
       call.refuse(Result.Reason.DRAINING, "the replica is stopping");
     } else {
       call.answer(result, null);

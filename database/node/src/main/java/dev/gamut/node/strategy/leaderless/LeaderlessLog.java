@@ -24,8 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/// The log of one replica of a leaderless partition: its own, which nobody else sees. What is
-/// appended in a turn is durable as one batch, then applied, and then whoever appended it goes on.
+/// The local log of a leaderless replica. It is not replicated.
+///
+/// The entries appended in one event loop iteration become durable as one batch and are then
+/// applied, after which their callbacks run.
 final class LeaderlessLog {
   /// About how much heap an unapplied entry takes in addition to its encoded size.
   private static final int ENTRY_OVERHEAD_BYTES = 512;
@@ -42,14 +44,14 @@ final class LeaderlessLog {
   private final Runnable recovered;
   private Runnable listener = () -> {};
 
-  /// What is to be done once each entry of this process is applied, in the order of the log.
+  /// The callbacks of the unapplied entries that this process has appended, in log order.
   private final ArrayDeque<LongConsumer> waiting = new ArrayDeque<>();
 
   /// Rejects each request that waits for an entry.
   private final ArrayDeque<Consumer<Result>> rejections = new ArrayDeque<>();
 
   private final long recoveredIndex;
-  private List<LogEntry> turn = new ArrayList<>();
+  private List<LogEntry> batch = new ArrayList<>();
   private long lastIndex;
   private HybridTime lastTime;
   private Supplier<HybridTime> timeLimit = () -> new HybridTime(Long.MAX_VALUE);
@@ -57,17 +59,17 @@ final class LeaderlessLog {
   private long backlogBytes;
   private boolean closed;
 
-  /// Of the entry whose appender goes on now.
+  /// The result of the entry whose callback is running.
   private Result lastResult = new Result.Missing();
 
-  /// The state with which a log begins.
+  /// The recovered state of a log.
   ///
-  /// @param applied what the machine has loaded
-  /// @param unapplied entries behind that
+  /// @param applied the position that the state machine has loaded
+  /// @param unapplied the entries after that position
   record Start(AppliedPosition applied, List<LogEntry> unapplied, long firstIndex) {}
 
-  /// @param recovered called once everything is applied that the last process had appended, perhaps
-  ///   never before [#begin]
+  /// @param recovered called once all entries of the previous process are applied, and never before
+  ///   [#replay]
   LeaderlessLog(
       ReplicaHost host,
       LeaderlessStateMachine machine,
@@ -87,7 +89,7 @@ final class LeaderlessLog {
     machine.stamps().applying(start.applied().time());
     recoveredIndex = lastIndex;
     firstIndex = start.firstIndex();
-    turn.addAll(start.unapplied());
+    batch.addAll(start.unapplied());
     ReplicaObserver probe = host.probe();
     machine.watch(
         write -> {
@@ -98,7 +100,7 @@ final class LeaderlessLog {
         });
   }
 
-  /// Has somebody hear each time more is applied, after those who had appended it.
+  /// Sets a listener that runs after each applied batch, following the callbacks of its entries.
   void listen(Runnable newListener) {
     listener = newListener;
   }
@@ -108,14 +110,14 @@ final class LeaderlessLog {
     timeLimit = clock;
   }
 
-  /// Applies what the last process left.
-  void begin() {
-    List<LogEntry> left = turn;
-    turn = new ArrayList<>();
-    if (left.isEmpty()) {
+  /// Applies the unapplied entries of the previous process.
+  void replay() {
+    List<LogEntry> unapplied = batch;
+    batch = new ArrayList<>();
+    if (unapplied.isEmpty()) {
       recovered.run();
     } else {
-      applier.add(left);
+      applier.add(unapplied);
     }
   }
 
@@ -123,12 +125,12 @@ final class LeaderlessLog {
     return applier;
   }
 
-  /// Whether all that was appended is applied.
+  /// Returns whether every entry that this process has appended is applied.
   boolean isIdle() {
     return waiting.isEmpty();
   }
 
-  /// Runs a task once all is applied that has been appended so far, unless the log closes first.
+  /// Runs a task once all current entries are applied, unless the log closes first.
   void onceApplied(Runnable task) {
     if (waiting.isEmpty()) {
       task.run();
@@ -157,12 +159,12 @@ final class LeaderlessLog {
         });
   }
 
-  /// The last entry whose changes are in the store.
+  /// Returns the index of the last entry whose changes are in the store.
   long writtenIndex() {
     return applier.position().index();
   }
 
-  /// Appends a record that the machine need not read again to apply it.
+  /// Appends a record, and usually caches it so that the state machine need not decode it.
   ///
   /// @param then called with the entry's index when it is durable and applied
   void append(LogRecord record, LongConsumer then) {
@@ -182,28 +184,28 @@ final class LeaderlessLog {
   }
 
   /// @param then called with the entry's index when it is durable and applied
-  void append(Bytes record, HybridTime stamp, LongConsumer then) {
+  void append(Bytes record, HybridTime timestamp, LongConsumer then) {
     if (closed) {
       return;
     }
     List<Bytes> payloads = EntryFragments.split(record, host.entryBytesMax());
     for (Bytes payload : payloads.subList(0, payloads.size() - 1)) {
-      LogEntry fragment = next(stamp, payload);
+      LogEntry fragment = next(timestamp, payload);
       host.logEntry(fragment.index(), fragment::write);
     }
-    LogEntry last = next(stamp, payloads.getLast());
+    LogEntry last = next(timestamp, payloads.getLast());
     append(new LogEntry(last.index(), last.term(), last.time(), record), last::write, then);
   }
 
   /// Appends the record of an idempotent request and passes on its result. If the log closes first,
   /// the call is rejected, although a restarted replica may still apply the record.
-  void ask(NodeCall call, Bytes record, HybridTime stamp, Consumer<Result> then) {
-    append(record, stamp, _ -> {});
+  void appendRequest(NodeCall call, Bytes record, HybridTime timestamp, Consumer<Result> then) {
+    append(record, timestamp, _ -> {});
     onceApplied(() -> then.accept(lastResult), rejection -> call.answer(rejection, null));
   }
 
-  private LogEntry next(HybridTime stamp, Bytes payload) {
-    lastTime = stamp.compareTo(lastTime) > 0 ? stamp : lastTime;
+  private LogEntry next(HybridTime timestamp, Bytes payload) {
+    lastTime = timestamp.compareTo(lastTime) > 0 ? timestamp : lastTime;
     HybridTime limit = timeLimit.get();
     if (lastTime.compareTo(limit) > 0 && lastTime.millis() > host.wallMillis()) {
       // The hybrid clock of a new or idle replica is behind the wall clock.
@@ -213,8 +215,8 @@ final class LeaderlessLog {
     return new LogEntry(++lastIndex, 1, lastTime, payload);
   }
 
-  /// Nothing more once the replica has ended, whatever was still read for it: another one may have
-  /// begun in its place, with a log of its own.
+  /// Does nothing after the log is closed. A late store read can still lead here when a new replica
+  /// of the partition has already started its own log.
   private void append(LogEntry entry, Consumer<ByteWriter> record, LongConsumer then) {
     if (closed) {
       return;
@@ -227,7 +229,7 @@ final class LeaderlessLog {
           addBacklog(-bytes);
           then.accept(index);
         });
-    turn.add(entry);
+    batch.add(entry);
     host.touch();
   }
 
@@ -239,8 +241,8 @@ final class LeaderlessLog {
   }
 
   void endTurn() {
-    List<LogEntry> entries = turn;
-    turn = new ArrayList<>();
+    List<LogEntry> entries = batch;
+    batch = new ArrayList<>();
     if (Defect.COUNT_ITSELF_BEFORE_DURABLE.isPlanted()) {
       applier.add(entries);
       return;
@@ -256,17 +258,17 @@ final class LeaderlessLog {
   private void applied(List<Applier.Applied> entries) {
     ReplicaObserver probe = host.probe();
     if (probe != null) {
-      MigrationMarks marks = machine.copyRecords().marks();
+      MigrationMarks marks = machine.migrationRecords().marks();
       var progress =
           new LeaderlessProgress(
               machine.seen(), machine.sync().unlisted(), marks.lockedFor(), marks.openedFor());
       probe.steps().progressed(partition, progress);
     }
 
-    for (Applier.Applied one : entries) {
-      long index = one.entry().index();
+    for (Applier.Applied applied : entries) {
+      long index = applied.entry().index();
       if (index > recoveredIndex) {
-        lastResult = one.result();
+        lastResult = applied.result();
         waiting.remove().accept(index);
       } else {
         machine.takeCoordinatedWrite(index);
@@ -279,9 +281,9 @@ final class LeaderlessLog {
     listener.run();
   }
 
-  /// Lets go of entries that are in the store for good and that nobody needs.
+  /// Truncates the entries that are flushed to the store and no longer needed.
   ///
-  /// @param needed the first that somebody needs
+  /// @param needed the index of the first entry to retain
   void runMaintenance(long needed) {
     long first = Math.min(applier.flushed().index() + 1, needed);
     if (first > firstIndex) {

@@ -24,7 +24,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The accounts of what callers of a leaderless replica were given; null for those who want none.
+/// Builds the receipts of a leaderless replica. Each method returns null if the request did not ask
+/// for a receipt.
 ///
 /// @param implicit converged writes that session marks omit
 record LeaderlessReceipts(
@@ -33,29 +34,30 @@ record LeaderlessReceipts(
     LeaderlessStateMachine machine,
     Expiry expiry,
     Supplier<Frontier> implicit) {
-  /// @param answered those that counted
+  /// @param answered the nodes whose responses counted toward the quorum
   @Nullable Receipt of(
       NodeCall call, Level.Kind level, List<NodeId> asked, List<NodeId> answered, Version version) {
     if (!call.request().envelope().receiptWanted()) {
       return null;
     }
-    List<NodeId> standIns = new ArrayList<>(answered);
-    standIns.retainAll(descriptor.peers().fallbacks());
+    List<NodeId> handoffNodes = new ArrayList<>(answered);
+    handoffNodes.retainAll(descriptor.peers().fallbacks());
     Receipt receipt =
-        new Receipt(level, 0, host.self(), descriptor.id(), asked, answered, standIns, 0, version);
-    boolean isSeen = version.dot().sequence() > 0 && isOfSession(call);
+        new Receipt(
+            level, 0, host.self(), descriptor.id(), asked, answered, handoffNodes, 0, version);
+    boolean isSeen = version.dot().sequence() > 0 && hasSession(call);
     return isSeen ? receipt.seeing(SessionMark.NONE.and(version.dot())) : receipt;
   }
 
-  /// Of a write that the table had carried out whose place this one has taken. Every replica was
-  /// given what it came to, but perhaps not its dot: a session must not wait for that.
+  /// Returns the receipt of a write that was applied in the table that this one replaced. Every
+  /// replica has its effect, but perhaps not its dot, so a session must not wait for that dot.
   @Nullable Receipt ofInherited(NodeCall call, Level.Kind level, Outcome outcome) {
     Version version = outcome.written();
     Receipt receipt = version == null ? null : ofWrite(call, level, descriptor.replicas(), version);
     return receipt == null ? null : receipt.seeing(SessionMark.NONE);
   }
 
-  private static boolean isOfSession(NodeCall call) {
+  private static boolean hasSession(NodeCall call) {
     return !call.request().envelope().session().isEmpty();
   }
 
@@ -78,28 +80,28 @@ record LeaderlessReceipts(
       Item found,
       Item stored) {
     Item versioned =
-        found.siblings().isEmpty() && isOfSession(call) ? Markers.removeAll(stored) : found;
-    Version version = ConditionEvaluator.latest(versioned.siblings());
+        found.siblings().isEmpty() && hasSession(call) ? Markers.removeAll(stored) : found;
+    Version version = ConditionEvaluator.latestVersion(versioned.siblings());
     Receipt receipt = of(call, level, asked, answered, version);
     return receipt == null
         ? null
         : receipt.expiringIn(found.deadlineMillis() - expiry.now()).seeing(markOf(call, stored));
   }
 
-  /// Returns the writes of an item that the caller's session must remember. It takes the stored
-  /// item: callers are not shown tombstones, and the version of a counter is not that of a write.
+  /// Returns the writes of an item that the client's session must record. This needs the stored
+  /// item, because results omit tombstones, and the version of a counter is not that of a write.
   private SessionMark markOf(NodeCall call, Item stored) {
     SessionMark seen = SessionMark.NONE;
-    if (isOfSession(call)) {
-      Frontier everywhere = implicit.get();
+    if (hasSession(call)) {
+      Frontier converged = implicit.get();
       for (Item.Sibling sibling : stored.siblings()) {
         Dot dot = sibling.version().dot();
-        seen = dot.sequence() <= everywhere.base(dot.origin()) ? seen : seen.and(dot);
+        seen = dot.sequence() <= converged.base(dot.origin()) ? seen : seen.and(dot);
       }
       ReplicaGaps gaps = new ReplicaGaps(host, descriptor, machine);
       seen = !seen.isEmpty() && gaps.appliesTo(call) ? gaps.addTo(seen, stored) : seen;
       if (stored.siblings().size() > 1
-          && hasEarlierWrite(stored, seen, everywhere)
+          && hasEarlierWrite(stored, seen, converged)
           && SessionNeed.causalPast(call.request().envelope().session()) != null) {
         seen = seen.and(CausalPast.HAS_EARLIER_WRITE);
       }
@@ -107,10 +109,10 @@ record LeaderlessReceipts(
     return seen;
   }
 
-  private static boolean hasEarlierWrite(Item stored, SessionMark seen, Frontier everywhere) {
+  private static boolean hasEarlierWrite(Item stored, SessionMark seen, Frontier converged) {
     return Markers.removeAll(stored).siblings().stream()
         .map(Item.Sibling::dot)
-        .anyMatch(dot -> !everywhere.covers(dot) && dot.sequence() < seen.sequenceOf(dot.origin()));
+        .anyMatch(dot -> !converged.covers(dot) && dot.sequence() < seen.sequenceOf(dot.origin()));
   }
 
   /// Returns the receipt of an increment, whose result shows the totals of other replicas too.
@@ -120,14 +122,15 @@ record LeaderlessReceipts(
     return receipt == null ? null : receipt.seeing(receipt.seen().and(markOf(call, counter)));
   }
 
-  /// Every replica is asked to keep a write; who else has it was asked too.
+  /// Returns the receipt of a write. It lists all replicas as contacted, and any other node that
+  /// stored the write.
   @Nullable Receipt ofWrite(NodeCall call, Level.Kind level, List<NodeId> stored, Version version) {
     // The retry of a delete can find an attempt that had the view of another site.
-    boolean lacksView = level == Level.Kind.REGULAR && isOfOtherSite(version);
+    boolean lacksView = level == Level.Kind.REGULAR && isFromOtherSite(version);
     return of(call, lacksView ? Level.Kind.EVENTUAL : level, replicasAnd(stored), stored, version);
   }
 
-  private boolean isOfOtherSite(Version version) {
+  private boolean isFromOtherSite(Version version) {
     long origin = Origins.owner(version.dot().origin());
     return machine.table().strategy().isOfSites()
         && descriptor.originOf(host.self()) != origin
@@ -145,7 +148,7 @@ record LeaderlessReceipts(
     return asked;
   }
 
-  /// Of what Paxos decided.
+  /// Returns the receipt of a Paxos operation.
   ///
   /// @param answered the replicas that promised or accepted
   @Nullable Receipt ofDecision(

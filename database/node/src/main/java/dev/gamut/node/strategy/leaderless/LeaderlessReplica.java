@@ -6,6 +6,7 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.Frontier;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
+import dev.gamut.base.RandomSource;
 import dev.gamut.model.Level;
 import dev.gamut.model.LevelOffer;
 import dev.gamut.model.Outcome;
@@ -20,6 +21,8 @@ import dev.gamut.node.strategy.replica.Replica;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaTimers;
 import dev.gamut.replication.leaderless.Leaderless;
+import dev.gamut.replication.leaderless.antientropy.AntiEntropy.ReplicaLag;
+import dev.gamut.replication.leaderless.antientropy.ConsistencyCheck.ConsistencyCheckResult;
 import dev.gamut.replication.leaderless.merkle.KeyQuery;
 import dev.gamut.replication.leaderless.message.Continuation;
 import dev.gamut.replication.leaderless.message.LeaderlessCodec;
@@ -29,6 +32,7 @@ import dev.gamut.replication.leaderless.message.LeaderlessMessage;
 import dev.gamut.replication.leaderless.message.LeaderlessTimer;
 import dev.gamut.replication.leaderless.message.LogRecord;
 import dev.gamut.replication.leaderless.message.Write;
+import dev.gamut.replication.leaderless.state.HybridClock;
 import dev.gamut.replication.leaderless.state.LeaderlessConfig;
 import dev.gamut.replication.leaderless.state.LeaderlessInitialState;
 import dev.gamut.replication.leaderless.state.WritePermits;
@@ -42,11 +46,13 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Strategy `leaderless`: a replica of the partition, or a handoff node, its core between this
-/// node's interfaces. Every replica coordinates what its callers ask; what it logs in a turn is
-/// durable as one batch.
+/// A replica or handoff node of a leaderless partition. Connects the [Leaderless] protocol to the
+/// node's journal, store, network and timers.
+///
+/// Every replica coordinates the requests that it receives. The records that it logs in one event
+/// loop iteration become durable as one batch.
 public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> implements Replica {
-  /// Which protocol a message between replicas is of: its first byte.
+  /// The channels of messages between replicas. The first byte of a message identifies its channel.
   public static final int PLAIN = 0;
 
   public static final int PAXOS = 1;
@@ -54,6 +60,8 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   static final int SYNC = 3;
   public static final int HANDOVER = 4;
   public static final int NOTICES = 5;
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
@@ -76,29 +84,29 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
   private final CallPreparation preparation;
   private final MigrationParticipant copying;
   private final ReplicaTimers<LeaderlessTimer> timers;
-  private List<LeaderlessInitialState.Left> left;
+  private List<LeaderlessInitialState.Left> recentWrites;
   private boolean closed;
 
-  /// The latest description, which is not in effect yet perhaps.
+  /// The latest descriptor from the catalog, which may not be in effect yet.
   private PartitionDescriptor next;
 
   LeaderlessReplica(
-      ReplicaHost host, PartitionDescriptor descriptor, RecoveredLeaderlessState origin) {
+      ReplicaHost host, PartitionDescriptor descriptor, RecoveredLeaderlessState state) {
     this.host = host;
     this.descriptor = descriptor;
     this.next = descriptor;
-    this.machine = origin.machine();
-    this.core = origin.core();
-    this.incarnation = origin.incarnation();
-    this.left = origin.left();
+    this.machine = state.machine();
+    this.core = state.core();
+    this.incarnation = state.incarnation();
+    this.recentWrites = state.recentWrites();
     this.transferReader = new ItemTransferReader(host, descriptor, machine);
     this.calls =
         new LeaderlessCalls(host, descriptor, machine, transferReader, core, this::execute);
-    LeaderlessConfig config = origin.config();
+    LeaderlessConfig config = state.config();
     this.timers =
         new ReplicaTimers<>(
             host.loop(), LeaderlessTimer.class, kind -> step(new LeaderlessEvent.TimerFired(kind)));
-    this.log = new LeaderlessLog(host, machine, descriptor.id(), origin.log(), this::recovered);
+    this.log = new LeaderlessLog(host, machine, descriptor.id(), state.log(), this::recovered);
     int page = config.fetchBytesMax();
     BooleanSupplier isRetained = () -> coordinatesWrites() && !incarnation.isReleased();
     FeedMarkers markers = new FeedMarkers(host, core, log, this::log, this::converge, isRetained);
@@ -109,9 +117,11 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
             host,
             descriptor,
             new PaxosParticipant.Shared(
-                machine, core, log, transferReader, calls, PAXOS, this::seenMore),
-            origin.collecting());
-    var moves = new ReplicaMoveTask.Shared(machine, core, log, paxos, MOVING, page, this::seenMore);
+                machine, core, log, transferReader, calls, PAXOS, this::onFrontierAdvanced),
+            state.collectionConfig());
+    var moves =
+        new ReplicaMoveTask.Shared(
+            machine, core, log, paxos, MOVING, page, this::onFrontierAdvanced);
     this.preparation =
         new CallPreparation(host, moves, transferReader, this::dispatch, this::resume);
     this.moveTask = new ReplicaMoveTask(host, descriptor, moves);
@@ -122,32 +132,34 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     this.batcher = new WriteBatcher(host, core);
     log.listen(changes::applied);
     this.gate = new CutoverGate(host, descriptor, machine, this::dispatch);
-    var copies =
-        new MigrationParticipant.Shared(machine, core, log, paxos, this::seenMore, this::converge);
-    this.copying = new MigrationParticipant(host, descriptor, copies, gate);
+    var migration =
+        new MigrationParticipant.Shared(
+            machine, core, log, paxos, this::onFrontierAdvanced, this::converge);
+    this.copying = new MigrationParticipant(host, descriptor, migration, gate);
   }
 
-  /// Applies what the last process left, and then begins to speak.
-  void begin() {
-    log.begin();
+  /// Replays the log, and then starts to serve requests and exchange messages.
+  void start() {
+    log.replay();
   }
 
   private void recovered() {
     List<LeaderlessEffect> effects = new ArrayList<>();
-    left = left.stream().filter(each -> machine.isAppliedAsLogged(each.sibling())).toList();
+    recentWrites =
+        recentWrites.stream().filter(each -> machine.isAppliedAsLogged(each.sibling())).toList();
     core.setPermits(new WritePermits(this::writesMarkers, this::mayWrite));
     core.antiEntropy().restore(machine.sync());
     core.antiEntropy().convergedWrites().logged(incarnation.recoverConverged(gate.table()));
-    core.start(machine.seen(), left, host.now(), effects);
-    left = List.of();
-    changes.begin();
-    collector.begin();
+    core.start(machine.seen(), recentWrites, host.now(), effects);
+    recentWrites = List.of();
+    changes.start();
+    collector.start();
     effects.forEach(this::execute);
-    treeBuilder.begin();
+    treeBuilder.start();
     calls.open().forEach(this::dispatch);
-    machine.given().all().forEach(paxos::resume);
+    machine.proposedDots().all().forEach(paxos::resume);
     moveTask.reconfigure(descriptor);
-    leave();
+    leaveEpoch();
   }
 
   private boolean writesMarkers() {
@@ -163,34 +175,34 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     calls.alter(changed);
     changes.alter(changed);
     core.antiEntropy().convergedWrites().logged(incarnation.migratedWrites(changed));
-    boolean wasSilent = gate.isBeingFilled();
+    boolean wasTarget = gate.isBeingFilled();
     gate.alter(changed);
-    if (wasSilent && !gate.isBeingFilled() && calls.isOpen()) {
+    if (wasTarget && !gate.isBeingFilled() && calls.isOpen()) {
       converge();
       moveTask.completeMigration();
     }
   }
 
-  /// A replica that only hands over from then on first finishes what it has begun to write: what it
-  /// tells others that it has is all that it will ever have.
+  /// Enters a new epoch once the current log entries are applied. The frontier that a leaving
+  /// replica reports in that epoch must include every write that it has started.
   @Override
   public void reconfigure(PartitionDescriptor changed) {
     next = changed;
     if (calls.isOpen()) {
-      log.onceApplied(this::leave);
+      log.onceApplied(this::leaveEpoch);
     }
   }
 
-  /// That it has left its epoch is durable before it enters the next one.
-  private void leave() {
+  /// Durably records that the replica has left its epoch, and then enters the next one.
+  private void leaveEpoch() {
     PartitionDescriptor entered = next;
     if (entered.epoch() > descriptor.epoch()) {
       incarnation.enter(entered);
-      host.onceDurable(() -> enter(entered));
+      host.onceDurable(() -> enterEpoch(entered));
     }
   }
 
-  private void enter(PartitionDescriptor entered) {
+  private void enterEpoch(PartitionDescriptor entered) {
     if (closed || entered.epoch() <= descriptor.epoch()) {
       return;
     }
@@ -210,7 +222,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     step(new LeaderlessEvent.Converge());
   }
 
-  private void seenMore() {
+  private void onFrontierAdvanced() {
     applied(new Continuation.Housekeeping(), null);
   }
 
@@ -234,23 +246,23 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       call.refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
       return;
     }
-    if (calls.isOpen() && (isOfCopy(call) || preparation.defers(call))) {
+    if (calls.isOpen() && (interceptForMigration(call) || preparation.defers(call))) {
       return;
     }
-    if (calls.isOpen() && calls.terms().isDecided(call) && !machine.rules().replica()) {
-      calls.scans().sendHome(call);
+    if (calls.isOpen() && calls.terms().needsPaxos(call) && !machine.rules().replica()) {
+      calls.scans().redirectToReplica(call);
       return;
     }
-    if (calls.isOpen() && machine.rules().replica() && PaxosParticipant.isAskedToSettle(call)) {
+    if (calls.isOpen() && machine.rules().replica() && PaxosParticipant.requestsSettling(call)) {
       paxos.completeDecisions(descriptor, call, this::resume);
       return;
     }
-    boolean isKnown = calls.terms().isDecided(call) && WriteAttempts.mayBeApplied(call, core);
-    LeaderlessEvent recall = calls.recall(call, isKnown, gate.isReplaced());
-    if (recall == null) {
+    boolean isKnown = calls.terms().needsPaxos(call) && WriteAttempts.mayBeApplied(call, core);
+    LeaderlessEvent lookup = calls.retryLookup(call, isKnown, gate.isReplaced());
+    if (lookup == null) {
       execute(call);
     } else {
-      step(recall);
+      step(lookup);
     }
   }
 
@@ -262,46 +274,47 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     }
   }
 
-  /// Takes what a copy of the table is about; false for all else.
-  private boolean isOfCopy(NodeCall call) {
+  /// Handles migration requests, calls to an unfinished migration target, and retries of writes to
+  /// the replaced table. Returns false for any other call.
+  private boolean interceptForMigration(NodeCall call) {
     if (call.request().operation()
         instanceof Operation.MigrationOperation(MigrationRequest request)) {
       copying.handle(call, request);
       return true;
     }
     if (gate.isBeingFilled()) {
-      return gate.stops(call);
+      return gate.intercept(call);
     }
     Outcome earlier = gate.earlierOutcome(call);
     if (earlier != null && gate.isIdReused(call)) {
       call.answer(Result.Refused.idReused(call.request().envelope().operation()), null);
     } else if (earlier != null) {
       Level.Kind level =
-          calls.terms().isDecided(call) ? Level.Kind.LINEARIZABLE : Level.Kind.EVENTUAL;
+          calls.terms().needsPaxos(call) ? Level.Kind.LINEARIZABLE : Level.Kind.EVENTUAL;
       call.answer(new Result.Written(earlier), calls.receipts().ofInherited(call, level, earlier));
     }
     return earlier != null;
   }
 
-  /// A call may have waited until here: for this replica, or for what others know of it.
+  /// Executes a call. Its deadline may have passed while it waited for recovery or for a lookup.
   private void execute(NodeCall call) {
     if (host.monotonicNanos() >= call.deadlineNanos()) {
       call.answer(Refusals.TOO_LATE, null);
       return;
     }
     SessionRequests sessions = new SessionRequests(host, descriptor(), machine, core);
-    if (LeaderlessRoles.turnAway(next, host.self(), call)
-        || (calls.isOpen() && gate.stops(call))
-        || handover.turnAway(call, calls.terms())
-        || sessions.turnAway(call)
-        || ClockRedirect.turnAway(call, core.clock(), host, calls.rounds())) {
+    if (LeaderlessRoles.rejectIfNotServing(next, host.self(), call)
+        || (calls.isOpen() && gate.intercept(call))
+        || handover.rejectIfHandingOver(call, calls.terms())
+        || sessions.intercept(call)
+        || redirectIfClockAhead(call)) {
       return;
     }
-    if (preparation.turnAway(call)) {
+    if (preparation.rejectIfForgotten(call)) {
       return;
     }
-    if (calls.isOpen() && calls.terms().isDecided(call)) {
-      paxos.begin(call);
+    if (calls.isOpen() && calls.terms().needsPaxos(call)) {
+      paxos.start(call);
       return;
     }
     if (calls.isOpen() && (changes.serve(call, calls.scans()) || preparation.holdsWrite(call))) {
@@ -311,6 +324,28 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     if (event != null) {
       step(event);
     }
+  }
+
+  /// Redirects a write to a reachable replica of the same site while this replica's hybrid clock is
+  /// in the future, or returns false.
+  private boolean redirectIfClockAhead(NodeCall call) {
+    HybridClock clock = core.clock();
+    if (!(call.request().operation() instanceof Operation.Write)
+        || clock.excessMillis(clock.last(), host.now()) <= 0) {
+      return false;
+    }
+    List<NodeId> peers =
+        calls.rounds().writable().stream().filter(node -> !node.equals(host.self())).toList();
+    if (peers.isEmpty()) {
+      return false;
+    }
+    // The choice varies, so that two affected replicas do not keep redirecting to each other.
+    LeaderlessScans.redirect(
+        peers.get(RandomSource.seeded(host.monotonicNanos()).below(peers.size())),
+        "this replica stores a timestamp that is too far in the future: a node's clock is or was"
+            + " wrong; check NTP on the nodes",
+        call);
+    return true;
   }
 
   @Override
@@ -382,13 +417,13 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
       case LeaderlessEffect.ReadMissed missed ->
           transferReader.read(
               missed, items -> step(new LeaderlessEvent.MissedRead(missed.purpose(), items)));
-      case LeaderlessEffect.ReadAll walk ->
+      case LeaderlessEffect.ReadAll request ->
           transferReader.readAll(
-              walk,
-              (items, next) -> step(new LeaderlessEvent.WalkRead(walk.purpose(), items, next)));
+              request,
+              (items, next) -> step(new LeaderlessEvent.WalkRead(request.purpose(), items, next)));
       case LeaderlessEffect.ReadKeys(KeyQuery query, var purpose) ->
           treeBuilder.read(query, page -> step(new LeaderlessEvent.KeysRead(purpose, page)));
-      case LeaderlessEffect.Found found -> treeBuilder.told(found);
+      case LeaderlessEffect.Found found -> treeBuilder.report(found);
       case LeaderlessEffect.SetTimer(LeaderlessTimer kind, long atNanos) ->
           timers.set(kind, atNanos);
       case LeaderlessEffect.SeenByAll(Frontier common) -> machine.dotLog().forget(common);
@@ -404,12 +439,12 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     log.append(
         record,
         index -> {
-          LeaderlessStateMachine.Coordinated made = machine.takeCoordinatedWrite(index);
-          if (made != null && purpose instanceof Continuation.Write of) {
-            calls.applied(of.call(), made.item());
+          LeaderlessStateMachine.Coordinated coordinated = machine.takeCoordinatedWrite(index);
+          if (coordinated != null && purpose instanceof Continuation.Write write) {
+            calls.applied(write.call(), coordinated.item());
           }
           collector.applied(record);
-          applied(purpose, made == null ? null : made.write());
+          applied(purpose, coordinated == null ? null : coordinated.write());
         });
   }
 
@@ -429,7 +464,7 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     if (!calls.isOpen()) {
       return; // Log retention is unknown until recovery ends.
     }
-    // What expires in a copy, or in what is left of its table, nobody would hear of.
+    // Expirations in a migration target or a replaced table would reach no change feed reader.
     collector.runMaintenance(!gate.isBeingFilled() && !gate.isReplaced());
     incarnation.recordConverged(
         core.antiEntropy().converged(), all -> step(new LeaderlessEvent.ConvergenceLogged(all)));
@@ -458,15 +493,50 @@ public final class LeaderlessReplica extends EventProcessor<LeaderlessEvent> imp
     return descriptor().isRebuilding(host.self());
   }
 
+  /// Reports the number of seen writes as the position, because log indexes are local to a replica
+  /// and cannot be compared.
   @Override
   public NodeStatus.ReplicaStatus status() {
-    return LeaderlessStatus.of(descriptor, host.self(), machine, core.standings(host.now()));
+    long seen = machine.seen().dotCount();
+    return new NodeStatus.ReplicaStatus(
+        descriptor.id(),
+        descriptor.table(),
+        LeaderlessRoles.label(descriptor, host.self()),
+        0,
+        null,
+        seen,
+        seen,
+        seen,
+        0,
+        core.standings(host.now()).stream().map(LeaderlessReplica::peerStatus).toList(),
+        machine.dotLog().sizeBytes(),
+        machine.acceptor().count());
+  }
+
+  private static NodeStatus.PeerStatus peerStatus(ReplicaLag lag) {
+    ConsistencyCheckResult compared = lag.compared();
+    return new NodeStatus.PeerStatus(
+        lag.node(),
+        lag.lacks(),
+        lag.holds(),
+        lag.behindNanos() / NANOS_PER_MILLI,
+        millis(lag.silentNanos()),
+        new NodeStatus.Compared(
+            millis(compared.agoNanos()),
+            compared.keys(),
+            compared.differing(),
+            compared.found(),
+            compared.count()));
+  }
+
+  private static long millis(long nanos) {
+    return nanos < 0 ? -1 : nanos / NANOS_PER_MILLI;
   }
 
   @Override
   public void addFigures(Map<String, Long> figures) {
     if (gate.isBeingFilled()) {
-      machine.copyRecords().marks().addFigures(figures);
+      machine.migrationRecords().marks().addFigures(figures);
     }
   }
 

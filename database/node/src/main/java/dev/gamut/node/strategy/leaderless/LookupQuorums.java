@@ -4,8 +4,8 @@ import dev.gamut.base.ClusterVersion;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -30,7 +30,7 @@ record LookupQuorums(
     if (Contexts.hasUnreachableNode(terms.descriptor(), host)) {
       return LookupLimit.Rejection.ALWAYS;
     }
-    return terms.isDecided(call) ? LookupLimit.Rejection.NEVER : LookupLimit.Rejection.ON_TIMEOUT;
+    return terms.needsPaxos(call) ? LookupLimit.Rejection.NEVER : LookupLimit.Rejection.ON_TIMEOUT;
   }
 
   /// Returns where the earlier attempts of a write may have been executed.
@@ -38,7 +38,9 @@ record LookupQuorums(
     Envelope envelope = call.request().envelope();
     WriteName name = WriteName.of(envelope.operation());
     if (!envelope.attempts().isOfSite() || sequences.wasLookedUp(name)) {
-      return name.isOfCaller() && WriteAttempts.deletesLatest(call, rules) && !terms.isDecided(call)
+      return name.isOfCaller()
+              && WriteAttempts.deletesLatest(call, rules)
+              && !terms.needsPaxos(call)
           ? new Confinement(false, List.of(), false, reachable())
           : Confinement.NONE;
     }
@@ -62,7 +64,7 @@ record LookupQuorums(
     PartitionDescriptor partition = terms.descriptor();
     if (envelope.attempts().ageNanos() == 0
         || !host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        || TableCopy.isReplaced(terms.table())
+        || TableState.of(terms.table()).isReplaced()
         || !partition.participants().equals(partition.replicas())
         || NameGeneration.partitionEpoch(envelope.epoch())
             != NameGeneration.partitionEpoch(partition.epoch())) {
@@ -82,7 +84,8 @@ record LookupQuorums(
         .toList();
   }
 
-  /// Returns whether ruling out an attempt with so many copies can need an unreachable node.
+  /// Returns whether ruling out an attempt that reached `copies` replicas can need an unreachable
+  /// node.
   boolean isBlocked(Envelope envelope, int copies) {
     boolean needsAll =
         rules.counts()

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads a replica's store to compare it with others: all of it, a page now and then, to build its
-/// hashes, and the keys of some buckets where those differ.
+/// Reads a replica's items for the consistency check. Builds the Merkle tree from a paced scan of
+/// all items, and lists the keys of the buckets whose hashes differ between replicas.
 final class MerkleTreeBuilder {
   private static final Limit COUNT_MAX = new Limit("leaderless.merkle-page-count", 2_000, 1, 4);
 
@@ -51,14 +51,15 @@ final class MerkleTreeBuilder {
     this.config = config;
   }
 
-  /// Builds the hashes, and does so again now and then; not all partitions of a node at once.
-  void begin() {
+  /// Schedules periodic builds of the tree. A random initial delay staggers the partitions of a
+  /// node.
+  void start() {
     if (machine.rules().replica() && descriptor.replicas().size() > 1) {
-      later(Math.floorMod(host.seed(), config.everyNanos()));
+      scheduleStep(Math.floorMod(host.seed(), config.everyNanos()));
     }
   }
 
-  private void later(long nanos) {
+  private void scheduleStep(long nanos) {
     timer = host.loop().schedule(host.monotonicNanos() + nanos, this::step);
   }
 
@@ -91,18 +92,18 @@ final class MerkleTreeBuilder {
     }
     Bytes next = page.next();
     tree.took(held, next == null ? null : StoreKeys.encodedKeyOf(next));
-    later(tree.isBuilding() ? config.pageNanos() : config.rebuildNanos());
+    scheduleStep(tree.isBuilding() ? config.pageNanos() : config.rebuildNanos());
   }
 
-  /// Reads the next stretch of what some buckets hold.
-  void read(KeyQuery query, Consumer<KeyPage> answer) {
+  /// Reads the next page of key hashes in the requested buckets.
+  void read(KeyQuery query, Consumer<KeyPage> done) {
     Frontier before = machine.seen();
     BitSet wanted = query.bucketSet();
     MerkleBuckets.Span span = tree.buckets().next(wanted, query.from());
     Bytes end = StoreKeys.itemsTo(descriptor);
-    Bytes start = span == null ? end : start(span.from());
+    Bytes start = span == null ? end : startKey(span.from());
     if (span == null || start.compareTo(end) >= 0) {
-      answer.accept(new KeyPage(before, before, List.of(), null));
+      done.accept(new KeyPage(before, before, List.of(), null));
       return;
     }
     Bytes to = span.to();
@@ -116,15 +117,15 @@ final class MerkleTreeBuilder {
                 Bytes next = page.next();
                 Bytes more = next == null ? null : StoreKeys.encodedKeyOf(next);
                 List<KeyHashes> keys = keys(page, wanted);
-                Bytes on = more == null && !last ? to : more;
+                Bytes resumeKey = more == null && !last ? to : more;
                 // An unlisted write may have superseded a value, too.
                 Frontier after = machine.seen().join(machine.sync().unlisted().withoutGaps());
-                answer.accept(new KeyPage(before, after, keys, on));
+                done.accept(new KeyPage(before, after, keys, resumeKey));
               }
             });
   }
 
-  private Bytes start(Bytes from) {
+  private Bytes startKey(Bytes from) {
     Bytes first = StoreKeys.itemsFrom(descriptor);
     Bytes start = StoreKeys.item(descriptor.table(), from);
     return start.compareTo(first) < 0 ? first : start;
@@ -144,18 +145,18 @@ final class MerkleTreeBuilder {
     return keys;
   }
 
-  void told(LeaderlessEffect.Found found) {
+  void report(LeaderlessEffect.Found found) {
     switch (found) {
       case LeaderlessEffect.ComparisonEnded _ -> host.count(ReplicaEvent.COMPARISON);
       case LeaderlessEffect.Differs differs -> {
         host.count(ReplicaEvent.DIFFERENCE);
-        tell(differs);
+        logDifference(differs);
       }
     }
   }
 
-  /// Tells people of a difference.
-  private void tell(LeaderlessEffect.Differs differs) {
+  /// Logs a key that differs between two replicas.
+  private void logDifference(LeaderlessEffect.Differs differs) {
     Object key = machine.keyAt(differs.encodedKey());
     host.event(
         LogLine.of(

@@ -34,7 +34,7 @@ record OvertakenAttempts(
     WriteName name = WriteName.of(call.request().envelope().operation());
     if (!name.isOfCaller()
         || !(call.request().operation() instanceof Operation.Write write)
-        || !replacesLaterWrites(call)
+        || !replacesLaterWrites(call, write)
         || !reliesOnItsClaim(call, name)) {
       return false;
     }
@@ -49,8 +49,8 @@ record OvertakenAttempts(
             new Check(call, write.encodedKey(), nodes, needsQuorum, proceed));
   }
 
-  /// A last-writer-wins delete also replaces writes of which this replica has heard nothing, so a
-  /// majority must rule it out. Without a write quorum, the delete is rejected anyway.
+  /// A last-writer-wins delete also replaces writes that this replica has not received, so a
+  /// majority must rule out other attempts. Without a write quorum, the delete is rejected anyway.
   private boolean needsQuorum(NodeCall call) {
     int quorum = replica.paxos().terms().writeQuorum(call);
     return deletesByTime(call)
@@ -71,11 +71,13 @@ record OvertakenAttempts(
     return replica.paxos().rounds().isWriteQuorum(responded, terms.majority());
   }
 
-  private boolean replacesLaterWrites(NodeCall call) {
+  private boolean replacesLaterWrites(NodeCall call, Operation.Write write) {
     MergeRules rules = replica.machine().rules();
-    return call.request().operation() instanceof Operation.Put
-        ? rules.conflict() != ConflictPolicy.SIBLINGS
-        : WriteAttempts.deletesLatest(call, rules);
+    return switch (write) {
+      case Operation.Put _ -> rules.conflict() != ConflictPolicy.SIBLINGS;
+      case Operation.Delete _ -> WriteAttempts.deletesLatest(call, rules);
+      case Operation.Update _ -> false;
+    };
   }
 
   /// Returns whether an attempt may have omitted a lookup because it is the first, or confined.

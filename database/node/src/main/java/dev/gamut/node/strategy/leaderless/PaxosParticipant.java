@@ -44,8 +44,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The part of a leaderless replica that takes part in Paxos: its acceptor, which answers from the
-/// log, and its proposer ([PaxosCoordinator]).
+/// Runs Paxos for a leaderless replica. Passes requests to the acceptor through the log, and hosts
+/// the proposer ([PaxosCoordinator]).
 final class PaxosParticipant implements PaxosHost {
   private static final Limit PAGE_COUNT = new Limit("paxos.pending-page-count", 512, 1, 4);
 
@@ -53,15 +53,15 @@ final class PaxosParticipant implements PaxosHost {
   private final Shared replica;
   private final PartitionId partition;
   private final long origin;
-  private final PaxosCoordinator conditional;
+  private final PaxosCoordinator coordinator;
   private final AcceptorGarbageCollector collector;
 
-  /// Of the dots that this process gave to proposals, the last that is in the log.
+  /// The sequence number of the last logged dot that this process assigned to a proposal.
   private long loggedSequence;
 
   private boolean isIncomplete;
 
-  /// What it shares with its replica.
+  /// The components shared with the replica.
   record Shared(
       LeaderlessStateMachine machine,
       Leaderless core,
@@ -69,7 +69,7 @@ final class PaxosParticipant implements PaxosHost {
       ItemTransferReader transferReader,
       LeaderlessCalls calls,
       int channel,
-      Runnable seenMore) {}
+      Runnable onFrontierAdvanced) {}
 
   PaxosParticipant(
       ReplicaHost host,
@@ -81,7 +81,7 @@ final class PaxosParticipant implements PaxosHost {
     this.partition = descriptor.id();
     this.origin = descriptor.originOf(host.self());
     this.isIncomplete = LeaderlessRoles.isIncomplete(descriptor, host.self());
-    this.conditional =
+    this.coordinator =
         new PaxosCoordinator(
             host,
             LeaderlessRoles.acceptors(
@@ -94,57 +94,57 @@ final class PaxosParticipant implements PaxosHost {
             host,
             descriptor,
             new AcceptorGarbageCollector.Shared(
-                replica.machine(), replica.log(), conditional, replica.channel()),
+                replica.machine(), replica.log(), coordinator, replica.channel()),
             config);
   }
 
   /// Restarts all rounds, in a new epoch or after locking for a cutover.
   void reconfigure(PartitionDescriptor next) {
     isIncomplete = LeaderlessRoles.isIncomplete(next, host.self());
-    conditional.reconfigure(
+    coordinator.reconfigure(
         LeaderlessRoles.acceptors(next, host.self(), replica.machine().identity().cutover()));
     collector.reconfigure(next);
   }
 
-  /// Now and then: lets go of what nobody needs.
+  /// Collects acceptor states, and rejects waiting calls if no majority is reachable.
   void runMaintenance() {
     collector.runMaintenance();
-    conditional.rejectIfIsolated();
+    coordinator.rejectIfIsolated();
   }
 
-  /// Whether no caller waits for a decision, and nothing that this replica proposed. What was
-  /// decided need not be seen here.
+  /// Returns whether this replica's proposer has no operation in flight. Its decisions may not be
+  /// applied locally yet.
   boolean isSettled() {
-    return conditional.isIdle();
+    return coordinator.isIdle();
   }
 
-  void begin(NodeCall call) {
+  void start(NodeCall call) {
     switch (call.request().operation()) {
-      case Operation.Write write -> conditional.begin(call, write.encodedKey());
-      case Operation.Get(Bytes encodedKey) -> conditional.begin(call, encodedKey);
+      case Operation.Write write -> coordinator.start(call, write.encodedKey());
+      case Operation.Get(Bytes encodedKey) -> coordinator.start(call, encodedKey);
       default -> throw new IllegalStateException("not for one key: " + call);
     }
   }
 
-  /// Finds out what became of a dot that the last process gave to a proposal.
-  void resume(ProposedDots.Given given) {
-    conditional.resume(given.encodedKey(), given.version());
+  /// Determines the outcome of a dot that the previous process assigned to a proposal.
+  void resume(ProposedDots.ProposedDot dot) {
+    coordinator.resume(dot.encodedKey(), dot.version());
   }
 
-  /// Has a key's last proposal decided, or something after it.
+  /// Runs a round that decides the key's last proposal, or a later one.
   void decide(Bytes encodedKey) {
-    conditional.decide(encodedKey, () -> {});
+    coordinator.decide(encodedKey, () -> {});
   }
 
-  static boolean isAskedToSettle(NodeCall call) {
+  static boolean requestsSettling(NodeCall call) {
     Operation operation = call.request().operation();
     return (operation instanceof Operation.ScanReplica scan && scan.settles())
         || (operation instanceof ReadChangedKeys keys && keys.settles());
   }
 
-  /// Passes a replica scan on once the items have every write that this acceptor has helped to
-  /// decide, so that its page is marked as settled. After half of the call's remaining time, passes
-  /// it on unchanged.
+  /// Continues a replica scan once the items have every write that this acceptor has helped to
+  /// decide, and marks its page as settled. After half of the call's remaining time, the scan
+  /// continues without that mark.
   void completeDecisions(PartitionDescriptor descriptor, NodeCall call, Consumer<NodeCall> scan) {
     Consumer<Boolean> then = isSettled -> scan.accept(isSettled ? settled(call) : call);
     if (replica.machine().acceptor().count() == 0) {
@@ -154,7 +154,7 @@ final class PaxosParticipant implements PaxosHost {
     long now = host.monotonicNanos();
     var reader = new AcceptorStateReader(host, descriptor, replica.machine(), PAGE_COUNT.getInt());
     long untilNanos = now + (call.deadlineNanos() - now) / 2;
-    new PendingDecisions(host, reader, conditional, untilNanos, then).start();
+    new PendingDecisions(host, reader, coordinator, untilNanos, then).start();
   }
 
   private static NodeCall settled(NodeCall call) {
@@ -165,8 +165,8 @@ final class PaxosParticipant implements PaxosHost {
                 switch (result) {
                   case Result.ReplicaPage page ->
                       new Result.ReplicaPage(page.page(), page.known(), true);
-                  case TrackedChanges of ->
-                      new TrackedChanges(of.state(), of.page(), of.position(), true);
+                  case TrackedChanges changes ->
+                      new TrackedChanges(changes.state(), changes.page(), changes.position(), true);
                   default -> result;
                 },
                 receipt));
@@ -180,15 +180,15 @@ final class PaxosParticipant implements PaxosHost {
     check(message);
     switch (message) {
       case PaxosMessage.Prepare _, PaxosMessage.Accept _, PaxosMessage.Commit _ ->
-          hear(from, message);
-      case PaxosMessage.Answer answer -> conditional.received(from, answer);
+          handleRequest(from, message);
+      case PaxosMessage.Answer answer -> coordinator.received(from, answer);
       case PaxosMessage.OfFloor ofFloor -> collector.received(from, ofFloor);
       case PaxosMessage.Adopt _, PaxosMessage.Raise _, PaxosMessage.Drop _ ->
           throw new MalformedException("only a log has that");
     }
   }
 
-  /// What Paxos carries without looking at it must be readable, before it is logged or believed.
+  /// Validates the payloads that are opaque to Paxos, before they are logged or used.
   private static void check(PaxosMessage message) throws MalformedException {
     switch (message) {
       case PaxosMessage.Accept accept -> checkProposal(accept.key(), accept.proposal());
@@ -211,55 +211,57 @@ final class PaxosParticipant implements PaxosHost {
     }
   }
 
-  /// Without room it is as if the question had been lost: it is asked again, and what is left of
-  /// the room is for what frees some. The same holds for what is stamped too far ahead: were it
-  /// adopted, one wrong clock would stop all replicas from writing until its time comes.
-  private void hear(NodeId from, PaxosMessage question) {
-    long ahead = aheadMillis(timestamp(question));
+  /// Logs a request for the acceptor, or drops it; the proposer retransmits.
+  ///
+  /// A request is dropped if the disk is full, because the remaining space is reserved for records
+  /// that free space. It is also dropped if its timestamp is too far ahead. Adopting that timestamp
+  /// would let one wrong clock block writes on all replicas until that time.
+  private void handleRequest(NodeId from, PaxosMessage request) {
+    long ahead = aheadMillis(timestamp(request));
     if (ahead > 0) {
-      refuse(from, ahead);
+      reportClockSkew(from, ahead);
     } else if (host.hasDiskSpace()) {
-      log(from, question);
+      log(from, request);
     }
   }
 
-  private void refuse(NodeId from, long aheadMillis) {
+  private void reportClockSkew(NodeId from, long aheadMillis) {
     if (!from.equals(host.self())) {
-      LeaderlessMessage refusal = new LeaderlessMessage.ClockSkewRejected(0, aheadMillis);
-      host.send(from, out -> LeaderlessCodec.write(out.u8(LeaderlessReplica.PLAIN), refusal));
+      LeaderlessMessage rejection = new LeaderlessMessage.ClockSkewRejected(0, aheadMillis);
+      host.send(from, out -> LeaderlessCodec.write(out.u8(LeaderlessReplica.PLAIN), rejection));
     }
   }
 
-  private static HybridTime timestamp(PaxosMessage question) {
-    return switch (question) {
+  private static HybridTime timestamp(PaxosMessage request) {
+    return switch (request) {
       case PaxosMessage.Commit commit -> PaxosRecord.proposal(commit.proposal()).time();
       case PaxosMessage.Accept accept -> PaxosRecord.proposal(accept.proposal()).time();
       default -> HybridTime.ZERO;
     };
   }
 
-  /// The acceptor answers once the question is durable and applied.
-  private void log(NodeId from, PaxosMessage question) {
-    HybridTime stamp = timestamp(question);
-    if (question instanceof PaxosMessage.Commit commit
+  /// Logs a request. The acceptor responds once it is durable and applied.
+  private void log(NodeId from, PaxosMessage request) {
+    HybridTime timestamp = timestamp(request);
+    if (request instanceof PaxosMessage.Commit commit
         && PaxosRecord.proposal(commit.proposal())
             instanceof LogRecord.ReplicatedWrite(Write write)) {
       replica.core().decided(write, now());
     }
-    replica.core().clock().observe(stamp, now());
+    replica.core().clock().observe(timestamp, now());
     replica
         .log()
         .append(
-            PaxosRecord.encode(question),
-            stamp,
+            PaxosRecord.encode(request),
+            timestamp,
             index -> {
               PaxosMessage answer = replica.machine().acceptor().take(index);
-              replica.seenMore().run();
-              if (question instanceof PaxosMessage.Commit commit) {
-                conditional.committed(commit.key(), commit.ballot());
+              replica.onFrontierAdvanced().run();
+              if (request instanceof PaxosMessage.Commit commit) {
+                coordinator.committed(commit.key(), commit.ballot());
               }
               if (answer != null) {
-                observe(question, answer);
+                observe(request, answer);
                 send(from, isIncomplete ? withoutHistory(answer) : answer);
               }
             });
@@ -273,12 +275,12 @@ final class PaxosParticipant implements PaxosHost {
         : answer;
   }
 
-  private void observe(PaxosMessage question, PaxosMessage answer) {
+  private void observe(PaxosMessage request, PaxosMessage answer) {
     ReplicaObserver probe = host.probe();
-    if (probe == null || !(question instanceof PaxosMessage.OfKey request)) {
+    if (probe == null || !(request instanceof PaxosMessage.OfKey keyed)) {
       return;
     }
-    AcceptorKey key = new AcceptorKey(partition, origin, request.key());
+    AcceptorKey key = new AcceptorKey(partition, origin, keyed.key());
     if (answer instanceof PaxosMessage.Promise(_, Ballot ballot, var state, long settledBelow, _)) {
       Ballot reported = state.isInDoubt() ? state.accepted() : state.committed();
       probe.steps().promising(key, number(ballot), number(reported), settledBelow);
@@ -322,20 +324,20 @@ final class PaxosParticipant implements PaxosHost {
     }
   }
 
-  /// The first proposal of a dot is logged with or without room, like any write that was taken from
-  /// a caller. If it were dropped, the dots behind it would be in the log and this one not, and
-  /// after a crash nobody would know that nothing came of it.
+  /// The first proposal of a dot is logged even if the disk is full, like any admitted write.
+  /// Otherwise the log would have later dots but not this one, and after a crash no replica would
+  /// know that its write had failed.
   @Override
-  public void ask(PaxosMessage question) {
-    if (bringsDot(question)) {
-      log(host.self(), question);
+  public void sendToLocalAcceptor(PaxosMessage request) {
+    if (introducesDot(request)) {
+      log(host.self(), request);
     } else {
-      hear(host.self(), question);
+      handleRequest(host.self(), request);
     }
   }
 
-  private boolean bringsDot(PaxosMessage question) {
-    if (question instanceof PaxosMessage.Accept accept
+  private boolean introducesDot(PaxosMessage request) {
+    if (request instanceof PaxosMessage.Accept accept
         && PaxosRecord.proposal(accept.proposal()) instanceof LogRecord.ReplicatedWrite(Write write)
         && replica.core().clock().dots().isCurrent(write.dot())
         && write.dot().sequence() > loggedSequence) {
@@ -348,7 +350,7 @@ final class PaxosParticipant implements PaxosHost {
   @Override
   public void send(NodeId to, PaxosMessage message) {
     if (to.equals(host.self()) && message instanceof PaxosMessage.Answer answer) {
-      conditional.received(to, answer);
+      coordinator.received(to, answer);
     } else {
       host.send(to, out -> PaxosCodec.write(out.u8(replica.channel()), message));
     }
@@ -364,7 +366,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public @Nullable Version give(HybridTime after) {
+  public @Nullable Version assignVersion(HybridTime after) {
     Version version = replica.core().give(after, now());
     return version == null ? null : ofProposal(version);
   }
@@ -386,7 +388,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public @Nullable Version decided(PaxosOperation attempt) {
+  public @Nullable Version appliedVersion(PaxosOperation attempt) {
     NodeCall call = attempt.call;
     return call == null
         ? null
@@ -403,7 +405,7 @@ final class PaxosParticipant implements PaxosHost {
             .isOfAnother(
                 write.encodedKey(),
                 WriteName.of(call.request().envelope().operation()),
-                ConditionEvaluator.written(write));
+                ConditionEvaluator.writtenValue(write));
   }
 
   @Override
@@ -414,7 +416,7 @@ final class PaxosParticipant implements PaxosHost {
   }
 
   @Override
-  public void keep(Bytes encodedKey, Item known) {
+  public void recordConflicts(Bytes encodedKey, Item known) {
     if (replica.machine().rules().lost(encodedKey, Item.NOTHING, known).isEmpty()) {
       return;
     }
@@ -429,7 +431,7 @@ final class PaxosParticipant implements PaxosHost {
         .append(
             record,
             _ -> {
-              replica.seenMore().run();
+              replica.onFrontierAdvanced().run();
               done.run();
             });
   }
@@ -446,6 +448,6 @@ final class PaxosParticipant implements PaxosHost {
 
   void close() {
     collector.close();
-    conditional.close();
+    coordinator.close();
   }
 }

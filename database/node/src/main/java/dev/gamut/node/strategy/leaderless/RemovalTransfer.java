@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Copies the `MigrationWatch` of a migrated table to a new replica. The replica starts to record
-/// at once, and copies the records after the items, so that it misses no removal in between.
+/// immediately, and copies the records after the items, so that it misses no removal in between.
 ///
 ///     request    7 · id varint · position bytes
 ///     page       8 · id varint · optional next position bytes · log record
@@ -24,7 +24,7 @@ final class RemovalTransfer {
   static final int REQUEST = 7;
   static final int PAGE = 8;
 
-  /// Starts the positions after all records, whose pages have the fencing tokens.
+  /// Prefixes the positions of the pages of fencing tokens. It sorts after all records.
   private static final Bytes END = Bytes.wrap(new byte[] {-1, -1, -1});
 
   private final ReplicaHost host;
@@ -42,11 +42,11 @@ final class RemovalTransfer {
     this.records = new PeerScan(host, this::request);
   }
 
-  void begin(List<NodeId> sources) {
+  void start(List<NodeId> sources) {
     boolean isNeeded =
         replica.machine().isSuccessor() && host.clusterVersion().isAtLeast(ClusterVersion.V0_6);
-    retention.begin(isNeeded ? sources : List.of());
-    records.begin(isNeeded ? sources : List.of());
+    retention.start(isNeeded ? sources : List.of());
+    records.start(isNeeded ? sources : List.of());
   }
 
   /// Requests the next page if it is due, and returns whether all pages have been applied.
@@ -74,7 +74,7 @@ final class RemovalTransfer {
     }
     Bytes from = position.slice(END.length(), position.length());
     var request = new MigrationRequest.ReadFences(Position.START, replica.pageBytesMax(), from);
-    Fences fences = replica.machine().copyRecords().fences();
+    Fences fences = replica.machine().migrationRecords().fences();
     fences.read(
         request,
         Position.START,

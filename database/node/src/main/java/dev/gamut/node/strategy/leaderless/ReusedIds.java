@@ -23,13 +23,18 @@ record ReusedIds(ReplicaMoveTask.Shared shared, ItemTransferReader items) {
       call.answer(Result.Refused.idReused(id), null);
       return true;
     }
-    if (write instanceof Operation.Update || !shared.machine().sequences().mayBeUsed(name)) {
+    boolean storesItsValue =
+        switch (write) {
+          case Operation.Put _, Operation.Delete _ -> true;
+          case Operation.Update _ -> false;
+        };
+    if (!storesItsValue || !shared.machine().sequences().mayBeUsed(name)) {
       return false;
     }
     items.stored(
         write.encodedKey(),
         item -> {
-          if (hasOtherValue(item, name, ConditionEvaluator.written(write))) {
+          if (hasOtherValue(item, name, ConditionEvaluator.writtenValue(write))) {
             call.answer(Result.Refused.idReused(id), null);
           } else {
             proceed.run();

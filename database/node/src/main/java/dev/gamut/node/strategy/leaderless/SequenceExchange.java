@@ -8,7 +8,7 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.UsedNumbers;
 import dev.gamut.node.strategy.replica.ReplicaHost;
@@ -50,7 +50,8 @@ final class SequenceExchange {
   private static final class Peer {
     long acknowledged;
 
-    /// The acknowledged end of a last page. Earlier pages omit the clients that changed again.
+    /// The last change of an acknowledged final page. Earlier pages omit the clients that changed
+    /// again.
     long complete;
 
     long sent;
@@ -80,7 +81,7 @@ final class SequenceExchange {
     sequences.forgetRemote();
     replica
         .machine()
-        .copyRecords()
+        .migrationRecords()
         .inherited()
         .listSequences(
             (client, used) ->
@@ -113,7 +114,7 @@ final class SequenceExchange {
   }
 
   private boolean maySend() {
-    return isSupported() && !TableCopy.isCopy(replica.paxos().terms().table());
+    return isSupported() && !TableState.of(replica.paxos().terms().table()).isTarget();
   }
 
   private void sendIfDue(NodeId node) {

@@ -22,14 +22,14 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Has a leaderless replica let go of what has done its work: as one of the replicas of tombstones,
-/// as a handoff node of all that replicas have. Keys are found by the dot log, and those that this
-/// has forgotten by a sweep through the items.
+/// Garbage-collects tombstones and expired values on a replica, and delivered hints on a handoff
+/// node. It finds their keys in the dot log, or by a sweep ([TombstoneCleanup]) if the dot log does
+/// not have them.
 final class TombstoneCollector {
-  /// For so long values are kept whose time is up, in case this node's clock is ahead of others.
-  private static final long EXPIRED_KEPT_MILLIS = 5_000;
+  /// How long expired values are retained, in case this node's clock is ahead of the others.
+  private static final long EXPIRED_RETENTION_MILLIS = 5_000;
 
-  /// The keys in one record, whose items are all in memory while it is applied.
+  /// The maximum number of keys in one record, whose items are all in memory while it is applied.
   private static final Limit KEYS_MAX = new Limit("leaderless.collected-keys", 1_024, 1, 3);
 
   private final ReplicaHost host;
@@ -45,10 +45,10 @@ final class TombstoneCollector {
   private boolean isExpiring;
   private long nextTrimMillis;
 
-  /// [LogRecord.Collect] records that are not applied yet.
+  /// The number of [LogRecord.Collect] records that are not applied yet.
   private int pendingRecords;
 
-  /// @param recordBytesMax a record is no larger than what is handed over at a time
+  /// @param recordBytesMax the approximate size limit of a record, which is that of a transfer page
   TombstoneCollector(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -67,24 +67,24 @@ final class TombstoneCollector {
             host,
             descriptor,
             !machine.rules().replica(),
-            (encodedKeys, passed, done) -> {
-              collect(encodedKeys, passed);
+            (encodedKeys, dots, done) -> {
+              collect(encodedKeys, dots);
               applied.onceApplied(done);
             });
   }
 
   /// Called after recovery. Any write of an earlier process may be an untracked tombstone.
-  void begin() {
+  void start() {
     cleanup.addUntracked(machine.applied().withoutGaps());
   }
 
-  void collectable(PartitionDescriptor current, Frontier passed) {
+  void collectable(PartitionDescriptor current, Frontier dots) {
     ReplicaObserver probe = host.probe();
     if (probe != null) {
-      probe.steps().discarding(current, passed);
+      probe.steps().discarding(current, dots);
     }
-    collectable = passed;
-    cleanup.collectable(passed);
+    collectable = dots;
+    cleanup.collectable(dots);
     collectNext();
   }
 
@@ -114,8 +114,8 @@ final class TombstoneCollector {
     }
   }
 
-  /// Values whose time is up are as good as tombstones, and go when those could. Returns whether
-  /// any could.
+  /// Removes the expired values whose dots are collectable, as if they were tombstones. Returns
+  /// whether there were any.
   private boolean expire(List<EncodedItem> items, long millis) {
     List<Bytes> encodedKeys = new ArrayList<>();
     boolean hasMarked = false;
@@ -133,7 +133,7 @@ final class TombstoneCollector {
         encodedKeys.add(each.encodedKey());
       }
     }
-    log(encodedKeys, some -> new LogRecord.Expire(some, millis, collectable));
+    log(encodedKeys, keys -> new LogRecord.Expire(keys, millis, collectable));
     if (hasMarked) {
       markers.replicate();
     }
@@ -143,9 +143,9 @@ final class TombstoneCollector {
   private void collect(List<Bytes> encodedKeys, Frontier collectable) {
     log(
         encodedKeys,
-        some -> {
+        keys -> {
           pendingRecords++;
-          return new LogRecord.Collect(some, collectable);
+          return new LogRecord.Collect(keys, collectable);
         });
   }
 
@@ -162,14 +162,14 @@ final class TombstoneCollector {
     }
   }
 
-  /// Keeps a replica's dot log in its bound.
+  /// Runs item maintenance and the tombstone sweep, and enforces the size limit of the dot log.
   ///
-  /// @param expires whether values go whose time is up
+  /// @param expires whether to remove expired values
   void runMaintenance(boolean expires) {
     isExpiring = expires;
     if (items == null) {
       Expiry expiry = Expiry.byClock(host);
-      LongSupplier expiredBy = () -> expiry.now() - EXPIRED_KEPT_MILLIS;
+      LongSupplier expiredBy = () -> expiry.now() - EXPIRED_RETENTION_MILLIS;
       items =
           new ItemMaintenance(
               host,
@@ -190,7 +190,7 @@ final class TombstoneCollector {
     long bytesMax = host.dotLogBytesMax(machine.dotLog().sizeBytes());
     machine
         .dotLog()
-        .bound(bytesMax, host.logPressure(), applied.writtenIndex(), cleanup::addUntracked);
+        .evict(bytesMax, host.logPressure(), applied.writtenIndex(), cleanup::addUntracked);
     cleanup.runMaintenance();
   }
 
@@ -198,8 +198,8 @@ final class TombstoneCollector {
   private void trimChanges() {
     long now = host.wallMillis();
     if (now >= nextTrimMillis && machine.changes().needsTrimming(now)) {
-      nextTrimMillis = now + EXPIRED_KEPT_MILLIS;
-      log.accept(new LogRecord.Expire(List.of(), now - EXPIRED_KEPT_MILLIS, collectable));
+      nextTrimMillis = now + EXPIRED_RETENTION_MILLIS;
+      log.accept(new LogRecord.Expire(List.of(), now - EXPIRED_RETENTION_MILLIS, collectable));
     }
   }
 

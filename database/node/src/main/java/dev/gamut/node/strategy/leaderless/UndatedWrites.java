@@ -6,8 +6,8 @@ import dev.gamut.base.NodeId;
 import dev.gamut.base.Version;
 import dev.gamut.model.Condition;
 import dev.gamut.model.PartitionDescriptor;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.WriteName;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.strategy.leaderless.state.ClientSequences;
 import dev.gamut.node.strategy.leaderless.state.MigrationRecords;
 import dev.gamut.node.strategy.replica.NodeCall;
@@ -20,21 +20,22 @@ import dev.gamut.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Asks the reachable nodes whether a write with an operation ID but no age is a retry. This
-/// replica cannot tell if it lags, or if it received the key only after the write had been
-/// replaced.
+/// Queries the reachable nodes to determine whether a write with an operation ID but no age is a
+/// retry. This replica alone cannot determine that if it lags, or if it received the key only after
+/// the write had been replaced.
 ///
 /// An unconditional put needs all nodes only if the replica has copied items since it last checked
 /// a write of that client. Otherwise, a majority suffices where write quorums overlap, and markers
 /// protect the put where they do not.
 ///
-/// @param copy has the outcomes from before a migration, which handoff nodes and new replicas lack
+/// @param migration has the outcomes from before a migration, which handoff nodes and new replicas
+///   do not inherit
 record UndatedWrites(
     ReplicaHost host,
     PartitionPolls polls,
     Leaderless core,
     ClientSequences sequences,
-    MigrationRecords copy) {
+    MigrationRecords migration) {
   /// The result of a check.
   ///
   /// @param isRetry whether a node has applied the write, or may have forgotten it
@@ -49,9 +50,12 @@ record UndatedWrites(
     }
     WriteName name = WriteName.of(call.request().envelope().operation());
     boolean isPlainPut =
-        write instanceof Operation.Put
-            && (write.condition() instanceof Condition.Always
-                || write.condition() instanceof Condition.Seen);
+        switch (write) {
+          case Operation.Put put ->
+              put.condition() instanceof Condition.Always
+                  || put.condition() instanceof Condition.Seen;
+          case Operation.Delete _, Operation.Update _ -> false;
+        };
     boolean needsAll =
         !isPlainPut || !sequences.followsCheckedWrite(name) || sequences.mayBeRemote(name);
     return (needsAll || core.quorumsOverlap(terms.writeQuorum(call)))
@@ -82,7 +86,7 @@ record UndatedWrites(
     return core.known(key, name) != null
         || core.isOfAnotherKey(key, name)
         || core.mayHaveForgotten(name)
-        || copy.inherited().adopted(name) != null
+        || migration.inherited().adopted(name) != null
         || sequences.mayHaveForgotten(name);
   }
 
@@ -135,15 +139,15 @@ record UndatedWrites(
       done.accept(new Finding(isRetry, isComplete ? List.of() : unanswered));
     }
 
-    /// A handoff node that began with a migration or a later epoch has held back no markers, so
-    /// only the replicas know the writes before it.
+    /// A handoff node that started with a migration or in a later epoch has held back no markers,
+    /// so only the replicas know the earlier writes.
     private boolean missesEarlierWrites() {
       PartitionDescriptor partition = terms.descriptor();
       return partition.peers().fallbacks().contains(terms.self())
           && unanswered.containsAll(partition.replicas())
           && host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
           && !sequences.hasNumbersOfReplica()
-          && (partition.epoch() > 1 || TableCopy.switchedMillis(terms.table()) != 0);
+          && (partition.epoch() > 1 || TableState.of(terms.table()).cutoverMillis() != 0);
     }
   }
 }

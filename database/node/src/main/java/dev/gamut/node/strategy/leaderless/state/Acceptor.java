@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The acceptor of one replica: what it has promised and accepted of each key, and of all keys at
-/// once, lies in the store, and changes when the question that caused it is applied, in the order
-/// of the log.
+/// The Paxos acceptor of a replica. Its per-key states and its floor are in the store, and change
+/// when the logged requests are applied, in log order.
 ///
-/// Beside the states there is one record, `format u8 = 1 · floor · count varint` of states.
+/// One additional record has the floor and the number of states: `format u8 = 1 · floor · count
+/// varint`.
 public final class Acceptor {
   private static final int FORMAT = 1;
   private static final Limit PAGE_COUNT = new Limit("paxos.load-page-count", 4_096, 1, 4);
@@ -33,10 +33,11 @@ public final class Acceptor {
   private final PartitionDescriptor descriptor;
   private final Bytes floorKey;
 
-  /// States whose batch is not in the store yet; nothing for a dropped one. Only looked up.
+  /// The states whose batch is not in the store yet; [AcceptorState#NOTHING] for a dropped one.
+  /// Never iterated.
   private final Map<Bytes, AcceptorState> unwritten = new HashMap<>();
 
-  /// By log index, until the replica takes them.
+  /// The responses by log index, until the replica takes them.
   private final Map<Long, PaxosMessage> answers = new HashMap<>();
 
   private BallotFloor floor = BallotFloor.NONE;
@@ -50,12 +51,13 @@ public final class Acceptor {
     this.floorKey = StoreKeys.floor(descriptor);
   }
 
-  /// The promise for all keys. Whatever was asked before that is in the store.
+  /// Returns the stored floor, which is the promise for all keys. The effects of all earlier
+  /// requests are in the store too.
   public BallotFloor floor() {
     return writtenFloor;
   }
 
-  /// How many keys have a state.
+  /// Returns the number of keys that have a state.
   public long count() {
     return count;
   }
@@ -111,7 +113,7 @@ public final class Acceptor {
     return BallotFloor.read(in);
   }
 
-  /// Below which round of ballots states were dropped, as the record beside them says.
+  /// Returns the round below which states may have been dropped, according to a floor record.
   public static long collectedBelow(Bytes record) throws MalformedException {
     return floor(new ByteReader(record)).settledBelow();
   }
@@ -134,14 +136,14 @@ public final class Acceptor {
     return answers.remove(index);
   }
 
-  /// Adds what a record of the log changes to the batch, and has its answer ready.
+  /// Adds the changes of a log record to the batch, and retains the response for [#take].
   void apply(long index, PaxosMessage record, Store.Batch batch, Runnable done) {
     switch (record) {
-      case PaxosMessage.OfKey question ->
+      case PaxosMessage.OfKey request ->
           state(
-              question.key(),
+              request.key(),
               before -> {
-                ask(index, question, before, batch);
+                applyRequest(index, request, before, batch);
                 done.run();
               });
       case PaxosMessage.Raise(BallotFloor to) -> {
@@ -158,7 +160,7 @@ public final class Acceptor {
   List<Bytes> keysToRead(PaxosMessage record) {
     List<Bytes> keys =
         switch (record) {
-          case PaxosMessage.OfKey question -> List.of(question.key());
+          case PaxosMessage.OfKey request -> List.of(request.key());
           case PaxosMessage.Drop drop -> drop.keys();
           case PaxosMessage.Raise _, PaxosMessage.Answer _, PaxosMessage.OfFloor _ -> List.of();
         };
@@ -184,14 +186,14 @@ public final class Acceptor {
     }
   }
 
-  private void ask(
-      long index, PaxosMessage.OfKey question, AcceptorState before, Store.Batch batch) {
-    AcceptorResult taken = AcceptorResult.of(question, before, floor);
-    PaxosMessage answer = taken.answer();
+  private void applyRequest(
+      long index, PaxosMessage.OfKey request, AcceptorState before, Store.Batch batch) {
+    AcceptorResult result = AcceptorResult.of(request, before, floor);
+    PaxosMessage answer = result.answer();
     if (answer != null) {
       answers.put(index, answer);
     }
-    put(question.key(), before, taken.state(), batch);
+    put(request.key(), before, result.state(), batch);
   }
 
   private void put(Bytes key, AcceptorState before, AcceptorState after, Store.Batch batch) {
@@ -221,7 +223,7 @@ public final class Acceptor {
   private void drop(PaxosMessage.Drop drop, Store.Batch batch, Runnable done) {
     raise(new BallotFloor(0, drop.settledBelow()));
     List<Bytes> keys = drop.keys();
-    int[] left = {keys.size()};
+    int[] remaining = {keys.size()};
     for (Bytes key : keys) {
       state(
           key,
@@ -229,8 +231,8 @@ public final class Acceptor {
             if (floor.mayDrop(before, drop.settledBelow())) {
               put(key, before, AcceptorState.NOTHING, batch);
             }
-            left[0]--;
-            if (left[0] == 0) {
+            remaining[0]--;
+            if (remaining[0] == 0) {
               done.run();
             }
           });
@@ -241,7 +243,7 @@ public final class Acceptor {
   }
 
   /// Adds the item to a promise.
-  void show(long index, Bytes view) {
+  void attachItem(long index, Bytes view) {
     if (answers.get(index) instanceof PaxosMessage.Promise promise) {
       answers.put(index, promise.showing(view));
     }

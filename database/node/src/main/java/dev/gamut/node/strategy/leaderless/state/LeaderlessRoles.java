@@ -13,27 +13,28 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The roles of nodes in a leaderless partition, derived from its description.
+/// Derives the roles of nodes in a leaderless partition from its descriptor.
 public final class LeaderlessRoles {
   private LeaderlessRoles() {}
 
   public static ReplicaSet.Members members(TableSpec table, PartitionDescriptor partition) {
-    List<NodeId> homes = partition.replicas();
+    List<NodeId> replicas = partition.replicas();
     int inSite = partition.countInSite(table);
-    List<NodeId> fallbacks = partition.peers().fallbacks();
+    List<NodeId> handoffNodes = partition.peers().fallbacks();
     Move move = partition.peers().move();
     List<NodeId> rebuilding = partition.peers().rebuilding();
     if (move == null) {
-      return new ReplicaSet.Members(homes, inSite, fallbacks, null, null, false, null, rebuilding);
+      return new ReplicaSet.Members(
+          replicas, inSite, handoffNodes, null, null, false, null, rebuilding);
     }
-    NodeId place = homes.contains(move.from()) ? move.from() : move.to();
+    NodeId replaced = replicas.contains(move.from()) ? move.from() : move.to();
     boolean joins = move.stage() == Move.Stage.JOINING;
     return new ReplicaSet.Members(
-        homes,
+        replicas,
         inSite,
-        fallbacks,
+        handoffNodes,
         joins ? move.to() : null,
-        place,
+        replaced,
         move.lost(),
         joins ? null : move.guest(),
         rebuilding);
@@ -79,34 +80,35 @@ public final class LeaderlessRoles {
   /// Returns the acceptors of a proposer. A node that leaves still logs its own proposals first.
   public static Acceptors acceptors(
       PartitionDescriptor partition, NodeId self, CutoverLock cutover) {
-    List<NodeId> homes = partition.replicas();
-    List<NodeId> asked = new ArrayList<>(homes);
-    if (!asked.contains(self)) {
-      asked.add(self);
+    List<NodeId> replicas = partition.replicas();
+    List<NodeId> acceptors = new ArrayList<>(replicas);
+    if (!acceptors.contains(self)) {
+      acceptors.add(self);
     }
     List<List<NodeId>> sets = new ArrayList<>();
-    sets.add(homes);
+    sets.add(replicas);
     Move move = partition.peers().move();
     if (move != null
         && move.stage() == Move.Stage.JOINING
         && !cutover.isOpenIn(partition.epoch())) {
-      if (!asked.contains(move.to())) {
-        asked.add(move.to());
+      if (!acceptors.contains(move.to())) {
+        acceptors.add(move.to());
       }
-      List<NodeId> then = new ArrayList<>(homes);
-      then.replaceAll(home -> home.equals(move.from()) ? move.to() : home);
-      sets.add(then);
+      List<NodeId> nextReplicas = new ArrayList<>(replicas);
+      nextReplicas.replaceAll(replica -> replica.equals(move.from()) ? move.to() : replica);
+      sets.add(nextReplicas);
     }
-    return new Acceptors(asked, sets);
+    return new Acceptors(acceptors, sets);
   }
 
-  /// The replica that what a guest knows alone is handed to.
+  /// Returns the replica to which a leaving node hands over the state that only it has.
   public static NodeId targetReplica(TableSpec table, PartitionDescriptor partition, NodeId guest) {
     return new ReplicaSet(guest, members(table, partition)).sourceReplicas().getFirst();
   }
 
-  /// Refuses a caller's request where a node takes none of its kind.
-  public static boolean turnAway(PartitionDescriptor partition, NodeId node, NodeCall call) {
+  /// Rejects a call if the node is rebuilding, joining or leaving, or returns false.
+  public static boolean rejectIfNotServing(
+      PartitionDescriptor partition, NodeId node, NodeCall call) {
     Operation operation = call.request().operation();
     Result.Refused refused =
         operation instanceof Operation.NodeRead || operation instanceof Operation.NewestCatalog
@@ -130,7 +132,7 @@ public final class LeaderlessRoles {
             Result.Reason.STALE_EPOCH, label(partition, node) + " " + partition.id());
   }
 
-  /// Whom a node takes everything over from; nobody if it has what it must.
+  /// Returns the replicas from which a node must copy its state; empty unless it is incomplete.
   public static List<NodeId> sourceReplicas(
       TableSpec table, PartitionDescriptor partition, NodeId node) {
     return isIncomplete(partition, node)
@@ -151,8 +153,8 @@ public final class LeaderlessRoles {
         || move.stage() == Move.Stage.LEAVING;
   }
 
-  /// Whether a node keeps everything, or did. For a node that withdraws, the description cannot
-  /// tell; see [ReplicaIdentity#resumeRole].
+  /// Returns whether a node is or was a full replica, as opposed to a handoff node. The descriptor
+  /// does not show that for a withdrawing node; see [ReplicaIdentity#resumeRole].
   static boolean isReplica(PartitionDescriptor partition, NodeId node) {
     Move move = partition.peers().move();
     if (move != null && move.guest().equals(node)) {

@@ -36,33 +36,32 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// Applies what the log of a leaderless replica has of the replacement of a table by a copy
-/// ([MigrationRequest]). Such a record has format 3, beside [LogRecord]'s format 1: `format u8 = 3
-/// · request`.
+/// Applies the migration steps ([MigrationRequest]) in the log of a leaderless replica. Their
+/// records have format 3, whereas a [LogRecord] has format 1: `format u8 = 3 · request`.
 ///
-/// Each replica of a copy gets every item by itself. The items keep the dots that they had, and a
-/// replica has *seen* all dots of their origins up to the last one that came. So to the protocol
-/// they are old writes of replicas that have left: a write supersedes them as any others, and a
-/// replica that begins later walks for them.
+/// Each replica of the target table receives every item independently. The items retain their dots,
+/// and the replica counts all dots of their origins as seen, up to the highest that it has
+/// received. The protocol therefore treats them as old writes of former replicas: new writes
+/// supersede them as usual, and a replica that joins later copies them in a full sync.
 public final class MigrationRecords {
   private static final int FORMAT = 3;
 
   private final Store store;
   private final PartitionDescriptor descriptor;
-  private final ItemStore held;
+  private final ItemStore itemStore;
   private final MerkleTree tree;
   private final ShownChanges changes;
   private final MigrationMarks marks;
   private final MigrationWatch watch;
   private final Fences fences;
 
-  /// Of writes to the table whose place this one has taken.
+  /// The outcomes of writes to the table that this one replaced.
   private final DeduplicationTable inherited;
 
   MigrationRecords(
       Store store,
       PartitionDescriptor descriptor,
-      ItemStore held,
+      ItemStore itemStore,
       MerkleTree tree,
       ShownChanges changes,
       MigrationWatch watch) {
@@ -70,7 +69,7 @@ public final class MigrationRecords {
     this.changes = changes;
     this.store = store;
     this.descriptor = descriptor;
-    this.held = held;
+    this.itemStore = itemStore;
     this.tree = tree;
     this.marks = new MigrationMarks(descriptor);
     this.fences = new Fences(store, descriptor);
@@ -83,7 +82,7 @@ public final class MigrationRecords {
     return out.take();
   }
 
-  public static boolean isOne(Bytes record) {
+  public static boolean isRecord(Bytes record) {
     return !record.isEmpty() && record.get(0) == FORMAT;
   }
 
@@ -115,26 +114,26 @@ public final class MigrationRecords {
         : List.of();
   }
 
-  /// @param done gets the result, and the dots that are seen by it
+  /// @param done receives the result, and the dots that the entry adds to the frontier
   void apply(LogEntry entry, Store.Batch batch, BiConsumer<Result, Frontier> done) {
     MigrationRequest request = decode(entry.payload());
     Result.Refused refused =
-        request instanceof MigrationRequest.ForTarget of ? marks.admit(of) : null;
+        request instanceof MigrationRequest.ForTarget step ? marks.admit(step) : null;
     if (refused != null) {
       done.accept(refused, Frontier.EMPTY);
     } else if (request instanceof MigrationRequest.Adopt(_, List<Adopted> items)) {
-      held.read(
+      itemStore.read(
           items.stream().map(Adopted::encodedKey).distinct().toList(),
           old -> done.accept(new Result.Missing(), adopt(items, old, batch)));
     } else if (request instanceof MigrationRequest.Backfill page) {
-      held.read(
+      itemStore.read(
           page.encodedKeys(),
           items -> {
             changes.backfill(entry, page, items, batch);
             done.accept(new Result.Missing(), Frontier.EMPTY);
           });
     } else if (request instanceof MigrationRequest.Announce(_, List<Bytes> keys)) {
-      held.read(
+      itemStore.read(
           keys,
           items -> {
             changes.announced(entry, keys, items, batch);
@@ -149,7 +148,7 @@ public final class MigrationRecords {
           position(entry.index()),
           () ->
               done.accept(
-                  new Result.MigrationState(note(request, entry, batch), Version.NONE),
+                  new Result.MigrationState(applyStep(request, entry, batch), Version.NONE),
                   Frontier.EMPTY));
     }
   }
@@ -176,7 +175,7 @@ public final class MigrationRecords {
         });
   }
 
-  private Bytes note(MigrationRequest request, LogEntry entry, Store.Batch batch) {
+  private Bytes applyStep(MigrationRequest request, LogEntry entry, Store.Batch batch) {
     Consumer<FencingTokens> adoptFences = tokens -> fences.adopt(tokens, batch);
     switch (request) {
       case MigrationRequest.LockAll lock -> marks.lock(lock.attempt());
@@ -185,8 +184,8 @@ public final class MigrationRecords {
       case MigrationRequest.MergeOutcomes(_, List<Bytes> pages) ->
           pages.forEach(page -> InheritedWrites.adopt(page, Rule.MERGE, inherited, adoptFences));
       case MigrationRequest.MergeFences(FencingTokens tokens) -> adoptFences.accept(tokens);
-      case MigrationRequest.NoteProgress noted -> {
-        return marks.note(noted);
+      case MigrationRequest.NoteProgress progress -> {
+        return marks.note(progress);
       }
       case MigrationRequest.Open(_, long attempt, long watchUntilMillis) -> {
         watch.recordUntil(watchUntilMillis, batch);
@@ -213,12 +212,12 @@ public final class MigrationRecords {
     for (Adopted each : items) {
       Bytes key = each.encodedKey();
       Item before = current.getOrDefault(key, Item.NOTHING);
-      Item given = Objects.requireNonNullElse(each.item(), Item.NOTHING);
-      Item item = each.isAddition() ? before.merge(given) : given;
+      Item received = Objects.requireNonNullElse(each.item(), Item.NOTHING);
+      Item item = each.isAddition() ? before.merge(received) : received;
       current.put(key, item);
       marks.toggle(hash(key, before) ^ hash(key, item));
       tree.replace(key, before, item);
-      held.put(key, before, item, batch);
+      itemStore.put(key, before, item, batch);
       for (Item.Sibling sibling : item.siblings()) {
         Dot dot = sibling.dot();
         if (!seen.covers(dot)) {

@@ -7,9 +7,9 @@ import dev.gamut.base.Version;
 import dev.gamut.model.Item;
 import dev.gamut.model.Markers;
 import dev.gamut.model.NameDots;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.ChangeFeed;
 import dev.gamut.node.statemachine.LogEntry;
 import dev.gamut.replication.leaderless.message.LogRecord;
@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The change feed of a leaderless replica: what callers see of each item, before and after.
+/// Writes the change feed of a leaderless replica: each item as clients see it, before and after a
+/// change.
 ///
-/// A write that an item takes counts also where nothing else is shown by it: who has read another
-/// replica may know what it replaced there. So a delete is there although nobody put anything here.
+/// A write is recorded even if the visible state does not change, because a reader may have
+/// received the replaced value from another replica. The feed can therefore have a delete without a
+/// preceding put.
 public final class ShownChanges {
   private final ChangeFeed feed;
   private final MergeRules rules;
@@ -60,7 +62,7 @@ public final class ShownChanges {
         !isCleaning && !Markers.removeAll(before).siblings().equals(values.siblings());
     boolean isRedelivery = !Markers.redeliveries(before).containsAll(Markers.redeliveries(after));
     if (isWrite || isRedelivery || !shownBefore.siblings().equals(shownAfter.siblings())) {
-      feed.changed(encodedKey, orNull(shownBefore), orNull(orDelete(shownAfter, after)));
+      feed.changed(encodedKey, orNull(shownBefore), orNull(orTombstone(shownAfter, after)));
     }
   }
 
@@ -72,18 +74,18 @@ public final class ShownChanges {
 
   private boolean isOmitted(LogEntry entry, Item item) {
     return item.siblings().stream().allMatch(this::wasLoaded)
-        || feed.omits(orDelete(shown(item), item), entry);
+        || feed.omits(orTombstone(shown(item), item), entry);
   }
 
   /// The origins of the partition's first replicas were also granted before the cutover.
   private boolean wasLoaded(Item.Sibling value) {
     long origin = value.dot().origin();
-    return TableCopy.mayHaveInherited(table, origin) && !feed.partition().isOrigin(origin);
+    return TableState.of(table).mayHaveInherited(origin) && !feed.partition().isOrigin(origin);
   }
 
   /// Returns a stored item as a change reports it; null if nothing is stored.
   public @Nullable Item stateOf(Item stored) {
-    return orNull(orDelete(shown(stored), stored));
+    return orNull(orTombstone(shown(stored), stored));
   }
 
   /// Records the states of keys whose values a migration has changed. They have no dots, so their
@@ -120,7 +122,7 @@ public final class ShownChanges {
     feed.advanceBackfill(page.since());
   }
 
-  /// @param before what the replica had seen
+  /// @param before the replica's frontier before the entry
   void applied(LogEntry entry, LogRecord record, Frontier before, Store.Batch batch) {
     if (before.isEmpty()) {
       feed.beginBackfill();
@@ -131,7 +133,8 @@ public final class ShownChanges {
     feed.applied(record instanceof LogRecord.Expire of ? at(entry, of) : entry, before, batch);
   }
 
-  /// The log of a replica has the time of the last write; what expires does so later.
+  /// Returns the entry with the time of its expiration, if that is later. The log's time is
+  /// otherwise that of the last write.
   private static LogEntry at(LogEntry entry, LogRecord.Expire expire) {
     HybridTime then = HybridTime.ofMillis(expire.millis());
     return then.compareTo(entry.time()) > 0
@@ -139,7 +142,8 @@ public final class ShownChanges {
         : entry;
   }
 
-  /// Values and versions, and what else is held: a write that has seen this replaces that too.
+  /// Returns the visible values of an item. Its context has the hidden live values, so that a write
+  /// with this context replaces them too.
   private Item shown(Item item) {
     boolean hasNames = rules.keepsSiblings() && !rules.counts() && listsNames.getAsBoolean();
     List<Item.Sibling> siblings = new ArrayList<>();
@@ -159,8 +163,9 @@ public final class ShownChanges {
             : hidden);
   }
 
-  /// Of what is deleted the delete, for its version.
-  private static Item orDelete(Item shown, Item item) {
+  /// Returns the visible item or, if the key is deleted, a tombstone with the version of the
+  /// delete.
+  private static Item orTombstone(Item shown, Item item) {
     if (!shown.siblings().isEmpty() || item.siblings().isEmpty()) {
       return shown;
     }
