@@ -11,19 +11,19 @@ import dev.gamut.replication.paxos.PaxosMessage;
 import dev.gamut.replication.raft.message.RaftCodec;
 import dev.gamut.replication.raft.message.RaftMessage;
 
-/// Which step of its protocol a message between replicas is, for simulations that hold some back.
+/// Classifies a message between replicas by protocol step, so that a simulation can delay it.
 public enum MessageKind {
-  /// The first part of a snapshot under Raft.
+  /// The first chunk of a Raft snapshot.
   SNAPSHOT_START,
-  /// Any other part of what one replica copies to another, or its receipt.
+  /// Any other part of a bulk transfer between replicas, or its acknowledgment.
   TRANSFER,
   /// A write to a leaderless replica.
   WRITE,
-  /// What Paxos decided.
+  /// A Paxos commit.
   DECISION,
   OTHER;
 
-  /// @param message as [ReplicaHost#send] was given it
+  /// Classifies a Raft message, as passed to [ReplicaHost#send].
   public static MessageKind ofRaft(ByteReader message) throws MalformedException {
     return switch (RaftCodec.read(message)) {
       case RaftMessage.InstallSnapshot part -> part.chunk() == 0 ? SNAPSHOT_START : TRANSFER;
@@ -32,7 +32,7 @@ public enum MessageKind {
     };
   }
 
-  /// @param message as [ReplicaHost#send] was given it
+  /// Classifies a message between leaderless replicas, as passed to [ReplicaHost#send].
   public static MessageKind ofLeaderless(ByteReader message) throws MalformedException {
     return switch (RetryNotices.readChannel(message)) {
       case LeaderlessReplica.PLAIN ->

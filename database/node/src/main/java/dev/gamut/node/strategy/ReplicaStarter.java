@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a replica to life from what the journal and the store hold of it, which may be nothing:
-/// finds out what that is, and hands it to the strategy.
+/// Starts a replica from its state in the journal and the store, which may be empty. It checks that
+/// state for damage, loads it, and passes it to the table's strategy.
 public final class ReplicaStarter {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -35,12 +35,12 @@ public final class ReplicaStarter {
   private final @Nullable RecoveredGroup group;
   private final StrategySettings tuning;
 
-  /// The number that the journal notes of entries for [#start]: their terms.
+  /// Returns the term of an encoded log entry. The journal indexes these terms for [#start].
   public static long termOf(Bytes entry) {
     return TermReader.termOf(entry);
   }
 
-  /// @param group what the journal holds of the partition; null for nothing
+  /// @param group the partition's state in the journal; null if there is none
   public ReplicaStarter(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -54,18 +54,18 @@ public final class ReplicaStarter {
     this.tuning = tuning;
   }
 
-  /// @param done hears of nothing when the replica cannot be served here
+  /// @param done receives the replica, or null if this node cannot serve it
   public void start(StrategyKind kind, Consumer<@Nullable Replica> done) {
     Strategy strategy = StrategyRegistry.of(kind);
     if (kind == StrategyKind.LOCAL && isOfEarlierStay() && !descriptor.hasJoined(host.self())) {
-      // A copy has taken the place of its table, which this node's catalog does not say yet.
+      // An online migration has replaced the table, but this node's catalog does not show it yet.
       done.accept(null);
     } else if (isOfEarlierStay()) {
       ReplicaDataRemoval.remove(host.store(), descriptor, () -> true, () -> load(strategy, done));
     } else if (isStoreWhole()) {
       mendDerived(() -> load(strategy, done));
     } else if (group == null) {
-      // It is new here: what was lost in its place was another's.
+      // The replica is new on this node, so the lost keys belonged to an earlier replica.
       ReplicaDataRemoval.remove(host.store(), descriptor, () -> true, () -> load(strategy, done));
     } else {
       strategy.startDamaged(
@@ -73,8 +73,8 @@ public final class ReplicaStarter {
     }
   }
 
-  /// Whether what the store has is of a replica under Raft that has left, and the next one is to
-  /// begin before all of it is deleted.
+  /// Returns whether the store may contain leftovers of a Raft replica that has left this node.
+  /// They must be deleted before the next replica starts.
   private boolean isOfEarlierStay() {
     return !descriptor.isLeaderless()
         && (group == null
@@ -82,10 +82,10 @@ public final class ReplicaStarter {
             : ConsensusStarter.hasLeft(group.state()));
   }
 
-  /// Returns whether the store has all that it was given of this replica.
+  /// Returns whether the store has lost none of this replica's keys.
   ///
-  /// Checks only keys that a rebuild writes or deletes. The unused keys between them remain lost
-  /// forever, and would have a rebuilt replica discarded at every start.
+  /// Checks only keys that a rebuild writes or deletes. The unused keys between them remain marked
+  /// as lost, and would cause a rebuilt replica to be discarded at every start.
   private boolean isStoreWhole() {
     PartitionId id = descriptor.id();
     return isDataWhole()
@@ -104,7 +104,7 @@ public final class ReplicaStarter {
         .allMatch(range -> store.isWhole(range.from(), requireNonNull(range.to())));
   }
 
-  /// What is derived from items is made again when a part of it was lost.
+  /// Deletes the local indexes if any part of them was lost, so that they are rebuilt.
   private void mendDerived(Runnable next) {
     Bytes derived = StoreKeys.derived(descriptor);
     if (host.store().isWhole(derived, StoreKeys.behind(derived))) {

@@ -6,7 +6,7 @@ import dev.gamut.node.strategy.leaderless.LeaderlessStrategy;
 import dev.gamut.node.strategy.local.LocalStrategy;
 import dev.gamut.node.strategy.replica.Strategy;
 
-/// All strategies that there are.
+/// Maps each [StrategyKind] to its implementation.
 public final class StrategyRegistry {
   private static final Strategy LOCAL = new LocalStrategy();
   private static final Strategy CONSENSUS = new ConsensusStrategy();

@@ -100,7 +100,7 @@ final class AppendCoalescer {
 
   /// Delivers a message now or within [#DELAY_NANOS], in the order of arrival.
   ///
-  /// @param lastIndex of the follower's log
+  /// @param lastIndex the last index of the follower's log
   void receive(NodeId from, RaftMessage message, long lastIndex) {
     if (config.reportsTails()) {
       if (message instanceof AppendEntries append && hold(from, append, lastIndex)) {

@@ -55,7 +55,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
 
-  /// Every message is checked against it. It stays when replicas move.
+  /// The partition's epoch, against which every message is checked. Moves do not change it.
   private final long epoch;
 
   private final StateMachine machine;
@@ -64,7 +64,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final LinearizableReads reads;
   private final LockQueue locks;
 
-  /// Null where there are no items.
+  /// Null if the partition does not store items.
   private final @Nullable TransactionCoordinator transactions;
 
   private final Snapshots snapshots;
@@ -235,7 +235,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   private boolean isServedHere(NodeCall call, Operation.Read read) {
     if (raft.isRecovering()) {
-      // What is here may be half a snapshot, or lack what it had.
+      // The store may contain a partial snapshot, or may have lost data.
       return false;
     }
     if (raft.isGathering()) {
@@ -243,7 +243,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     }
     if (!items.isWholeFor(read)
         || (!ReplicaReads.isEventual(call) && locks.reads().isLocked(read))) {
-      // The leader answers once it knows.
+      // The leader serves the read once its result is determined.
       return false;
     }
     long applied = applier.position().index();
@@ -302,7 +302,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     reads.ask(this::step);
   }
 
-  /// Feeds the core. Effects may cause further events at once; those wait their turn.
+  /// Passes an event to Raft. Events that its effects cause are queued and processed afterward.
   void step(RaftEvent event) {
     if (!closed) {
       feed(event);
@@ -413,7 +413,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     }
   }
 
-  /// The term in which this replica leads; 0 while it does not.
+  /// Returns the current term if this replica is the leader, and otherwise 0.
   long leadingTerm() {
     return raft.role() == Role.LEADER ? raft.term() : 0;
   }
@@ -435,7 +435,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     return members.release(leaving, raft);
   }
 
-  /// One that joins is missed by nobody.
+  /// A replica that is still joining does not count, because the partition does not depend on it.
   @Override
   public boolean isRecovering() {
     return raft.isRecovering() && descriptor.replicas().contains(host.self());

@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a replica under Raft to life, and finds out what it is worth: all that it ever said it
-/// had, less than that, or a snapshot that was being installed when the node stopped.
+/// Starts a Raft replica from its recovered state. It determines whether that state is complete,
+/// has lost something that the replica acknowledged, or is a partly installed snapshot.
 public final class ConsensusStarter {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -39,7 +39,7 @@ public final class ConsensusStarter {
   private final StrategySettings tuning;
   private final NonVotingMarker behindMark;
 
-  /// Whether the replica does not vote until it has caught up; the mark in the store says so.
+  /// Whether the replica must catch up before it votes, as recorded by the [NonVotingMarker].
   private boolean behind;
 
   public ConsensusStarter(
@@ -56,21 +56,23 @@ public final class ConsensusStarter {
     this.behindMark = new NonVotingMarker(host, descriptor.id());
   }
 
-  /// The record that the journal keeps of a replica that has left its group. Should it begin again,
-  /// it does not vote before it has recovered: it knows neither its votes any more nor what it had
-  /// acknowledged.
+  /// Returns the journal state that marks a replica as having left its group. If the replica starts
+  /// again, it does not vote until it has recovered, because it has lost its votes and the entries
+  /// that it acknowledged.
   public static Bytes markOfLeft() {
     return new LogCompaction.Kept(HardState.INITIAL, SnapshotPoint.ZERO, LogCompaction.LEFT)
         .encode();
   }
 
-  /// @param state that the journal keeps of a replica
+  /// Returns whether a replica's journal state is [#markOfLeft].
   public static boolean hasLeft(Bytes state) {
     return state.equals(markOfLeft());
   }
 
-  /// @param installing the mark of a snapshot that was being installed when the node stopped
-  /// @param applied what the machine has loaded
+  /// Starts the replica and passes it to `done`.
+  ///
+  /// @param installing the marker of a snapshot whose installation was interrupted; null for none
+  /// @param applied the position that the state machine has loaded
   public void start(
       @Nullable Bytes installing, AppliedPosition applied, Consumer<@Nullable Replica> done) {
     behindMark.find(
@@ -136,8 +138,9 @@ public final class ConsensusStarter {
         () -> rebuild("has records that cannot be read", kept, done));
   }
 
-  /// A list of members is durable before its entry. Was it to take the place of an earlier one, and
-  /// the entry was lost in a crash, then the log still has the earlier one, which is in force.
+  /// Repairs the membership after a crash. A pending membership is persisted before its log entry.
+  /// If that entry was lost, the log may still contain an earlier pending membership that it was to
+  /// overwrite, and that one is in effect.
   private static void mendMembers(
       LogCompaction.Kept kept, TermReader reader, Consumer<LogCompaction.Kept> next) {
     MemberLists lists = kept.state().members();
@@ -154,15 +157,15 @@ public final class ConsensusStarter {
             next.accept(kept.with(kept.state().withMembers(new MemberLists(committed, found)))));
   }
 
-  /// Whether the journal has forgotten the log for a snapshot, and knows of no other: the node
-  /// stopped when that was installed, and has acknowledged nothing since. A log that lost its end
-  /// may have reached further than what is applied.
+  /// Returns whether the log was discarded for a snapshot and has not been restarted. The node then
+  /// stopped right after the installation, and has acknowledged nothing since. In contrast, a log
+  /// that lost its tail may have extended beyond the applied position.
   private boolean isWiped(LogCompaction.Kept kept) {
     return kept.point().index() == 0 && (group == null || group.lastIndex() == 0);
   }
 
-  /// Whether nothing is here, and nothing says that the group is new. The catalog's group may be
-  /// new, or as old as the cluster: an empty disk looks the same. And a replica that has moved here
+  /// Returns whether the replica has no state, and cannot assume that its group is new. On an empty
+  /// disk, a new catalog group looks the same as an old one. A replica that has moved to this node
   /// may have been here before.
   private boolean isBlank() {
     if (group == null) {
@@ -174,17 +177,17 @@ public final class ConsensusStarter {
     return group.isLost() || (behind && !group.damaged() && group.lastIndex() == 0);
   }
 
-  /// Whether the replica is being moved here, and so was not here when the disk was last empty.
+  /// Returns whether the replica is moving to this node, in which case an empty state is expected.
   private boolean isOnItsWay() {
     Move move = descriptor.peers().move();
     return move != null && move.brings(host.self());
   }
 
-  /// The others know whether this replica ever had something. Until they have told, the mark keeps
-  /// it from voting, however often it restarts.
+  /// Starts a replica without state. Only the other replicas know whether it ever had any. Until
+  /// they respond, the marker prevents it from voting, even across restarts.
   ///
-  /// One that had left its group waits for a snapshot. It must not take the group for a new one: a
-  /// catalog of before it left may name it alone, or others that have left as well.
+  /// A replica that had left its group waits for a snapshot. It must not assume that the group is
+  /// new: an outdated catalog may list only this replica, or others that have also left.
   private void startBlank(Consumer<@Nullable Replica> done) {
     LogCompaction.Kept kept = kept();
     boolean hadLeft = kept.recovered() == LogCompaction.LEFT;
@@ -209,8 +212,8 @@ public final class ConsensusStarter {
     }
   }
 
-  /// It waits for a snapshot; by the log that it gave up for one it votes, if its votes are all
-  /// known.
+  /// Starts a replica whose snapshot installation was interrupted. It waits for another snapshot.
+  /// If its voting record is intact, it votes according to the log that it discarded.
   private void resumeInstalling(
       @Nullable SnapshotPoint givenUp, LogCompaction.Kept kept, Consumer<@Nullable Replica> done) {
     if (givenUp == null || behind || isSuspect() || givenUp.term() > kept.state().term()) {
@@ -228,14 +231,14 @@ public final class ConsensusStarter {
     }
   }
 
-  /// A disk that lost records of others may have lost the last ones of this group, and nothing
-  /// shows it. Where the others are enough to elect a leader this one waits until it has all that
-  /// is committed.
+  /// Returns whether this group's latest records may have been lost undetected, because the journal
+  /// lost records of other groups. Such a replica catches up before it votes, but only if the other
+  /// voters can elect a leader without it.
   private boolean isSuspect() {
     return group != null && group.suspect() && membership().voters().size() > 2;
   }
 
-  /// The journal must know where the log goes on before the next entry comes.
+  /// Restarts the log after the applied position. The journal needs this before the next append.
   private void restartLog(
       LogCompaction.Kept kept,
       TermReader reader,
@@ -246,9 +249,9 @@ public final class ConsensusStarter {
     finishUnlessForgetful(kept.with(point), reader, applied, done);
   }
 
-  /// A log is never durable before the term that it belongs to: when it is of a later term than the
-  /// state beside it, the record of term and vote was lost, and the replica may not vote again in
-  /// terms that it has forgotten.
+  /// Finishes the start, as a non-voter if the record of term and vote was lost. A term is always
+  /// durable before its entries, so a log with a later term than the hard state shows that loss.
+  /// The replica must not vote again in the terms that it has forgotten.
   private void finishUnlessForgetful(
       LogCompaction.Kept kept,
       TermReader reader,
@@ -272,7 +275,7 @@ public final class ConsensusStarter {
     finish(whole(kept, kept.point(), reader, applied), applied, kept, done);
   }
 
-  /// It neither votes nor counts until a leader has sent it everything.
+  /// Starts a replica that neither votes nor counts toward a quorum until a leader has rebuilt it.
   private void rebuild(String why, LogCompaction.Kept kept, Consumer<@Nullable Replica> done) {
     fallBehind(
         why + ": waits for a snapshot",
@@ -324,7 +327,7 @@ public final class ConsensusStarter {
     return start(kept, InitialState.Standing.INSTALLING, givenUp);
   }
 
-  /// Begins without a log.
+  /// Returns an initial state with an empty log.
   private InitialState start(
       LogCompaction.Kept kept, InitialState.Standing standing, @Nullable SnapshotPoint givenUp) {
     return new InitialState(
@@ -355,8 +358,8 @@ public final class ConsensusStarter {
     return membership(descriptor, group, tuning.votersMax());
   }
 
-  /// The log says who the members are once they have changed. Until then they are the replicas of
-  /// the catalog, and the one that the group is to remove.
+  /// Returns the persisted membership, if it has ever changed. Otherwise the members are the
+  /// replicas in the catalog, plus the one that a move has yet to remove from the group.
   private static Membership membership(
       PartitionDescriptor descriptor, @Nullable RecoveredGroup group, int votersMax) {
     MemberLists known = kept(descriptor, group).state().members();

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Raft.
+/// Starts Raft replicas, for `consensus` tables, single-leader tables and the lock table.
 public final class ConsensusStrategy implements Strategy {
   @Override
   public StateMachine newStateMachine(
@@ -39,7 +39,7 @@ public final class ConsensusStrategy implements Strategy {
         : items;
   }
 
-  /// Some tables need more than a log: their replicas have one around that of the log.
+  /// Returns a callback that wraps the Raft replica of a lock or single-leader partition.
   private static Consumer<@Nullable Replica> serving(
       Recovered of, Consumer<@Nullable Replica> done) {
     return replica ->
@@ -97,7 +97,7 @@ public final class ConsensusStrategy implements Strategy {
     return new ConsensusStarter(of.host(), of.descriptor(), of.machine(), group, settings);
   }
 
-  /// What this node has of it does not count: it waits for a snapshot.
+  /// Discards the replica's state and waits for a snapshot, or quarantines an only replica.
   @Override
   public void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done) {
     if (replica.descriptor().isOnlyReplica(replica.host().self())) {

@@ -6,12 +6,12 @@ import dev.gamut.replication.raft.message.RaftEvent;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-/// Reads entries back from the journal that the core has no longer in memory.
+/// Reads entries from the journal that Raft no longer has in memory.
 final class EntryLoader {
   private EntryLoader() {}
 
-  /// @param isInLog whether the log has an entry, asked when the journal has answered: meanwhile it
-  ///   may have been cut, or given up for a snapshot, or the replica may have ended
+  /// @param isInLog tests whether the log still contains an index when the read completes. The log
+  ///     may have been truncated or replaced by a snapshot, or the replica may have been closed
   static void load(
       ReplicaHost host,
       RaftEffect.LoadEntries load,

@@ -6,11 +6,12 @@ import static java.time.Duration.ofSeconds;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.replication.raft.message.RaftMessage;
 
-/// Tracks whether a follower's log has what its leader has committed. A lagging follower is of no
-/// use to a majority, however promptly it answers heartbeats.
+/// Tracks whether a follower's log contains what its leader has committed. A lagging follower
+/// cannot contribute to a majority, however promptly it responds to heartbeats.
 ///
-/// It measures in rounds (Raft §4.2.1). A round ends when the follower has the commit index that it
-/// heard at the round's start. A short round shows that little is left, even under load.
+/// Progress is measured in rounds (Raft §4.2.1). A round ends when the follower reaches the commit
+/// index that it received at the start of the round. A short round shows that little remains, even
+/// under load.
 final class FollowerLag {
   private static final Limit SHORT_ROUND_NANOS =
       new Limit("consensus.short-round", ofSeconds(2), ofMillis(50), ofSeconds(1));

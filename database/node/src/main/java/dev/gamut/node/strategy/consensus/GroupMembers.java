@@ -29,27 +29,28 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the members of a group under Raft to those that the catalog wants, while this replica
-/// leads: one node at a time, learners first (Raft §4.2.1), and a voter leaves only once the one
-/// that takes its place votes. Then it tells the catalog, which until then gives both a replica.
+/// Reconciles the membership of a Raft group with the catalog while this replica is the leader. It
+/// changes one node at a time and adds nodes as learners (Raft §4.2.1). A voter is removed only
+/// after its replacement votes. It then advances the move in the catalog, which assigns a replica
+/// to both nodes until then.
 ///
-/// Where writes are acknowledged before they are committed, a replica that is not reached may be
-/// all that has some. It stays until it has told, unless people have given it up for lost.
+/// If writes are acknowledged before they are committed, an unreachable replica may have the only
+/// copy of some. It remains a voter until it has reported its log, or is declared lost.
 ///
-/// It looks at what is wanted and what is in the log each time anew. So it does not matter who led
-/// before, or whether a move was given up in between.
+/// Each step compares the target membership with the log from scratch, so leader changes and
+/// canceled moves need no special handling.
 final class GroupMembers {
   private static final Limit LOOK_NANOS =
       new Limit("consensus.membership-interval", ofMillis(50), ofMillis(10), ofMillis(300));
 
-  /// A suggestion may be lost; it is made again until the catalog has gone on.
+  /// A request to advance a move may be lost, so it is resent until the catalog changes.
   private static final Limit SUGGEST_NANOS =
       new Limit("consensus.move-resend", ofMillis(500), ofMillis(50), ofMillis(200));
 
-  /// So long a node that leaves the cluster stays in the catalog's group, to hear that it has left.
+  /// How long a departing node stays in the catalog's group, so that it learns of its removal.
   private static final long FAREWELL_NANOS = 500_000_000L;
 
-  /// So long a node that is to leave the cluster is kept from voting until it has.
+  /// How long a node that is about to leave the cluster is prevented from voting.
   private static final long RELEASED_NANOS = 10_000_000_000L;
 
   private static final String HOLDS_MORE =
@@ -63,7 +64,7 @@ final class GroupMembers {
 
   private final Consumer<RaftEvent> step;
 
-  /// Lets another replica lead.
+  /// Transfers leadership to another replica.
   private final Runnable resign;
 
   private PartitionDescriptor descriptor;
@@ -71,12 +72,12 @@ final class GroupMembers {
   private long suggestedNanos = Long.MIN_VALUE;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  /// The last node that was to leave the cluster, and until when it gets no vote.
+  /// The node that was last passed to [#release], which must not vote until the time below.
   private @Nullable NodeId released;
 
   private long releasedUntilNanos;
 
-  /// Why the last change was refused, as far as people were told.
+  /// The last logged reason why a membership change is blocked.
   private @Nullable String told;
 
   private boolean closed;
@@ -95,7 +96,7 @@ final class GroupMembers {
     this.resign = resign;
   }
 
-  /// Those of whom the first so many vote.
+  /// Returns a membership in which the first `votersMax` replicas vote and the rest are learners.
   static Membership of(List<NodeId> replicas, int votersMax) {
     int voters = Math.min(votersMax, replicas.size());
     return new Membership(replicas.subList(0, voters), replicas.subList(voters, replicas.size()));
@@ -125,7 +126,7 @@ final class GroupMembers {
             .filter(member -> replicas.contains(member.id()) && member.state() != Member.State.LOST)
             .toList();
     if (members.size() < replicas.size()) {
-      // The descriptor does not follow the catalog yet.
+      // The descriptor does not reflect the catalog yet.
       return of(replicas, votersMax);
     }
     List<NodeId> voters = SiteTolerance.catalogVoters(catalog, members);
@@ -133,8 +134,8 @@ final class GroupMembers {
         voters, replicas.stream().filter(node -> !voters.contains(node)).toList());
   }
 
-  /// Whether a move was given up only after the new replica had taken the place of one that is
-  /// lost. That one cannot come back, so the new one stays.
+  /// Returns whether a move was canceled after the new replica had replaced a lost one. The lost
+  /// replica cannot return, so the new one stays.
   private boolean isTooLateToWithdraw(Membership now) {
     Move move = descriptor.peers().move();
     return move != null
@@ -144,8 +145,8 @@ final class GroupMembers {
         && !now.isVoter(move.from());
   }
 
-  /// Takes the vote from a node that is to leave, see
-  /// [dev.gamut.node.strategy.replica.Replica#release]. The last voter has nobody to leave it to.
+  /// Demotes a departing node to a learner, unless it is the only member. See
+  /// [dev.gamut.node.strategy.replica.Replica#release].
   boolean release(NodeId leaving, Raft raft) {
     released = leaving;
     releasedUntilNanos = host.monotonicNanos() + RELEASED_NANOS;
@@ -159,7 +160,7 @@ final class GroupMembers {
     return false;
   }
 
-  /// The catalog describes the partition anew.
+  /// Adopts a new descriptor from the catalog.
   void reconfigure(PartitionDescriptor next, Raft raft) {
     descriptor = next;
     if (next.id().equals(PartitionId.CATALOG)) {
@@ -170,8 +171,8 @@ final class GroupMembers {
     proceed(raft);
   }
 
-  /// Takes the next step, if there is one, and sees to it that the one after it is taken. Whoever
-  /// does not lead may come to.
+  /// Makes the next membership change, if any, and schedules another check. Followers schedule it
+  /// too, because they may become the leader.
   void proceed(Raft raft) {
     if (closed || (descriptor.peers().move() == null && isSettled(raft))) {
       return;
@@ -196,8 +197,8 @@ final class GroupMembers {
     return lists.pending() == null && next(lists.latest().members()) == null;
   }
 
-  /// Only with the newest catalog: a leader that is cut off from that would take back what others
-  /// have changed since.
+  /// Takes the leader's next step. Requires the latest catalog: with a stale one, the leader would
+  /// revert changes that others have made since.
   private void lead(Raft raft) {
     MemberLists lists = raft.members();
     boolean leads = !closed && raft.role() == Role.LEADER;
@@ -230,7 +231,8 @@ final class GroupMembers {
         && wanted.stream().anyMatch(node -> !now.isVoter(node) && host.isUnreachable(node));
   }
 
-  /// Where the catalog has no replica any more, nobody is left to tell.
+  /// Returns whether a voter may have acknowledged writes that it has not reported. A node to which
+  /// the catalog no longer assigns a replica cannot report any.
   private boolean mayHoldMore(NodeId node, Raft raft) {
     Move move = descriptor.peers().move();
     return canLose
@@ -240,7 +242,7 @@ final class GroupMembers {
         && (move == null || !move.lost() || !move.from().equals(node));
   }
 
-  /// The change that comes next; null when the members are those that are wanted.
+  /// Returns the next membership change, or null if the membership matches the target.
   private RaftEvent.@Nullable ChangeMember next(Membership now) {
     Membership wanted = wanted(now);
     List<NodeId> all = new ArrayList<>(wanted.voters());
@@ -290,7 +292,7 @@ final class GroupMembers {
     }
   }
 
-  /// Most refusals pass within a moment. People are told of those that may need them.
+  /// Logs a rejected change if it may need an operator. Most rejections are transient.
   void refused(NodeId node, ChangeRefusal reason) {
     boolean needsPeople =
         reason == ChangeRefusal.NO_LIVE_MAJORITY || reason == ChangeRefusal.TOO_MANY;

@@ -16,14 +16,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when leadership returns to the preferred replica: once that is up and has the log, and
-/// no snapshot is being sent. A leader whose store is about to stall, or whose disk is full, hands
-/// leadership to a replica that can accept writes. A full disk is no reason to do so unless a
-/// quorum has space.
+/// Decides when to transfer leadership. It returns to the preferred replica once that replica is
+/// reachable and up to date, and no snapshot is being sent. A leader whose store is about to stall,
+/// or whose disk is full, transfers leadership to a replica that can accept writes. A full disk
+/// causes a transfer only if a quorum has free space.
 ///
-/// One that was asked and did not come to lead may reach this leader and nobody else; asking it at
-/// every turn would depose a healthy leader again and again. So each attempt in vain doubles the
-/// pause before the next.
+/// A target that fails to become leader may be able to reach only this leader, and constant retries
+/// would keep deposing a healthy leader. Each failed attempt therefore doubles the backoff.
 final class LeaderRebalancing {
   private static final long CONTACT_NANOS_MAX = 500_000_000L;
 
@@ -33,13 +32,13 @@ final class LeaderRebalancing {
   private static final Limit LAG_MAX = new Limit("consensus.transfer-lag", 1_000, 10, 30);
   private static final long PAUSE_NANOS_MIN = 1_000_000_000L;
 
-  /// A leader that resigned stops within this time, and is not to lead again before.
+  /// A node whose leader has resigned stops within this time, and must not regain leadership first.
   private static final long RESIGNING_NANOS = 2_000_000_000L;
 
-  /// After a first attempt in vain, a leader that resigns leads on for so long.
+  /// The initial backoff before a resigning leader tries another successor.
   private static final long RESIGN_PAUSE_NANOS_MIN = 250_000_000L;
 
-  /// Within this time one that was chosen comes to lead, or it is not going to.
+  /// How long an operator's choice of leader remains valid if it does not take effect.
   private static final long CHOICE_NANOS = 10_000_000_000L;
 
   private static final long PAUSE_NANOS_MAX = 64 * PAUSE_NANOS_MIN;
@@ -54,7 +53,7 @@ final class LeaderRebalancing {
   private long notBeforeNanos = Long.MIN_VALUE;
   private @Nullable NodeId last;
 
-  /// Whom this one asked to lead in its place, and the term in which it did.
+  /// The target of the latest resignation, and the term in which it was chosen.
   private @Nullable NodeId successor;
 
   private long successorTerm;
@@ -68,13 +67,13 @@ final class LeaderRebalancing {
     this.preferred = descriptor.replicas().getFirst();
   }
 
-  /// The partition has other replicas now.
+  /// Updates the preferred leader after the replica set has changed.
   void reconfigure(PartitionDescriptor descriptor) {
     preferred = descriptor.replicas().getFirst();
   }
 
-  /// People want this one to lead. The choice is over when it has led and another one does: the
-  /// nodes do not remember it across restarts, and must not disagree.
+  /// Records an operator's choice of leader. The choice ends when that replica loses leadership to
+  /// another, because nodes forget it on restart and must not disagree about it.
   void choose(NodeId leader, long nowNanos) {
     if (!leader.equals(chosen)) {
       pauseNanos = PAUSE_NANOS_MIN;
@@ -90,7 +89,7 @@ final class LeaderRebalancing {
     return choice != null && (isDue || choice.equals(last)) ? choice : preferred;
   }
 
-  /// Somebody leads, or nobody is known to.
+  /// Records a leader change; `leader` is null if no leader is known.
   void leaderChanged(@Nullable NodeId leader, long nowNanos) {
     if (leader != null && !leader.equals(chosen) && last != null && last.equals(chosen)) {
       chosen = null;
@@ -104,14 +103,14 @@ final class LeaderRebalancing {
       resignPauseNanos = RESIGN_PAUSE_NANOS_MIN;
       resignNotBeforeNanos = Long.MIN_VALUE;
     }
-    // Its election after a failed handover to the chosen replica must not end the backoff.
+    // Electing the preferred replica after a failed transfer to the chosen one keeps the backoff.
     if (preferred.equals(leader) && preferred.equals(preferred(nowNanos))) {
       pauseNanos = PAUSE_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }
   }
 
-  /// Returns leadership if that is due.
+  /// Starts a leadership transfer if one is due.
   void runMaintenance(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
     if (pressure.isLagging() || (pressure.isReadOnly(self) && !needsFullDisk(raft, nowNanos))) {
       resign(raft, nowNanos, pressure::isKeepingUp, step);
@@ -140,12 +139,11 @@ final class LeaderRebalancing {
     return withSpace <= voters.size() / 2 && voters.stream().anyMatch(pressure::isReadOnly);
   }
 
-  /// Lets another replica lead, because this node is about to stop or to leave. To be repeated: it
-  /// takes a round trip, and the other one may have to catch up first. One that was asked in an
-  /// earlier term stood in vain: it may reach this leader and nobody else. So the next is asked,
-  /// after a pause.
+  /// Transfers leadership because this node is about to stop or leave. Call this repeatedly: the
+  /// transfer takes a round trip, and the target may have to catch up first. A target from an
+  /// earlier term has failed to win its election, so the next follower is tried after a backoff.
   ///
-  /// @return whether this one leads still, and another could
+  /// @return whether this replica is still the leader and has an eligible successor
   boolean resign(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
     return resign(raft, nowNanos, node -> !pressure.isStopping(node), step);
   }

@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The linearizable reads that a leader has under way. All of a turn share one read index (Raft
-/// dissertation §6.4): they wait for it to be confirmed, then for it to be applied.
+/// Tracks a leader's in-flight linearizable reads. The reads of one event loop turn share a read
+/// index (Raft dissertation §6.4). They wait until it is confirmed, and then until it is applied.
 final class LinearizableReads {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -37,13 +37,13 @@ final class LinearizableReads {
   private final LockWaits locks;
   private List<NodeCall> arrived = new ArrayList<>();
 
-  /// By read id; only looked up, and iterated only to refuse everything.
+  /// Rounds that await confirmation, by read ID. Iterated only to reject all reads.
   private final Map<Long, Round> asked = new HashMap<>();
 
-  /// Confirmed, but not applied yet; indexes rise.
+  /// Rounds that are confirmed but not yet applied, in index order.
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
-  /// Tasks that wait for a confirmation of the leadership: those of this turn, and by read id.
+  /// Tasks that await a leadership confirmation: those of this turn, and earlier ones by read ID.
   private final List<Runnable> arrivedTasks = new ArrayList<>();
 
   private final Map<Long, List<Runnable>> askedTasks = new HashMap<>();
@@ -74,7 +74,9 @@ final class LinearizableReads {
     arrived.add(call);
   }
 
-  /// @param level what the replica can vouch for without asking others
+  /// Serves a read from the applied state.
+  ///
+  /// @param level the consistency level that the replica can guarantee without contacting others
   void serveNow(NodeCall call, Operation.Read read, Level.Kind level, long applied) {
     reader.serve(call, read, reader.given(level, () -> List.of(host.self()), applied));
   }
@@ -129,7 +131,10 @@ final class LinearizableReads {
     step.accept(new RaftEvent.ReadRequested(lastId));
   }
 
-  /// @return when it was asked for
+  /// Handles a confirmed read index.
+  ///
+  /// @return when the confirmation was requested, or [Long#MIN_VALUE] if it does not bound
+  ///     staleness
   long ready(long id, long index, long appliedIndex) {
     List<Runnable> tasks = askedTasks.remove(id);
     if (tasks != null) {
@@ -209,14 +214,14 @@ final class LinearizableReads {
     call.refuse(Result.Reason.DRAINING, "the replica is stopping");
   }
 
-  /// Which replicas had answered, for receipts: the leader, and followers as it knows them.
+  /// Determines which replicas a receipt lists: the leader, and the followers that responded.
   record AnsweredBy(NodeId self, Supplier<List<FollowerStatus>> followers) {
-    /// Those that the leader heard from since a read began.
+    /// Returns the replicas that have responded since the given time.
     List<NodeId> since(long nanos) {
       return those(follower -> follower.lastContactNanos() >= nanos);
     }
 
-    /// Those that have an entry durably.
+    /// Returns the replicas that have stored an entry durably.
     List<NodeId> holding(long index) {
       return those(follower -> follower.matchIndex() >= index);
     }

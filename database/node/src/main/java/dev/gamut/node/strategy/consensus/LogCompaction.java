@@ -15,30 +15,31 @@ import dev.gamut.replication.raft.message.HardState;
 import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Role;
 
-/// Keeps the record beside a group's log in the journal, and decides where the log may be cut:
-/// below what the store has flushed, and not before slow followers have the entries, unless the
-/// journal presses; then they get a snapshot.
+/// Maintains a group's state record in the journal, and decides how far its log may be truncated.
+/// Entries are retained until the store has flushed them and slow followers have received them. If
+/// the journal needs the space, slow followers get a snapshot instead.
 final class LogCompaction {
   private static final RarePath FOLLOWERS_IGNORED = new RarePath("consensus.early-compaction");
 
-  /// In the place of the number of the last loss that was made up for: the replica has left its
-  /// group, and so lacks all that it had, whatever the store says.
+  /// The value of [Kept#recovered] for a replica that has left its group. Such a replica counts as
+  /// having lost all its data, whatever the store contains.
   static final long LEFT = -1;
 
-  /// Entries kept behind the flushed position, so that a follower that was away briefly needs none.
+  /// How many applied entries are retained, so that a short outage does not require a snapshot.
   private final long entriesKept;
 
   private final ReplicaHost host;
   private Kept kept;
 
-  /// The record that is kept beside the log. Format 1: `format u8 = 1 · hard state · index varint ·
-  /// term varint · time i64`, the last three being the point after which the log begins. Format 2,
-  /// of a replica that has recovered something it had lost: the same with `format u8 = 2`, and
-  /// `recovered varint` behind it. Format 3, of a group whose members have changed: the same with
-  /// `format u8 = 3`, and their lists ([MemberLists]) behind that.
+  /// The state record that the journal stores with a group's log.
   ///
-  /// @param recovered the number of the last loss that was made up for, see [NonVotingMarker]; 0
-  ///   for none, and [#LEFT] for less than that
+  /// Format 1 is `format u8 = 1 · hard state · index varint · term varint · time i64`. The last
+  /// three fields are the point after which the log starts. Format 2, for a replica that has
+  /// recovered from data loss, appends `recovered varint`. Format 3, for a group whose membership
+  /// has changed, appends the [MemberLists] to format 2.
+  ///
+  /// @param recovered the number of the last data loss that the replica recovered from (see
+  ///     [NonVotingMarker]); 0 for none, or [#LEFT]
   record Kept(HardState state, SnapshotPoint point, long recovered) {
     private static final int FORMAT = 1;
     private static final int FORMAT_RECOVERED = 2;
@@ -97,14 +98,14 @@ final class LogCompaction {
     host.logState(kept.encode());
   }
 
-  /// The number that the next loss would have.
+  /// Returns the number to assign to the next data loss.
   long nextLoss() {
     return kept.recovered() + 1;
   }
 
-  /// The replica has again all that it may have lost.
+  /// Records that the replica has recovered everything that it may have lost.
   ///
-  /// @param isNewGroup whether that is nothing, because the group is new
+  /// @param isNewGroup whether nothing was lost, because the group is new
   void recovered(boolean isNewGroup) {
     if (isNewGroup) {
       host.groupIsNew();
@@ -113,7 +114,7 @@ final class LogCompaction {
     host.logState(kept.encode());
   }
 
-  /// The highest index that nobody should need from the log any more.
+  /// Returns the highest index that may be dropped from the log.
   long limit(Raft raft) {
     long limit = raft.appliedIndex() - Math.min(entriesKept, host.entriesKeptMax());
     if (raft.role() == Role.LEADER && !FOLLOWERS_IGNORED.isTaken()) {
@@ -130,13 +131,13 @@ final class LogCompaction {
     host.logStart(at.index() + 1);
   }
 
-  /// Drops the whole log, because a snapshot begins to be installed.
+  /// Drops the entire log at the start of a snapshot installation.
   void wipe() {
     host.logReset();
     point(SnapshotPoint.ZERO);
   }
 
-  /// The log begins behind a snapshot that was installed.
+  /// Restarts the log after an installed snapshot.
   void restart(SnapshotPoint at) {
     host.logStart(at.index() + 1);
     point(at);

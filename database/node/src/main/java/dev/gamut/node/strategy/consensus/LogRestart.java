@@ -5,7 +5,7 @@ import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.replication.raft.message.RaftEffect;
 import java.util.function.Consumer;
 
-/// What becomes of a replica's log while a snapshot takes the place of its state.
+/// Discards and restarts the log while a snapshot is installed.
 final class LogRestart implements Snapshots.Steps {
   private final ReplicaHost host;
   private final LogCompaction compaction;
@@ -14,7 +14,7 @@ final class LogRestart implements Snapshots.Steps {
   private final Consumer<AppliedPosition> applyFrom;
   private final Runnable chunkInstalled;
 
-  /// @param applyFrom has the replica apply what comes behind a position
+  /// @param applyFrom resumes applying the log after a position
   LogRestart(
       ReplicaHost host,
       LogCompaction compaction,

@@ -11,14 +11,14 @@ import dev.gamut.storage.Store;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/// Says in the store that a replica under Raft lost something that it had acknowledged, so that it
-/// does not vote until it has caught up (see Start.Standing#BEHIND), however often it restarts in
-/// between.
+/// A marker in the store that records that a Raft replica lost acknowledged data. It prevents the
+/// replica from voting until it has caught up, even across restarts (see
+/// `InitialState.Standing.BEHIND`).
 ///
-/// It is durable before the replica does anything at all. It names the loss by a number, and the
-/// record beside the log says which loss was recovered last ([LogCompaction.Kept#recovered]): that
-/// is durable at once, while the store may give the mark back after a crash. Would it count then, a
-/// cluster that lost power as a whole might find no replica that remembers.
+/// The marker is durable before the replica does anything else. It identifies the loss by a number,
+/// and the journal records the last recovered loss ([LogCompaction.Kept#recovered]). That record is
+/// durable immediately, whereas a deleted marker can reappear after a crash. If such a marker
+/// counted, a cluster-wide power failure could leave no replica that may vote.
 final class NonVotingMarker {
   private final Store store;
   private final Bytes key;
@@ -28,12 +28,12 @@ final class NonVotingMarker {
     key = StoreKeys.behind(partition);
   }
 
-  /// Sets it together with something else.
+  /// Adds the marker to a batch.
   static void put(Store.Batch batch, PartitionId partition, long loss) {
     batch.put(StoreKeys.behind(partition), new ByteWriter(9).varint(loss).take());
   }
 
-  /// @param answer hears the number of the loss; 0 when there is none
+  /// @param answer receives the number of the loss, or 0 if there is no marker
   void find(Consumer<Long> answer) {
     store.get(key, found -> answer.accept(found == null ? 0 : lossOf(found)));
   }
@@ -46,14 +46,15 @@ final class NonVotingMarker {
     }
   }
 
-  /// Goes on once the mark survives a crash.
+  /// Writes the marker, and calls `done` once it is durable.
   void set(PartitionId partition, long loss, Runnable done) {
     Store.Batch batch = new Store.Batch();
     put(batch, partition, loss);
     write(batch, () -> true, () -> store.flush(done));
   }
 
-  /// Takes the mark away, unless the replica has ended meanwhile: then the next one knows better.
+  /// Deletes the marker, unless the replica is closed first. The marker then belongs to its
+  /// successor.
   void clear(BooleanSupplier isOpen) {
     write(new Store.Batch().delete(key), isOpen, () -> {});
   }

@@ -34,8 +34,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The writes that a leader has under way: gathered in a turn, proposed as one batch, waiting for
-/// their place in the log and then for their outcome.
+/// Tracks a leader's in-flight writes. They are collected during an event loop turn and proposed as
+/// one batch. Each then waits for its log index, and finally for its outcome.
 final class PendingWrites {
   /// See [#deferFinishes].
   static final Limit FINISH_DELAY_NANOS =
@@ -49,13 +49,13 @@ final class PendingWrites {
   private final LockQueue locks;
   private final List<NodeCall> arrived = new ArrayList<>();
 
-  /// In the order of proposal ids, which is the order in which the core answers them.
+  /// In proposal ID order, which is the order in which Raft reports on them.
   private final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
 
-  /// In the order of the log.
+  /// In log order.
   private final ArrayDeque<Appended> appended = new ArrayDeque<>();
 
-  /// Takes a write that a lock stood in the way of.
+  /// Resubmits a write that was blocked by a lock when it was applied.
   private final Consumer<NodeCall> arriveAgain;
 
   private long lastId;
@@ -133,7 +133,9 @@ final class PendingWrites {
     }
   }
 
-  /// @param unappliedEntries all entries of the log that are not applied, of any term
+  /// Proposes the arrived calls as one batch.
+  ///
+  /// @param unappliedEntries the number of unapplied log entries, of any term
   void propose(long nowNanos, long unappliedEntries, Consumer<RaftEvent> step) {
     if (arrived.isEmpty()) {
       return;
@@ -217,7 +219,7 @@ final class PendingWrites {
     return first.call();
   }
 
-  /// Answers whoever waits for an entry that is now in the store.
+  /// Responds to the call that waits for an applied entry, if any.
   void applied(Applier.Applied applied) {
     long index = applied.entry().index();
     while (!appended.isEmpty() && appended.getFirst().index() <= index) {
@@ -233,14 +235,14 @@ final class PendingWrites {
             .call()
             .answer(applied.result(), reader.receipt(first.call(), given, applied.result()));
       } else {
-        // Its place was taken by another leader's entry.
+        // Another leader's entry has overwritten it.
         answerUnknown(first.call());
       }
     }
   }
 
-  /// What was proposed may still be committed by the next leader, or may not: unknown. A retry with
-  /// the same operation id will find out.
+  /// Reports an unknown outcome for all appended writes, because the next leader may still commit
+  /// them. A retry with the same operation ID returns the actual outcome.
   void leadershipLost() {
     appended.forEach(waiting -> answerUnknown(waiting.call()));
     appended.clear();

@@ -20,10 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Tells whoever watches what a replica under Raft does, until it is closed; does nothing when
-/// nobody does.
+/// Reports the actions of a Raft replica to the [ReplicaObserver], if there is one, until the
+/// replica is closed.
 final class RaftEventReporter {
-  /// For all replicas of a server.
+  /// Shared by all replicas that have no observer.
   private static final RaftEventReporter NONE = new RaftEventReporter(null, PartitionId.CATALOG);
 
   private @Nullable ReplicaObserver probe;
@@ -89,7 +89,7 @@ final class RaftEventReporter {
     }
   }
 
-  /// @param members by the log of the replica
+  /// @param members the latest membership in the replica's log
   void roleChanged(RaftEffect.RoleChanged changed, Membership members) {
     if (probe != null && changed.role() == Role.CANDIDATE) {
       probe.stands(partition, changed.term(), voters(members));

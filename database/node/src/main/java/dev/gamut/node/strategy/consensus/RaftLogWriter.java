@@ -8,13 +8,13 @@ import dev.gamut.replication.raft.message.RaftEvent;
 import dev.gamut.replication.raft.message.RaftMessage;
 import java.util.function.Consumer;
 
-/// Writes what Raft wants kept to the journal, in the order in which a crash may find it.
+/// Writes Raft's entries and hard state to the journal, in an order that is safe across a crash.
 final class RaftLogWriter {
   private final ReplicaHost host;
   private final LogCompaction compaction;
   private final RaftEventReporter reporter;
 
-  /// Of the last entry that says what another replica had beyond this log.
+  /// The index of the last `LOST` entry, which records a write that a failover discarded.
   private long lastNoteIndex;
 
   RaftLogWriter(ReplicaHost host, LogCompaction compaction, RaftEventReporter reporter) {
@@ -35,10 +35,11 @@ final class RaftLogWriter {
     return host.mayAppend(bytes);
   }
 
-  /// @param step hears once it is durable
+  /// @param step receives the `Persisted` event once the write is durable
   void persist(RaftEffect.Persist persist, Consumer<RaftEvent> step) {
     HardState state = persist.state();
-    // A crash may come in between. A pending list is ignored without its entry, not the reverse.
+    // A crash can separate the two writes. Recovery ignores a pending membership without its entry,
+    // but could not detect the reverse.
     if (state != null && state.hasPendingMembers()) {
       compaction.keep(state);
     }

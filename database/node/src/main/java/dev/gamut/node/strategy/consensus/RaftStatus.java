@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The status of a replica under Raft, for people.
+/// Builds the status report and metrics of a Raft replica.
 final class RaftStatus {
   private static final long MILLI = 1_000_000;
 
@@ -38,7 +38,7 @@ final class RaftStatus {
         .with(behind(nowNanos));
   }
 
-  /// The followers that lack entries. Of one that this leader has never heard, nothing is known.
+  /// Returns the lagging followers, except those whose position this leader does not know yet.
   private List<NodeStatus.PeerStatus> behind(long nowNanos) {
     List<NodeStatus.PeerStatus> behind = new ArrayList<>();
     for (FollowerStatus follower : raft.followers()) {

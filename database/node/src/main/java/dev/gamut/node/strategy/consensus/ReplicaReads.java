@@ -9,18 +9,20 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.replica.NodeCall;
 import org.jspecify.annotations.Nullable;
 
-/// Which reads a replica of a consensus table answers from what it has applied, leader or not.
+/// Decides which reads a Raft replica can serve from its applied state, whether or not it is the
+/// leader.
 ///
-/// An eventual one always; one of a session when all that the session has seen is applied. A read
-/// with a bound needs no clocks that agree: whoever asks the leader for a confirmed position, and
-/// has applied it, has everything that was acknowledged before it asked, by its own clock.
+/// An eventual read always qualifies, and a session read qualifies once everything that the session
+/// has seen is applied. Bounded staleness needs no synchronized clocks: a replica that requests a
+/// confirmed position from the leader and applies it has every write that was acknowledged before
+/// the request, by its own clock.
 final class ReplicaReads {
   private final PartitionDescriptor descriptor;
 
-  /// Everything that was acknowledged before this is applied.
+  /// Every write that was acknowledged before this time is applied.
   private long newAsOfNanos = Long.MIN_VALUE;
 
-  /// The same once this position is applied.
+  /// Once this position is applied, the state is fresh as of `nextNanos`.
   private long nextPosition;
 
   private long nextNanos = Long.MIN_VALUE;
@@ -29,7 +31,8 @@ final class ReplicaReads {
     this.descriptor = descriptor;
   }
 
-  /// Whether it may be answered without the leader.
+  /// Returns whether the read's consistency level allows a replica other than the leader to serve
+  /// it.
   static boolean mayAnyAnswer(NodeCall call) {
     return switch (call.request().envelope().level().rungs().getFirst().kind()) {
       case EVENTUAL, SESSION, BOUNDED -> true;
@@ -41,9 +44,9 @@ final class ReplicaReads {
     return call.request().envelope().level().rungs().getFirst().kind() == Level.Kind.EVENTUAL;
   }
 
-  /// The leader has confirmed a position.
+  /// Records a position that the leader has confirmed.
   ///
-  /// @param askedNanos before it was asked to
+  /// @param askedNanos a time before the confirmation was requested
   void confirmed(long position, long askedNanos, long applied) {
     advance(applied);
     if (position <= applied) {
@@ -54,7 +57,7 @@ final class ReplicaReads {
     }
   }
 
-  /// What is applied is given up for a snapshot, which may hold less.
+  /// Resets the freshness, because a snapshot that may be older is replacing the applied state.
   void forget() {
     newAsOfNanos = Long.MIN_VALUE;
     nextPosition = 0;
@@ -67,7 +70,7 @@ final class ReplicaReads {
     }
   }
 
-  /// The level at which a read can be answered from here; null when the leader must.
+  /// Returns the level at which this replica can serve a read, or null if it needs the leader.
   Level.@Nullable Kind given(NodeCall call, long applied, long nowNanos) {
     Level.Rung asked = call.request().envelope().level().rungs().getFirst();
     boolean isGiven =

@@ -72,10 +72,10 @@ final class Snapshots {
   private record Sending(
       long snapshotId, SnapshotPoint point, long estimatedBytes, SnapshotReader reader) {}
 
-  /// A snapshot on its way into the store.
+  /// A snapshot that is being installed.
   private record Installing(long snapshotId, SnapshotInstaller installer) {}
 
-  /// The steps of an installation that the replica carries out.
+  /// The installation steps that the replica performs.
   interface Steps {
     void wipeLog(Runnable done);
 
@@ -83,7 +83,7 @@ final class Snapshots {
 
     void installed();
 
-    /// The number of a loss, should the snapshot leave the replica with less than it had.
+    /// Returns the loss number to record if the snapshot is older than the discarded log.
     long nextLoss();
   }
 
@@ -201,7 +201,7 @@ final class Snapshots {
     admission.release();
   }
 
-  /// What is still under way for an older snapshot must not touch the data of a newer one.
+  /// Cancels the current installation, so that its pending work cannot alter a newer snapshot.
   private void cancelInstalling() {
     if (installing != null) {
       installing.installer().cancel();
@@ -239,7 +239,7 @@ final class Snapshots {
         });
   }
 
-  /// Takes the next chunk; several may be under way.
+  /// Installs the next chunk. Several chunks may be in flight.
   void install(RaftEffect.InstallChunk chunk, Steps steps) {
     if (chunk.chunk() == 0) {
       cancelInstalling();
@@ -330,8 +330,9 @@ final class Snapshots {
     return installing != null && installing.installer() == installer;
   }
 
-  /// The mark in the store while a replica under Raft installs a snapshot: the end of the log that
-  /// it gave up for that, by which it votes after a crash, too (see Start#givenUp).
+  /// The marker that is in the store while a snapshot is installed. It contains the end of the
+  /// discarded log, according to which the replica votes even after a crash (see
+  /// `InitialState.givenUp`).
   static final class SnapshotInstallMarker {
     private static final Bytes UNKNOWN = Bytes.wrap(new byte[] {1});
 

@@ -9,15 +9,15 @@ import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.RaftConfig;
 import dev.gamut.replication.raft.message.RaftMessage;
 
-/// Keeps a replica from nodes that neither its log nor the catalog names, as far as this node knows
-/// both. Mostly this node is behind, and the catalog will name them. But the cluster may have been
-/// returned to a backup, and they joined after that was made: their logs are longer and of a later
-/// term, and were they heard, the partition would have what was to be undone.
+/// Drops Raft messages from *strangers*: nodes that are in neither the group's membership nor this
+/// node's catalog entry for the partition. Usually this node is lagging, and the catalog will list
+/// them soon. But the cluster may have been restored from a backup that predates them. Their logs
+/// are then longer and have a later term, and accepting their messages would undo the restore.
 ///
-/// So a partition's replica does not hear strangers at all: it waits for the catalog. The catalog's
-/// own replicas hear a strange leader, whom a majority has elected, but elect no stranger before
-/// they had time to elect one of their own. See [dev.gamut.node.MemberCheck] for what becomes of
-/// the strangers.
+/// A table's replica therefore ignores strangers until the catalog lists them. The catalog's own
+/// replicas accept an unknown leader, because a majority has elected it, but vote for a stranger
+/// only after they have had time to elect a known member. [dev.gamut.node.MemberCheck] describes
+/// what happens to the strangers.
 final class StrangerFilter {
   private static final int TIMEOUTS = 10;
 
@@ -25,7 +25,7 @@ final class StrangerFilter {
   private final boolean isCatalog;
   private final long patienceNanos;
 
-  /// When the group had a leader last, as far as strangers asked then.
+  /// When the group was last observed to have a leader.
   private long ledNanos;
 
   StrangerFilter(ReplicaHost host, PartitionId partition, RaftConfig raft) {
@@ -35,7 +35,7 @@ final class StrangerFilter {
     this.ledNanos = host.monotonicNanos();
   }
 
-  /// The group may have a leader at present.
+  /// Records the time if the group has a leader.
   void runMaintenance(Raft raft) {
     if (raft.leader() != null) {
       ledNanos = host.monotonicNanos();
@@ -49,7 +49,7 @@ final class StrangerFilter {
         || descriptor.participants().contains(from)) {
       return false;
     }
-    // A replica that has nothing has nothing of a backup either.
+    // An empty replica has no restored data to protect.
     return raft.lastIndex() > 0 && (!isCatalog || isTooEarly(message, raft));
   }
 

@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Learns of which terms the entries of a group's log are, and of when its last one. The journal
-/// read every entry when it was opened and noted the terms; only the last entry is read again. With
-/// hundreds of groups a node would wait for more at every start.
+/// Recovers the terms of a group's log entries, and the timestamp of the last one. The journal
+/// indexes the terms when it is opened, so only the last entry is read again. Reading more would
+/// slow the start of a node with hundreds of groups.
 public final class TermReader {
   private static final int ONE_ENTRY = 1;
   private static final int PAGE_BYTES = 256 << 10;
@@ -27,7 +27,7 @@ public final class TermReader {
   private long lastIndex;
   private HybridTime lastTime = HybridTime.ZERO;
 
-  /// Reads entries back, as [ReplicaHost#readLog].
+  /// Reads log entries, like [ReplicaHost#readLog].
   interface Log {
     void read(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> answer);
   }
@@ -36,8 +36,8 @@ public final class TermReader {
     this.log = log;
   }
 
-  /// The term of an entry, for the journal; in both of the forms in which strategies write entries
-  /// ([Entry] and [LogEntry]) it is the second number.
+  /// Returns the term of an encoded entry. It is the second varint in both entry formats, [Entry]
+  /// and [LogEntry].
   public static long termOf(Bytes entry) {
     try {
       ByteReader in = new ByteReader(entry);
@@ -56,7 +56,7 @@ public final class TermReader {
     return lastIndex;
   }
 
-  /// Of the last entry; 0 when there is none.
+  /// Returns the term of the last entry, or 0 if the log is empty.
   long lastTerm() {
     return runs.isEmpty() ? 0 : runs.getLast().term();
   }
@@ -65,8 +65,8 @@ public final class TermReader {
     return lastTime;
   }
 
-  /// @param group null for one of which the journal holds nothing
-  /// @param lost called instead of `done` when the last entry cannot be read
+  /// @param group null if the journal has no records of the group
+  /// @param lost called instead of `done` if the last entry cannot be read
   void read(@Nullable RecoveredGroup group, Runnable done, Runnable lost) {
     if (group == null || group.firstIndex() > group.lastIndex()) {
       done.run();
@@ -106,7 +106,7 @@ public final class TermReader {
     lastTime = last.time();
   }
 
-  /// Whether the log has an entry of that index and term.
+  /// Returns whether the log contains an entry with this index and term.
   boolean has(long index, long term) {
     long found = 0;
     for (TermRun run : runs) {
@@ -115,10 +115,10 @@ public final class TermReader {
     return index <= lastIndex && found == term;
   }
 
-  /// Looks for the last list of members in the log.
+  /// Finds the last membership entry in the log.
   ///
-  /// @param from the entry to begin with
-  /// @param answer gets null for none
+  /// @param from the first index to search
+  /// @param before the result if there is no such entry
   void findMembers(
       long from,
       MemberLists.@Nullable Listed before,
@@ -140,7 +140,7 @@ public final class TermReader {
         });
   }
 
-  /// The journal checked the records; what cannot be read was written wrong.
+  /// Decodes consecutive entries. The journal has verified their checksums, so a failure is a bug.
   static List<Entry> decode(long from, List<Bytes> records) {
     List<Entry> entries = new ArrayList<>(records.size());
     for (Bytes record : records) {

@@ -43,9 +43,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
-/// Strategy `local`: one replica and no agreement. A write is durable in this node's journal before
-/// it is applied and answered, so a read that follows sees it; it is lost with the node. The floor
-/// under every other strategy's cost.
+/// A replica of a `local` table, which is not replicated. A write is durable in this node's journal
+/// before it is applied and acknowledged, so later reads see it, but it is lost if the node is
+/// lost. Its cost is the lower bound for all other strategies.
 public final class LocalReplica implements Replica {
   private final ReplicaHost host;
   private final BiConsumer<PartitionDescriptor, AppliedPosition> startRaft;
@@ -66,7 +66,7 @@ public final class LocalReplica implements Replica {
   private long firstIndex;
   private boolean closed;
 
-  /// @param recovered entries of the journal behind the applied position
+  /// @param recovered the journal's entries after the applied position
   /// @param startRaft replaces this replica with one that can move
   public LocalReplica(
       ReplicaHost host,
@@ -222,7 +222,8 @@ public final class LocalReplica implements Replica {
     }
   }
 
-  /// What the last process acknowledged is read by nobody before it is applied again.
+  /// Serves the reads that waited for the log replay, which restores writes acknowledged before the
+  /// restart.
   private void serveEarlyReads() {
     if (!earlyReads.isEmpty() && applier.position().index() >= recoveredIndex) {
       List<NodeCall> now = List.copyOf(earlyReads);
@@ -297,7 +298,7 @@ public final class LocalReplica implements Replica {
     arrived.forEach(call -> call.refuse(Result.Reason.DRAINING, "the replica is stopping"));
     arrived.clear();
     earlyReads.forEach(call -> call.refuse(Result.Reason.DRAINING, "the replica is stopping"));
-    // They are in the journal: a replica that is only restarted applies them.
+    // These writes are in the journal, and will be applied if the replica restarts.
     unanswered
         .values()
         .forEach(

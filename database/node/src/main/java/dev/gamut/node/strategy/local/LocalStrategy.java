@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The strategy of one replica without agreement. A partition of a replaced table can move, and
-/// runs under Raft from then on.
+/// Starts the unreplicated replicas of `local` tables. A partition of a replaced table can move,
+/// and uses Raft from then on.
 public final class LocalStrategy implements Strategy {
   private final Strategy raft = new ConsensusStrategy();
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The claims to one lock: who holds it, and who waits, in the order in which they came.
+/// The holders of one lock, and its waiters in arrival order.
 final class ClaimQueue {
   final int permits;
   private final List<ClaimState> holders = new ArrayList<>(1);
@@ -51,7 +51,7 @@ final class ClaimQueue {
     }
   }
 
-  /// Takes out the first that waits, if a permit is free for it.
+  /// Removes and returns the first waiter if a permit is free, and otherwise returns null.
   @Nullable ClaimState next() {
     if (holders.size() >= permits || waiters.isEmpty()) {
       return null;

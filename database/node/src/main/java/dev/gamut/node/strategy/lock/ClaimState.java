@@ -7,24 +7,24 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.LockAnswer;
 
-/// A claim as the log has left it. Its record in the store:
+/// The replicated state of a claim, which holds or waits for a lock. Its record in the store is:
 ///
-/// `format u8 = 1 · claim · place varint · token varint · since varint · left varint`
+/// `format u8 = 1 · claim · createdIndex varint · token varint · since varint · left varint`
 final class ClaimState {
   private static final int FORMAT = 1;
 
   final Claim claim;
 
-  /// The index of the entry that brought it: whoever came first is served first.
+  /// The index of the entry that created the claim. Waiters are served in this order.
   final long place;
 
-  /// The index of the entry that granted it the lock: its fencing token. 0 while it waits.
+  /// The fencing token, derived from the index of the granting entry; 0 while the claim waits.
   long token;
 
-  /// Since when it holds or waits, by the log's time.
+  /// The log time at which the claim started to hold the lock, or to wait for it.
   long sinceMillis;
 
-  /// Of its lease at least so much is left, as far as the next leader knows.
+  /// The remaining lease time in the log, from which a new leader counts down.
   long leftMillis;
 
   ClaimState(Claim claim, long place, long nowMillis) {
@@ -38,7 +38,7 @@ final class ClaimState {
     return token != 0;
   }
 
-  /// Its lease begins anew.
+  /// Grants the lock and restarts the lease.
   void grant(long newToken, long nowMillis) {
     token = newToken;
     sinceMillis = nowMillis;

@@ -10,24 +10,25 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// When the leases of all claims end, by the monotonic clock of the one node that leads.
+/// Tracks when the leases of all claims expire, by the leader's monotonic clock.
 ///
-/// A new leader knows only what the log says is left, and counts down from there. That must never
-/// be less than what the claim was promised, and must shrink while its owner is silent, or a dead
-/// one would keep its lock as long as leaders change. So whenever half of what is noted has passed,
-/// the rest is noted; and before such a claim is kept alive, the log must have its full lease
-/// again.
+/// A new leader counts down from the remaining time that the log records. That time must never be
+/// less than the claim was guaranteed. It must also shrink while the owner does not renew, or a
+/// dead owner would keep its lock for as long as leaders keep changing. The leader therefore logs
+/// the remainder whenever half of the logged time has passed, and logs the full lease again before
+/// it renews such a claim.
 final class LeaseCountdown {
   private static final long MILLI = 1_000_000;
 
-  /// Nothing shorter is noted but the end: a few changes of the leader more do not matter.
+  /// Below this fraction of a lease, only the expiration is logged. The extra time that leader
+  /// changes can then add is negligible.
   private static final Limit PARTS_MAX = new Limit("lock.lease-parts", 8, 4, 64);
 
   private final Map<ClaimId, Lease> leases = new HashMap<>();
 
-  /// @param endsNanos by the monotonic clock
-  /// @param notedMillis the least that the log says, or will once its entries are applied
-  /// @param isEnding whether the end has been proposed
+  /// @param endsNanos the expiration time on the monotonic clock
+  /// @param notedMillis the least remaining time in the log, including unapplied entries
+  /// @param isEnding whether the expiration has been proposed
   private record Lease(long endsNanos, long notedMillis, boolean isEnding) {}
 
   void clear() {
@@ -38,14 +39,14 @@ final class LeaseCountdown {
     leases.remove(claim.claim.id());
   }
 
-  /// An entry about the claim was applied, perhaps one of an earlier leader.
+  /// Records that an entry for the claim was applied, possibly one from an earlier leader.
   void applied(ClaimState claim, long nowNanos) {
     Lease old = leases.get(claim.claim.id());
     long ends = nowNanos + claim.leftMillis * MILLI;
     if (old == null) {
       leases.put(claim.claim.id(), new Lease(ends, claim.leftMillis, false));
     } else if (!old.isEnding) {
-      // An earlier leader's note may say less than this one knows of.
+      // An earlier leader's entry may record less time than this leader has counted.
       long noted = Math.min(old.notedMillis, claim.leftMillis);
       leases.put(claim.claim.id(), new Lease(Math.max(ends, old.endsNanos), noted, false));
     }
@@ -60,35 +61,35 @@ final class LeaseCountdown {
         });
   }
 
-  /// Whether the claim may end at any moment: nobody may be told any more that it is alive.
+  /// Returns whether the claim's expiration has been proposed, so that it must not be confirmed.
   boolean isEnding(ClaimState claim, long nowNanos) {
     return of(claim, nowNanos).isEnding;
   }
 
-  /// Whether the log says that less is left than a full lease.
+  /// Returns whether the log records less than a full lease.
   boolean isShortened(ClaimState claim, long nowNanos) {
     return of(claim, nowNanos).notedMillis < claim.claim.leaseMillis();
   }
 
-  /// Its owner is alive, and the log says that all of its lease is left.
+  /// Restarts the lease. The log must record the full lease time.
   void renewed(ClaimState claim, long nowNanos) {
     long lease = claim.claim.leaseMillis();
     leases.put(claim.claim.id(), new Lease(nowNanos + lease * MILLI, lease, false));
   }
 
-  /// What the claim certainly has, if its owner is silent: whoever leads next may know of less than
-  /// this leader counts.
+  /// Returns the time that the claim is guaranteed without a renewal. It is capped by the logged
+  /// time, which is all that the next leader knows.
   long leftMillis(ClaimState claim, long nowNanos) {
     Lease lease = of(claim, nowNanos);
     return Math.clamp((lease.endsNanos - nowNanos) / MILLI, 0, lease.notedMillis);
   }
 
-  /// What the log says is left, or will say once the notes under way are applied.
+  /// Returns the remaining time that the log records, including entries in flight.
   long notedMillis(ClaimState claim, long nowNanos) {
     return of(claim, nowNanos).notedMillis;
   }
 
-  /// What has to be noted by now. A note that is not taken to the log must be [#forget] again.
+  /// Returns the lease updates that are due. Call [#forget] for any that fails to reach the log.
   List<LockRequest.NoteLease> due(Collection<ClaimState> claims, long nowNanos) {
     List<LockRequest.NoteLease> notes = new ArrayList<>();
     for (ClaimState claim : claims) {
@@ -102,7 +103,7 @@ final class LeaseCountdown {
     return notes;
   }
 
-  /// A note may not be in the log: it is made again.
+  /// Records that a lease update may not have reached the log, so that it is proposed again.
   void forget(ClaimState claim) {
     Lease lease = leases.get(claim.claim.id());
     if (lease != null) {
@@ -111,7 +112,7 @@ final class LeaseCountdown {
     }
   }
 
-  /// When something has to be noted next; [Long#MAX_VALUE] for never.
+  /// Returns when the next lease update is due, or [Long#MAX_VALUE] if none is.
   long nextNanos(Collection<ClaimState> claims, long nowNanos) {
     long next = Long.MAX_VALUE;
     for (ClaimState claim : claims) {

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/formats/store.md`.
 public final class LockReplica extends WrappedReplica {
-  /// Leases are looked at no more often than this, however many there are.
+  /// The minimum interval between lease checks, regardless of the number of leases.
   private static final Limit TICK_NANOS_MIN =
       new Limit("lock.tick", ofMillis(5), ofMillis(10), ofMillis(100));
 
@@ -65,18 +65,18 @@ public final class LockReplica extends WrappedReplica {
   /// The claims that ended under any leader. A request that is sent later may reuse their ids.
   private final WithdrawnClaims ended = new WithdrawnClaims();
 
-  /// The term in which this node leads; 0 while it does not.
+  /// The current term if this replica is the leader, and otherwise 0.
   private long term;
 
-  /// Whether everything that earlier leaders had in the log is applied.
+  /// Whether all entries of earlier leaders are applied.
   private boolean isReady;
 
   private Loop.@Nullable Timer timer;
   private long timerNanos = Long.MAX_VALUE;
   private boolean isClosed;
 
-  /// @param log takes what the log orders, and reads that it confirms
-  /// @param leadingTerm the term in which that leads; 0 while it does not
+  /// @param log the consensus replica that orders changes and confirms reads
+  /// @param leadingTerm returns its term while it is the leader, and otherwise 0
   public LockReplica(
       ReplicaHost host, Replica log, LongSupplier leadingTerm, LockStateMachine machine) {
     super(log);
@@ -140,7 +140,7 @@ public final class LockReplica extends WrappedReplica {
     return host.monotonicNanos();
   }
 
-  /// Goes on once it is sure that this node leads, and that all entries before are applied.
+  /// Runs `next` once leadership is confirmed and all earlier entries are applied.
   private void confirmed(NodeCall call, Runnable next) {
     long asked = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
@@ -177,8 +177,8 @@ public final class LockReplica extends WrappedReplica {
     schedule();
   }
 
-  /// Has the log say that the whole lease is left. Meanwhile the claim may have ended, its end may
-  /// have been proposed, another note may have followed, or another node may lead.
+  /// Logs the full lease time, and then renews the claim. Before that entry is applied, the claim
+  /// may end, its expiration or a shorter time may be proposed, or the leader may change.
   private void restore(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
     long asked = term;
     long noted = leases.notedMillis(claim, now());
@@ -212,7 +212,8 @@ public final class LockReplica extends WrappedReplica {
     } else {
       NodeCall displaced = parked.park(renew.claim(), call, now + renew.waitMillis() * 1_000_000L);
       if (displaced != null) {
-        // Unlike the answer at the end of a wait, this one shows the lock: see LockRequest.Renew.
+        // Unlike the response to a timed-out wait, this one describes the lock: see
+        // LockRequest.Renew.
         displaced.answer(views.explain(ParkedCalls.stillWaiting(), claim.claim, now), null);
       }
       schedule();
@@ -223,7 +224,7 @@ public final class LockReplica extends WrappedReplica {
     log.handle(OwnCall.of(host, log.descriptor(), new Operation.OfLocks(note), done));
   }
 
-  /// Claims have changed, and the store says so.
+  /// Handles claims whose changes have been written to the store.
   private void changed(List<ClaimState> claims) {
     long now = now();
     for (ClaimState claim : claims) {
@@ -240,8 +241,8 @@ public final class LockReplica extends WrappedReplica {
     schedule();
   }
 
-  /// Leadership comes and goes in the log's replica; this one notices soon after. Leases only
-  /// become longer by that.
+  /// Resets the leader's state if the term has changed. Noticing a change late only lengthens
+  /// leases.
   private void followLeadership() {
     long leads = leadingTerm.getAsLong();
     if (leads == term || isClosed) {
@@ -256,7 +257,7 @@ public final class LockReplica extends WrappedReplica {
     }
   }
 
-  /// Reads once, only to learn when all that earlier leaders had in the log is applied here.
+  /// Issues a linearizable read, to learn when all entries of earlier leaders are applied.
   private void catchUp() {
     long asked = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
@@ -348,8 +349,8 @@ public final class LockReplica extends WrappedReplica {
     log.close();
   }
 
-  /// The calls of claims that wait for their lock: one for each, answered once it is granted or
-  /// after a while. Whoever is next is told, and nobody else wakes.
+  /// The long-polling requests of waiting claims, at most one for each. A request completes when
+  /// its claim is granted or ends, or when it times out. A grant wakes only the next waiter.
   private static final class ParkedCalls {
     private final Map<ClaimId, Parked> calls = new HashMap<>();
 
@@ -361,9 +362,9 @@ public final class LockReplica extends WrappedReplica {
       return before == null ? null : before.call;
     }
 
-    /// The claim has changed, or is gone.
+    /// Responds to a claim's request if the claim was granted or has ended.
     ///
-    /// @param now how it stands; null when it is gone
+    /// @param now the state of the claim; null if it has ended
     void changed(ClaimId claim, @Nullable ClaimState now) {
       if (now != null && !now.isHolding()) {
         return;
@@ -375,14 +376,14 @@ public final class LockReplica extends WrappedReplica {
       }
     }
 
-    /// Answers those whose time is up.
+    /// Responds to the requests that have timed out.
     void tick(long nowNanos) {
       List<NodeCall> late = new ArrayList<>();
       calls.values().removeIf(parked -> parked.untilNanos <= nowNanos && late.add(parked.call));
       late.forEach(call -> call.answer(stillWaiting(), null));
     }
 
-    /// When the first one's time is up; [Long#MAX_VALUE] for never.
+    /// Returns the earliest timeout, or [Long#MAX_VALUE] if there is none.
     long nextNanos() {
       long next = Long.MAX_VALUE;
       for (Parked parked : calls.values()) {

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the log of the locks. All claims are in memory, and each has a record in the store.
+/// Applies the log of the lock table. All claims are in memory, and each has a record in the store.
 ///
-/// Requests are repeated by the id of their claim, so no outcomes are kept beside them.
+/// A retry is recognized by its claim ID, so no outcomes are stored for deduplication.
 public final class LockStateMachine implements StateMachine {
   private static final int PAGE_COUNT = 1_000;
   private static final int PAGE_SIZE = 1 << 20;
@@ -33,7 +33,7 @@ public final class LockStateMachine implements StateMachine {
   private final PartitionDescriptor descriptor;
   private final Bytes records;
 
-  /// What the store lacks, by the place of a claim: null for one that is gone.
+  /// Changes that are not in a batch yet, by [ClaimState#place]; null for a removed claim.
   private final Map<Long, @Nullable ClaimState> unsaved = new LinkedHashMap<>();
 
   /// Claims that changed since the store was last written.
@@ -69,7 +69,7 @@ public final class LockStateMachine implements StateMachine {
     return locks;
   }
 
-  /// @param next hears of claims that changed, some no longer there, once that is in the store
+  /// Sets the listener for changed and removed claims. It is called after the store is written.
   void onChange(Consumer<List<ClaimState>> next) {
     listener = next;
   }
@@ -103,7 +103,7 @@ public final class LockStateMachine implements StateMachine {
     unsaved.clear();
   }
 
-  /// In the order of the places.
+  /// Returns a claim's store key. Keys sort in creation order.
   private Bytes key(long place) {
     return StoreKeys.state(descriptor, Text.format("claim/%016x", place));
   }

@@ -15,18 +15,17 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All claims to all locks, and what a request changes of them: a function of the log alone.
+/// The claims to all locks, and the transitions between their states. It depends only on the log.
 ///
-/// A permit that becomes free goes to whoever has waited longest, by the same entry of the log. An
-/// entry grants one permit at most, so that its index makes a fencing token that only one claim
-/// has.
+/// The entry that frees a permit also grants it to the longest waiter. An entry grants at most one
+/// permit, so its index yields a unique fencing token.
 final class LockTable {
   private final Map<ClaimId, ClaimState> claims = new LinkedHashMap<>();
   private final NavigableMap<String, ClaimQueue> locks = new TreeMap<>();
   private final Changes changes;
   private final long tokensFrom;
 
-  /// Hears of every claim that is no longer as it was.
+  /// Receives every changed or removed claim.
   interface Changes {
     void changed(ClaimState claim);
 
@@ -56,7 +55,7 @@ final class LockTable {
     locks.clear();
   }
 
-  /// Adds a claim as it was: those of one lock in the order of their places.
+  /// Adds a claim unchanged. The claims to one lock must be added in creation order.
   void restore(ClaimState claim) {
     claims.put(claim.claim.id(), claim);
     locks
@@ -64,8 +63,8 @@ final class LockTable {
         .add(claim);
   }
 
-  /// @param index of the entry that asks for the change
-  /// @param nowMillis the entry's time
+  /// @param index the index of the entry that contains the change
+  /// @param nowMillis the entry's timestamp
   Result apply(LockRequest.Change change, long index, long nowMillis) {
     return switch (change) {
       case LockRequest.Acquire(Claim claim, boolean waits) ->

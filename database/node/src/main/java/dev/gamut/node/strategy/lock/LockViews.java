@@ -14,17 +14,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Shows who holds the locks and who waits.
+/// Builds the descriptions of lock holders and waiters that responses contain.
 final class LockViews {
-  /// The answer about a claim that may end at any moment. Soon it is certain whether it has.
+  /// The response for a claim whose expiration has been proposed. A retry gets a definite result.
   static final Result ENDING =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the lease is about to expire");
 
-  /// Holders, and as many waiters, that are shown of a lock.
+  /// The maximum number of holders, and of waiters, that are listed for a lock.
   private static final int MEMBERS_MAX = 16;
 
-  /// Knowing a claim's id is sufficient to release or renew it, so those of the nodes are not
-  /// shown.
+  /// A claim's ID is sufficient to release or renew it, so the IDs of the nodes' claims are hidden.
   private static final ClaimId HIDDEN = new ClaimId(0, 0);
 
   private final LockTable locks;
@@ -35,8 +34,8 @@ final class LockViews {
     this.leases = leases;
   }
 
-  /// Adds to an answer who holds the lock, and for how long still if that is the claim itself. It
-  /// may have ended since the log said that it holds it.
+  /// Adds the lock's holders to a response, or the remaining lease if the claim is a holder. The
+  /// claim may have ended since the log granted it.
   Result explain(Result result, Claim asked, long nowNanos) {
     ClaimQueue lock = locks.locks().get(asked.lock());
     if (!(result instanceof Result.LockResult(LockAnswer answer))) {

@@ -5,8 +5,8 @@ import dev.gamut.model.lock.ClaimId;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
-/// Claims that were recently given up. Granting a delayed request for one of them would block the
-/// lock for a lease, because its client has left.
+/// Remembers recently released claims. Granting a delayed request for one of them would block the
+/// lock for a full lease, because its client has left.
 ///
 /// They are kept only in memory. Forgetting one does not affect mutual exclusion.
 final class WithdrawnClaims {

@@ -32,10 +32,11 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Serves reads from applied state, once a strategy has made sure that the state is what the
-/// caller's level asks for.
+/// Serves reads from a replica's applied state, after the strategy has established that this state
+/// satisfies the requested consistency level.
 public final class AppliedStateReader {
-  /// Items looked at for one page, so that a prefix that matches little cannot hold the loop.
+  /// The maximum number of items examined for a page, so that a selective prefix cannot block the
+  /// loop.
   private static final int EXAMINED_MAX = 2_000;
 
   /// A scan that finds only tombstones and expired items reads again, this many times as far.
@@ -54,12 +55,12 @@ public final class AppliedStateReader {
   private final ViewOpener views;
   private @Nullable RecentRemovals removals;
 
-  /// The state as it is now.
+  /// Provides access to the current applied state.
   ///
-  /// @param position up to where the partition's log is applied; 0 where there is none
-  /// @param present the present state, as [Given#isGone] asks for it
-  /// @param shown an item as callers see it
-  /// @param copied an item as a migration reads it
+  /// @param position returns the last applied log index; 0 if there is no log
+  /// @param present returns a [Given#isGone] test for the current state
+  /// @param shown converts a stored item to the form that clients see
+  /// @param copied converts a stored item to the form that a migration reads
   public record Applied(
       LongSupplier position,
       Supplier<BooleanSupplier> present,
@@ -70,8 +71,8 @@ public final class AppliedStateReader {
     }
   }
 
-  /// @param indexes null where there are no items
-  /// @param feed null where no changes are kept
+  /// @param indexes null if the partition does not store items
+  /// @param feed null if the partition has no change feed
   public AppliedStateReader(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -103,19 +104,19 @@ public final class AppliedStateReader {
     return views;
   }
 
-  /// Receipts name the replicas of the time.
+  /// Adopts a new descriptor, so that receipts list the current replicas.
   public void reconfigure(PartitionDescriptor next) {
     descriptor = next;
   }
 
-  /// The facts that a strategy vouches for.
+  /// What a strategy guarantees about a read.
   ///
-  /// @param answered the replicas that had answered by now; asked only for a receipt
-  /// @param seen what a session has seen of the partition by it; asked only for one
-  /// @param isGone whether the state that is read has been given up since: for a snapshot, or
-  ///   because the replica ended. Then what the store gives may lack items
-  /// @param known of a replica whose writes may be concurrent, what it had seen when the read
-  ///   began: items show it as their context; empty for others
+  /// @param answered the replicas that have responded; evaluated only for a receipt
+  /// @param seen what the read adds to a session; evaluated only for a session
+  /// @param isGone whether the state has since been discarded, for a snapshot or because the
+  ///     replica was closed. The store may then be missing items
+  /// @param known if writes can be concurrent, what the replica had seen when the read started,
+  ///     which becomes the causal context of the items; otherwise empty
   public record Given(
       Level.Kind level,
       Supplier<List<NodeId>> answered,
@@ -124,7 +125,7 @@ public final class AppliedStateReader {
       BooleanSupplier isGone,
       Frontier known) {}
 
-  /// The facts that a replica vouches for whose partition one log keeps.
+  /// Returns the guarantee for a read of a partition that has a single log.
   public Given given(Level.Kind level, Supplier<List<NodeId>> answered, long position) {
     return new Given(
         level,
@@ -136,7 +137,7 @@ public final class AppliedStateReader {
   }
 
   public void serve(NodeCall call, Operation.Read read, Given promised) {
-    // A store that reads from its disk may show what is applied meanwhile.
+    // A read from disk may also return writes that are applied while it is in flight.
     Given given =
         new Given(
             promised.level(),
@@ -161,8 +162,7 @@ public final class AppliedStateReader {
     }
   }
 
-  /// @param expired an item that the caller is not shown because its time is up; of several the one
-  ///   whose time was up last
+  /// @param expired the omitted item that expired last; null if no expired item was omitted
   private void answer(
       NodeCall call, Given given, Result result, Result.@Nullable EncodedItem expired) {
     if (given.isGone().getAsBoolean()) {
@@ -223,7 +223,7 @@ public final class AppliedStateReader {
     return changes != null && changes.isAwaited();
   }
 
-  /// More of the log is applied.
+  /// Notifies this reader that more entries have been applied.
   void applied() {
     if (removals != null && !applied.present().get().getAsBoolean()) {
       removals.reached(applied.position().getAsLong());
@@ -376,7 +376,7 @@ public final class AppliedStateReader {
     Result.EncodedItem expired = null;
     List<Result.EncodedItem> items = new ArrayList<>();
     long sizeLeft = scan.sizeMax();
-    // Only hash tables are asked for a prefix: on a range table it is a range.
+    // Only scans of hash tables have a prefix. On a range table, a prefix is a key range.
     Bytes prefix = Key.encodedPrefix(scan.prefix());
     for (Store.Entry entry : page.entries()) {
       Bytes encodedKey = StoreKeys.encodedKeyOf(entry.key());

@@ -67,10 +67,10 @@ public final class Applier {
   private boolean pumping;
   private boolean closed;
 
-  /// An entry with what came of it.
+  /// An applied entry and its result.
   public record Applied(LogEntry entry, Result result) {}
 
-  /// Hears of entries once their changes are in the store.
+  /// Receives entries once their changes are in the store.
   public interface Listener {
     void applied(List<Applied> entries);
   }
@@ -119,7 +119,8 @@ public final class Applier {
     return checkpoints.flushed(store.flushedSequence());
   }
 
-  /// Where the log may be cut, at or below an index: null for nowhere.
+  /// Returns the last position at or below an index up to which the log may be truncated, or null
+  /// if there is none.
   @Nullable
   public AppliedPosition truncate(long index) {
     long limit = Defect.COMPACT_UNFLUSHED.isPlanted() ? position.index() : flushed().index();
@@ -135,14 +136,14 @@ public final class Applier {
     pump();
   }
 
-  /// Runs a task between two entries: everything that was applied before is in the store, and
-  /// nothing is applied until the task says that it is done.
+  /// Runs a task between two entries. All earlier changes are in the store when it starts, and no
+  /// entry is applied until it calls the callback that it receives.
   public void exclusively(Consumer<Runnable> task) {
     between.add(task);
     pump();
   }
 
-  /// Nothing is applied or announced any more.
+  /// Stops applying and announcing entries.
   public void close() {
     closed = true;
     queue.clear();
@@ -270,10 +271,10 @@ public final class Applier {
     listener.applied(announced);
   }
 
-  /// Positions of the log that were once applied, thinly spread: where a log may be cut, and up to
-  /// where the store has flushed.
+  /// A sparse sample of applied positions. They are the candidates for truncating the log, and show
+  /// how far the store has flushed.
   private static final class Checkpoints {
-    /// Entries between two that are kept.
+    /// The minimum number of entries between two checkpoints.
     private static final Limit STEP = new Limit("replica.checkpoint-distance", 64, 1, 8);
 
     private static final Limit COUNT_MAX = new Limit("replica.checkpoints", 1_024, 1, 4);
@@ -283,18 +284,18 @@ public final class Applier {
     private AppliedPosition newest;
     private AppliedPosition flushed;
 
-    /// The first index that is worth a point.
+    /// The lowest index for the next checkpoint.
     private long nextIndex;
 
     private record Checkpoint(long sequence, AppliedPosition position) {}
 
-    /// @param start is in the store, and flushed
+    /// @param start a position that the store has flushed
     Checkpoints(AppliedPosition start) {
       newest = start;
       flushed = start;
     }
 
-    /// The store took a batch with everything up to a position.
+    /// Records that the store accepted a batch that ends at a position.
     void wrote(long sequence, AppliedPosition position) {
       newestSequence = sequence;
       newest = position;
@@ -307,7 +308,7 @@ public final class Applier {
       }
     }
 
-    /// Drops every second one; the first stays.
+    /// Drops every second checkpoint, but not the first.
     private void thin() {
       List<Checkpoint> all = new ArrayList<>(points);
       points.clear();
@@ -329,7 +330,8 @@ public final class Applier {
       return flushed;
     }
 
-    /// The last position at or below an index that is kept; forgets those before it. Null for none.
+    /// Returns the last known position at or below an index, or null if there is none, and drops
+    /// the checkpoints up to that index.
     @org.jspecify.annotations.Nullable
     AppliedPosition truncate(long index) {
       AppliedPosition best = flushed.index() <= index ? flushed : null;

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Answers those who follow the changes of a partition, from what this replica has applied. Whoever
-/// has all of them waits here for the next, up to the time that it gives.
+/// Serves a partition's change feed from this replica's applied state. A consumer that has read all
+/// changes waits for the next one, up to the timeout that it specifies.
 public final class ChangeFeedReader {
   private static final long MILLI = 1_000_000L;
 
@@ -44,7 +44,7 @@ public final class ChangeFeedReader {
   private Loop.@Nullable Timer timer;
   private long timerNanos;
 
-  /// @param position in this replica's log
+  /// A read in progress, whose `position` refers to this replica's log.
   private record Waiting(
       ReadChanges asked,
       PartitionPosition position,
@@ -57,27 +57,27 @@ public final class ChangeFeedReader {
     }
   }
 
-  /// How far a replica is, as far as it is in the store, for those who follow its changes.
+  /// How far a replica's change feed has been written to the store.
   public interface FeedProgress {
-    /// Up to where the log is applied.
+    /// Returns the last applied log index.
     long index();
 
-    /// Whose log it is; 0 where the partition has one.
+    /// Returns the origin that owns the log; 0 if the partition has a single log.
     default long origin() {
       return 0;
     }
 
-    /// What a replica with a log of its own has seen.
+    /// Returns the writes that a replica with its own log has seen.
     default Frontier seen() {
       return Frontier.EMPTY;
     }
 
-    /// Where the partition has one log.
+    /// Returns the progress of a partition that has a single log.
     static FeedProgress ofLog(LongSupplier index) {
       return index::getAsLong;
     }
 
-    /// Behind all that is applied.
+    /// Returns the position after all applied entries.
     default PartitionPosition position() {
       return new PartitionPosition(index(), 0, origin(), seen());
     }
@@ -89,18 +89,19 @@ public final class ChangeFeedReader {
     this.progress = progress;
   }
 
-  /// @param deadlineNanos of the caller
+  /// Reads a page of changes.
+  ///
+  /// @param deadlineNanos the request's deadline
   public void read(ReadChanges asked, long deadlineNanos, Consumer<Result> answer) {
     // The state of the feed includes the batch that is being applied. No position may be past the
     // store, or a reader would find a write neither in the table nor in the changes after it.
     if (!feed.isKept() || feed.from() > progress.index()) {
       answer.accept(NOT_YET);
     } else if (asked.after().equals(ReadChanges.FROM_START)) {
-      // Others are to be asked for older ones.
+      // If this replica's feed started late, the consumer must get older changes from another.
       answerWithStart(answer, feed.isYoung());
     } else if (asked.after().equals(ReadChanges.FROM_NOW)) {
-      // Not behind entries without changes: who waits until a position is reached waits for
-      // nothing.
+      // Omit trailing entries without changes: a consumer would wait in vain to reach them.
       long index = Math.clamp(feed.last(), feed.from(), progress.index());
       PartitionPosition end = at(index, 0, progress.seen());
       Frontier seen = progress.seen();
@@ -133,7 +134,7 @@ public final class ChangeFeedReader {
       return;
     }
     long now = host.monotonicNanos();
-    // It is to hear that there is nothing before its time is up.
+    // Leave time for an empty response to arrive before the deadline.
     long waitNanos = Math.min(asked.waitMillis() * MILLI, (deadlineNanos - now) / 2);
     Waiting reader = new Waiting(asked, position, floor, now + waitNanos, answer);
     if (position.origin() == progress.origin() || Defect.TRUST_POSITION_OF_ANOTHER.isPlanted()) {
@@ -156,7 +157,7 @@ public final class ChangeFeedReader {
     return isExpired ? FeedFloor.NONE : floor;
   }
 
-  /// Goes on here with a reader of another replica.
+  /// Translates a position from another replica's feed, and reads from there.
   private void find(Waiting reader) {
     PartitionPosition all = progress.position();
     PartitionPosition there = reader.position();
@@ -249,7 +250,7 @@ public final class ChangeFeedReader {
                 Math.min(asked.countMax(), host.limits().page(Limits.PAGE_COUNT_MAX)),
                 SHORT_PAGE.isTaken() ? 1 : Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
             page -> {
-              // What is deleted while the store is read may be missing.
+              // Retention may have deleted records during the scan.
               if (isTrimmed(after)) {
                 read(reader);
               } else {
@@ -262,7 +263,7 @@ public final class ChangeFeedReader {
       Waiting reader, Store.Page page, PartitionPosition reached, Frontier applied) {
     List<Store.Entry> entries = page.entries();
     long last = entries.isEmpty() ? reader.after() : StoreKeys.changeIndex(entries.getLast().key());
-    // What was applied while the store was read may be on the page, or not.
+    // The page may or may not contain changes that were applied during the scan.
     if (page.next() == null && last <= reached.index()) {
       reader.answer().accept(result(reader, entries, reached, applied));
     } else {
@@ -287,7 +288,7 @@ public final class ChangeFeedReader {
       Frontier applied) {
     FeedFloor floor = reader.floor();
     ArrayDeque<Result.EncodedChange> records = new ArrayDeque<>();
-    // Who has read a change has what was seen before the next one.
+    // After a change, the consumer has everything that the replica had seen before the next one.
     Frontier after = applied;
     for (Store.Entry entry : entries.reversed()) {
       Frontier before = PositionSearch.seen(entry);
@@ -350,7 +351,7 @@ public final class ChangeFeedReader {
     return !waiting.isEmpty();
   }
 
-  /// Something more is applied, and in the store.
+  /// Wakes the waiting consumers if new changes are in the store.
   public void applied() {
     if (!waiting.isEmpty()) {
       long last = feed.last();

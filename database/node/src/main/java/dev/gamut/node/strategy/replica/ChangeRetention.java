@@ -3,9 +3,9 @@ package dev.gamut.node.strategy.replica;
 import dev.gamut.model.TableId;
 import dev.gamut.node.statemachine.ChangeFeed;
 
-/// Has a partition's log say for how long changes are kept, once the catalog does.
+/// Copies the retention period of a change feed from the catalog into the partition's log.
 public final class ChangeRetention {
-  /// After so long it is asked again whether the catalog is the newest.
+  /// The minimum interval between checks that this node's catalog is the latest.
   private static final long PAUSE_NANOS = 1_000_000_000L;
 
   private final ReplicaHost host;
@@ -13,17 +13,19 @@ public final class ChangeRetention {
   private final TableId table;
   private final Log log;
 
-  /// Whether the log is being asked.
+  /// Whether a change of the retention period is in flight.
   private boolean isAsking;
 
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  /// The log of a replica.
+  /// The replica's log, in which the retention period is recorded.
   public interface Log {
-    /// Whether it does not say yet what it is to say, and this replica can have it say that.
+    /// Returns whether the log needs a retention entry, and this replica can append one.
     boolean isDue();
 
-    /// @param done called once it does, or cannot
+    /// Logs a retention period.
+    ///
+    /// @param done called when the entry is applied or has failed
     void keep(long millis, boolean isKeysOnly, Runnable done);
   }
 
@@ -34,19 +36,20 @@ public final class ChangeRetention {
     this.log = log;
   }
 
-  /// The catalog says for how long.
+  /// Sets the retention period that the catalog specifies.
   public void want(long millis) {
     changes.want(millis);
     check();
   }
 
-  /// Called now and then; where one log orders the writes, before each of them.
+  /// Logs the retention period if necessary. Called periodically, and before each write to an
+  /// ordered log.
   public void check() {
     changes.track(host.trackingMillis(table));
     if (!changes.wantsLess()) {
       ask();
     } else if (host.monotonicNanos() >= notBeforeNanos) {
-      // It does not end what a later catalog wants: a node begins with one of before.
+      // A node can start with a stale catalog, which must not shorten the retention period.
       notBeforeNanos = host.monotonicNanos() + PAUSE_NANOS;
       host.ifCatalogIsNewest(this::ask);
     }

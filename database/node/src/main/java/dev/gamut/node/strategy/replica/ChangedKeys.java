@@ -121,7 +121,8 @@ public final class ChangedKeys {
         });
   }
 
-  /// No change lay between a position and its witness, but a rollback to there may have put some.
+  /// Returns the position from which to resume. The feed had no change between the requested
+  /// position and its witness, but may have some after a rollback to the witness.
   private PartitionPosition afterWitness(TrackedPosition asked) {
     PartitionPosition position = asked.position();
     long verified = Math.max(asked.witnessIndex(), from.getAsLong());

@@ -2,17 +2,17 @@ package dev.gamut.node.strategy.replica;
 
 import java.util.ArrayDeque;
 
-/// Feeds a state machine one event after the other: those that its effects cause at once wait until
-/// all effects of the one before are carried out.
+/// Feeds events to a state machine one at a time. An event that an effect causes is queued until
+/// all effects of the current event have been executed.
 public abstract class EventProcessor<E> {
   private final ArrayDeque<E> waiting = new ArrayDeque<>();
 
-  /// How many wait, so that mostly nothing but this is looked at.
+  /// The size of the queue, so that the common case does not touch the queue's memory.
   private int waitingCount;
 
   private boolean running;
 
-  /// Gives an event to the machine and carries out what follows.
+  /// Passes an event to the state machine and executes its effects.
   public abstract void take(E event);
 
   public final void feed(E event) {
@@ -26,7 +26,7 @@ public abstract class EventProcessor<E> {
     takeWaiting();
   }
 
-  /// Something else that changes the machine, and then the events that it causes.
+  /// Runs another action on the state machine, and then processes the events that it caused.
   public final void feedAfter(Runnable change) {
     running = true;
     change.run();

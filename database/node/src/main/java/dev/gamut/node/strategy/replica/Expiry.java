@@ -43,15 +43,15 @@ public final class Expiry {
     this.writes = writes;
   }
 
-  /// By this node's clock alone.
+  /// Returns an instance that uses only this node's clock.
   public static Expiry byClock(ReplicaHost host) {
     return new Expiry(host, null, () -> HybridTime.ZERO, _ -> {});
   }
 
-  /// By the clock and a log.
+  /// Returns an instance that uses both the clock and the log's time.
   ///
-  /// @param logTime the time of the last entry that was applied
-  /// @param writes takes a write to the log
+  /// @param logTime returns the timestamp of the last applied entry
+  /// @param writes submits a write to the log
   public static Expiry byLog(
       ReplicaHost host,
       PartitionDescriptor partition,
@@ -79,12 +79,12 @@ public final class Expiry {
     return Math.max(host.wallMillis(), clock.earliestMillis(nanos));
   }
 
-  /// Whether no leader to come shows the item again.
+  /// Returns whether every future leader will also consider the item expired.
   boolean isSettled(Item expired) {
     return partition == null || expired.deadlineMillis() <= logTime.get().millis();
   }
 
-  /// Tells a simulation that a linearizable read omits an item.
+  /// Notifies the simulator that a linearizable read omits an item.
   void reportOmitted(Bytes encodedKey, Item expired) {
     ReplicaObserver probe = host.probe();
     if (probe != null && partition != null) {
@@ -92,9 +92,9 @@ public final class Expiry {
     }
   }
 
-  /// Deletes an item whose time is up, with an entry of the log that is later than that.
+  /// Deletes an expired item with a log entry whose timestamp is past the item's deadline.
   ///
-  /// @param done hears of nothing once that has happened, and otherwise why not
+  /// @param done receives null on success, and otherwise the error
   void delete(Bytes encodedKey, Item expired, Consumer<Result.@Nullable Refused> done) {
     PartitionDescriptor of = partition;
     if (of == null) {

@@ -23,11 +23,11 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Finds items of a partition by an index: reads a stretch of its entries, then the item of each,
-/// which it returns only if it still has that entry when it is read.
+/// Queries a partition's local index. It scans a range of index entries and reads the item of each.
+/// An item is returned only if it still matches the entry.
 final class IndexReader {
-  /// Entries looked at for one page, and those read at once: what a document with a long list has
-  /// must not hold the loop.
+  /// The maximum number of entries examined for a page, so that a document with a long list cannot
+  /// block the loop.
   private static final int ENTRIES_MAX = 10_000;
 
   private static final Limit STRETCH_COUNT = new Limit("replica.index-read-entries", 1_000, 1, 4);
@@ -43,7 +43,7 @@ final class IndexReader {
   private final Expiry expiry;
   private final UnaryOperator<Item> shown;
 
-  /// @param shown an item as callers see it
+  /// @param shown converts a stored item to the form that clients see
   IndexReader(
       Store store,
       PartitionDescriptor partition,
@@ -57,7 +57,7 @@ final class IndexReader {
     this.expiry = expiry;
   }
 
-  /// Why an index cannot be asked yet; null when it can.
+  /// Returns the error for an index that cannot be queried, or null if it can.
   Result.@Nullable Refused refusal(long id) {
     DerivedEntries index = indexes.find(id);
     if (index != null && index.isBuilt()) {
@@ -93,13 +93,12 @@ final class IndexReader {
     new Reading(query, index, caller, complete).run();
   }
 
-  /// The matches that were found.
+  /// A page of matches.
   ///
-  /// @param expired the item that was left out because its time is up, of several the one whose
-  ///   time was up last; null for none
+  /// @param expired the omitted item that expired last; null if no expired item was omitted
   record Found(Result.Matches matches, Result.@Nullable EncodedItem expired) {}
 
-  /// A page on its way.
+  /// The state of reading one page.
   private final class Reading {
     private final Operation.Query query;
     private final DerivedEntries index;
@@ -111,7 +110,7 @@ final class IndexReader {
     private int entriesRead;
     private ReadAhead readAhead = new ReadAhead(store, 0, this::itemKey);
 
-    /// Where the entries go on; null for the end.
+    /// The position of the next scan; null at the end of the range.
     private @Nullable Bytes next;
 
     private Result.@Nullable EncodedItem expired;
@@ -132,7 +131,8 @@ final class IndexReader {
       this.room = FULL_PAGE.isTaken() ? 1 : Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
     }
 
-    /// One entry after the other, in a loop as long as they are in memory.
+    /// Processes entries in a loop until a read has to wait for the disk. Its callback resumes the
+    /// loop.
     void run() {
       if (running) {
         return;
@@ -225,7 +225,8 @@ final class IndexReader {
       }
     }
 
-    /// An item with several entries in the stretch is returned with the first.
+    /// Returns whether an entry is the item's first in the range, so that the item is returned
+    /// once.
     private boolean isFirst(Bytes entry, Set<Bytes> all) {
       for (Bytes each : all) {
         if (each.compareTo(query.from()) >= 0) {
@@ -236,12 +237,12 @@ final class IndexReader {
     }
   }
 
-  /// The one whose time is up later.
+  /// Returns the item that expires later.
   static Result.@Nullable EncodedItem later(
       Result.@Nullable EncodedItem one, Result.EncodedItem other) {
     long deadline = other.item().deadlineMillis();
     if (deadline == Long.MAX_VALUE) {
-      // Deleted, and so settled.
+      // The item was deleted, so its absence does not depend on the clock.
       return one;
     }
     return one == null || one.item().deadlineMillis() < deadline ? other : one;

@@ -16,9 +16,9 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Maintains a replica's items beside applying its log: builds the indexes that they lack, and
-/// finds those whose time is up, so that their space comes back. A page at a time, between two
-/// entries of the log, so that no write slips between what is read and what is made of it.
+/// Performs background work on a replica's items: builds missing indexes, and finds expired items
+/// to reclaim their space. Each page of work runs between two log entries, so that no write can
+/// intervene between reading the items and writing the result.
 public final class ItemMaintenance {
   private static final int ITEMS_MAX = 256;
   private static final Limit BYTES_MAX = new Limit("replica.index-build-bytes", 256 << 10, 1, 500);
@@ -34,20 +34,20 @@ public final class ItemMaintenance {
   private final LongSupplier now;
   private final Expired expired;
 
-  /// Behind the notes that this round has looked at; null at its beginning.
+  /// Where the scan of expiry records resumes; null at the start of a pass.
   private @Nullable Bytes notesFrom;
 
-  /// Who was given a page of work that is not done; a snapshot takes another in its place.
+  /// The applier that has an unfinished page of work, if any. A snapshot replaces the applier.
   private @Nullable Applier working;
 
-  /// Lets go of items whose time is up.
+  /// Deletes expired items.
   public interface Expired {
-    /// @param more called when they are gone, and it is worth looking for others at once
+    /// @param more called after the deletion succeeds, to look for more items without delay
     void delete(List<EncodedItem> items, Runnable more);
   }
 
-  /// @param appliers the applier of the time
-  /// @param now items whose time is up by then are looked for
+  /// @param appliers returns the current applier
+  /// @param now returns the time against which deadlines are compared
   public ItemMaintenance(
       ReplicaHost host,
       PartitionDescriptor partition,
@@ -65,7 +65,7 @@ public final class ItemMaintenance {
     indexes.onWork(this::run);
   }
 
-  /// Called now and then, and whenever there is something to do.
+  /// Starts a page of work if any is due. Called periodically, and when the indexes have new work.
   public void run() {
     Applier applier = appliers.get();
     boolean isDue = indexes.nextExpiryMillis() <= now.getAsLong();
@@ -83,7 +83,7 @@ public final class ItemMaintenance {
         });
   }
 
-  /// A page of work, while nothing is applied.
+  /// One page of work, during which no entry is applied.
   private final class Page {
     private final Applier applier;
     private final Runnable done;
@@ -115,7 +115,7 @@ public final class ItemMaintenance {
               });
     }
 
-    /// A note whose item was written again, or is gone, is not needed any more.
+    /// Deletes the items that are due, and the expiry records of rewritten or deleted items.
     void expire() {
       long millis = now.getAsLong();
       Bytes from = notesFrom;
@@ -187,9 +187,9 @@ public final class ItemMaintenance {
     host.loop().post(this::run);
   }
 
-  /// Deletes expired items through a log, if this replica can.
+  /// Returns a deleter that writes through the log.
   ///
-  /// @param isLeader whether it is worth trying
+  /// @param isLeader whether this replica can write; nothing is deleted otherwise
   public static Expired throughLog(Expiry expiry, BooleanSupplier isLeader) {
     return (items, more) -> {
       if (!isLeader.getAsBoolean()) {

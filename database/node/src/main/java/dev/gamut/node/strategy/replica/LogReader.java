@@ -6,8 +6,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.node.statemachine.LogEntry;
 import java.util.function.Consumer;
 
-/// Reads the log of a strategy that keeps plain entries in the journal ([LogEntry#write]), from its
-/// start to its end.
+/// Reads a log of plain entries ([LogEntry#write]) from the journal, in order.
 public final class LogReader {
   private static final Limit LOAD_SIZE = new Limit("replica.log-read-bytes", 1 << 20, 1, 1000);
 
@@ -15,15 +14,15 @@ public final class LogReader {
   private final long last;
   private final Consumer<LogEntry> sink;
 
-  /// @param last the last entry to read
-  /// @param sink takes them in their order
+  /// @param last the index of the last entry to read
+  /// @param sink receives the entries in order
   public LogReader(ReplicaHost host, long last, Consumer<LogEntry> sink) {
     this.host = host;
     this.last = last;
     this.sink = sink;
   }
 
-  /// @param lost called instead of `done` when entries that should be there are not
+  /// @param lost called instead of `done` if entries are missing
   public void read(long from, Runnable done, Runnable lost) {
     if (from > last) {
       done.run();

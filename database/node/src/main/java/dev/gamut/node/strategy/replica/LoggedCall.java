@@ -2,11 +2,11 @@ package dev.gamut.node.strategy.replica;
 
 import dev.gamut.base.HybridTime;
 
-/// A write that wants to know where it is in the log before anything has come of it.
+/// A write that is notified of its log position before it is committed.
 public interface LoggedCall extends NodeCall {
-  /// It is in this leader's log, not durably yet.
+  /// Called when the write is appended to the leader's log. It is not durable yet.
   void appended(long index, long term, HybridTime time);
 
-  /// Whether an earlier leader may have had it, too.
+  /// Returns whether an earlier leader may also have received this write.
   boolean isRepeated();
 }

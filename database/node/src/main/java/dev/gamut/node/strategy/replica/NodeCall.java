@@ -10,17 +10,18 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.SlowDetails.Wait;
 import org.jspecify.annotations.Nullable;
 
-/// A request on its way through a node. Answered exactly once.
+/// A request that a node is processing. It receives exactly one response.
 public interface NodeCall {
-  /// A request does not wait longer, whatever it says.
+  /// The upper bound on any request's timeout.
   long TIME_NANOS_MAX = 3_600_000_000_000L;
 
   Request request();
 
-  /// By the node's monotonic clock; work is refused, never dropped, once this has passed.
+  /// Returns the deadline on the node's monotonic clock. Late work is rejected, never silently
+  /// dropped.
   long deadlineNanos();
 
-  /// When it came, by the same clock.
+  /// Returns the arrival time on the node's monotonic clock.
   default long arrivedNanos() {
     return deadlineNanos() - Math.min(request().envelope().remainingNanos(), TIME_NANOS_MAX);
   }
@@ -44,10 +45,10 @@ public interface NodeCall {
 
   void answer(Result result, @Nullable Receipt receipt);
 
-  /// What the request waits for from now on, for those who ask why it was slow.
+  /// Records what the request waits for from this time on, for slow-request diagnostics.
   default void waitsFor(Wait next, long nowNanos) {}
 
-  /// The answer that comes next is another node's, which counts the request among its own.
+  /// Marks the response as coming from another node, which counts the request in its own metrics.
   default void answeredElsewhere() {}
 
   default void refuse(Result.Reason reason, String message) {

@@ -88,7 +88,7 @@ public final class OpenViews {
 
     @Nullable ChangedKeys changes;
 
-    /// Pages that are being read: a view that closes gives none any more.
+    /// The reads in flight, which fail if the view is closed.
     final Set<NodeCall> reading = new LinkedHashSet<>();
 
     OpenView(PartitionDescriptor partition, Store.View items, long millis) {

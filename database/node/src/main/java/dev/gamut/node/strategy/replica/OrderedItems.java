@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The items of a replica whose strategy puts writes in one order: how they are read, and what is
-/// done with them beside applying the log.
+/// Combines the reads and background work on the items of a replica whose writes are totally
+/// ordered: expiration, index builds, change feed retention and migration progress.
 public final class OrderedItems {
   private final AppliedStateReader reader;
   private final @Nullable ItemMaintenance maintenance;
@@ -23,9 +23,9 @@ public final class OrderedItems {
   private final @Nullable MigrationSteps copying;
   private final Runnable reportState;
 
-  /// @param appliers the applier of the time
-  /// @param writes takes a write to the log
-  /// @param isLeader whether this replica's writes can be taken
+  /// @param appliers returns the current applier
+  /// @param writes submits a write to the log
+  /// @param isLeader whether this replica can accept writes
   public OrderedItems(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -117,7 +117,7 @@ public final class OrderedItems {
     return copying == null || copying.answers(read);
   }
 
-  /// Adds how far a copy is.
+  /// Adds the progress of an online migration to the metrics.
   public void addFigures(Map<String, Long> figures) {
     if (copying != null) {
       copying.addFigures(figures);
@@ -128,7 +128,7 @@ public final class OrderedItems {
     return copying != null && copying.hasDroppedItems();
   }
 
-  /// The table is altered.
+  /// Applies changed table settings.
   public void alter(TableSpec table) {
     if (retention != null) {
       retention.want(table.changesMillis());
@@ -138,19 +138,19 @@ public final class OrderedItems {
     }
   }
 
-  /// Called before each write that the leader takes.
+  /// Logs the change feed's retention period if necessary. The leader calls this before each write.
   public void keepChanges() {
     if (retention != null) {
       retention.check();
     }
   }
 
-  /// Whether somebody waits here for the next change.
+  /// Returns whether a change feed consumer is waiting for the next change.
   public boolean isAwaited() {
     return reader.isAwaited();
   }
 
-  /// More of the log is applied.
+  /// Called after more entries have been applied.
   public void applied() {
     reportState.run();
     reader.applied();

@@ -11,14 +11,15 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The way of a replica to the leaders of other partitions, wherever they are. Answers come on the
-/// replica's loop.
+/// Sends a replica's requests to the leaders of other partitions, on any node. Callbacks run on the
+/// replica's event loop.
 public interface OtherPartitions {
-  /// What [#ask] answers when the partition's table was dropped.
+  /// The result of [#ask] if the partition's table was dropped.
   Result.Refused DROPPED =
       Result.Refused.of(Result.Reason.NOT_FOUND, "the table of the partition was dropped");
 
-  /// Asks the leader of a partition once. A refusal says that this attempt was not carried out.
+  /// Sends a request to a partition's leader, without retries. A rejection means that this attempt
+  /// was not executed.
   void ask(
       PartitionId partition,
       OperationId operation,
@@ -29,8 +30,10 @@ public interface OtherPartitions {
   /// Finds the partitions of a transaction.
   void locate(TransactionRequest.Submitted transaction, Consumer<Located> done);
 
-  /// @param steps of each partition
-  /// @param fault why there can be no such transaction; null if there can
+  /// The partitions of a transaction.
+  ///
+  /// @param steps the steps for each partition
+  /// @param fault why the transaction is invalid; null if it is valid
   /// @param fingerprints see [TransactionRequest#fingerprints]
   /// @param inCutover the partitions that a cutover may have locked, in ascending order
   /// @param isOutdated whether a migration has replaced one of the tables

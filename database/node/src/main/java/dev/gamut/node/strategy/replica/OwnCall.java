@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A call of the node's own: one that nobody else asked for, or a step on the way to an answer.
+/// A call that the node itself creates, for background work or as a step in serving a request.
 public record OwnCall(
     Request request, long deadlineNanos, BiConsumer<Result, @Nullable Receipt> done)
     implements NodeCall {
@@ -32,19 +32,19 @@ public record OwnCall(
         (result, _) -> done.accept(result));
   }
 
-  /// The same request, whose answer comes here first.
+  /// Returns a call with the same request, whose response goes to `done`.
   public static OwnCall of(NodeCall call, BiConsumer<Result, @Nullable Receipt> done) {
     return new OwnCall(call.request(), call.deadlineNanos(), done);
   }
 
-  /// Another operation in the time and the name of a call.
+  /// Returns a call for another operation, with the envelope and deadline of `call`.
   public static OwnCall instead(
       NodeCall call, Operation operation, BiConsumer<Result, @Nullable Receipt> done) {
     return new OwnCall(
         new Request(call.request().envelope(), operation), call.deadlineNanos(), done);
   }
 
-  /// The same operation at another level.
+  /// Returns a call for the same operation at another consistency level.
   public static OwnCall at(
       Level level, boolean withReceipt, NodeCall call, BiConsumer<Result, @Nullable Receipt> done) {
     Request asked = call.request();
@@ -54,7 +54,7 @@ public record OwnCall(
         done);
   }
 
-  /// Deletes an item, unless it was written again.
+  /// Returns a call that deletes an item, unless it has been overwritten.
   static OwnCall delete(
       ReplicaHost host,
       PartitionDescriptor partition,

@@ -9,20 +9,20 @@ import dev.gamut.storage.Store;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds where a reader goes on here who has read another replica: as late as possible, but not
-/// behind anything that it may not know. That is at the last change before which this replica had
-/// seen nothing more than the reader has. Some that it had there come again.
+/// Finds where a consumer of another replica's change feed resumes in this replica's feed: as late
+/// as possible without skipping a change. That is the last change before which this replica had
+/// seen nothing that the consumer has not. Some changes may be delivered again.
 final class PositionSearch {
   private final Store store;
   private final ChangeFeed feed;
   private final Frontier known;
   private final Consumer<@Nullable Long> found;
 
-  /// The entry of the best so far.
+  /// The best result so far.
   private @Nullable Long best;
 
-  /// @param known to the reader
-  /// @param found gets the index before the change; null when there is none
+  /// @param known the writes that the consumer has seen
+  /// @param found receives the index before the change, or null if there is none
   PositionSearch(Store store, ChangeFeed feed, Frontier known, Consumer<@Nullable Long> found) {
     this.store = store;
     this.feed = feed;
@@ -36,7 +36,7 @@ final class PositionSearch {
     new PositionSearch(store, feed, known, found).look(from + 1, feed.last());
   }
 
-  /// What was seen only grows, so half of the log can be left out each time.
+  /// Runs a binary search, which is valid because the frontier only grows along the log.
   private void look(long first, long last) {
     if (first > last) {
       found.accept(best);
@@ -61,7 +61,7 @@ final class PositionSearch {
         });
   }
 
-  /// What the replica had seen before a change; nothing where one log orders them.
+  /// Returns what the replica had seen before a change; empty if the partition has a single log.
   static Frontier seen(Store.Entry entry) {
     try {
       Frontier seen = ChangeRecord.seen(entry.value());

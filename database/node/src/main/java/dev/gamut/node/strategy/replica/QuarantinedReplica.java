@@ -8,8 +8,8 @@ import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.wire.Result;
 
-/// The place of a damaged replica that is the only one of its partition: there is nobody to rebuild
-/// it from. It serves nobody, and says what to do; the other partitions of the node are served.
+/// Stands in for a damaged replica that cannot be rebuilt, because its partition has no other. It
+/// rejects all requests with recovery instructions. The node's other partitions remain available.
 public final class QuarantinedReplica extends SilentReplica {
   private static final String HELP =
       "this was its only replica. Save the remaining data with `gamut export TABLE --skip-missing`,"

@@ -22,7 +22,7 @@ final class ReceiptVersions {
   /// Returns the version for a missing key, see [Intent#REVALIDATE].
   ///
   /// @param expired the key's item, if it is still stored
-  /// @param position of the applied state
+  /// @param position the last applied log index
   static Version ofMissing(
       Request request,
       Result.@Nullable EncodedItem expired,
@@ -62,7 +62,7 @@ final class ReceiptVersions {
     };
   }
 
-  /// What a session writes is stamped later than all that it has seen.
+  /// Returns the highest version, so that a session's next write gets a later timestamp.
   private static Version latest(Stream<Item> items) {
     return items
         .flatMap(item -> item.siblings().stream())

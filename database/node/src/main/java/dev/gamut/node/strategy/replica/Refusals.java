@@ -16,30 +16,30 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The refusals that several parts of a strategy give.
+/// Rejections that several parts of a strategy share.
 public final class Refusals {
   private static final Result.Refused APPLYING_INHERITED =
       Result.Refused.forNow(
           Result.Reason.OVERLOADED, "the partition is still applying earlier writes: retry later");
 
-  /// A request was not carried out, since nobody waits for it any more.
+  /// The request was not executed, because its deadline had passed.
   public static final Result.Refused TOO_LATE =
       Result.Refused.of(
           Result.Reason.TOO_LATE, "the request timed out before it could be executed");
 
-  /// Callers who wait find the copy in the catalog.
+  /// The client finds the migration's target table when it refreshes its catalog.
   public static final Result.Refused REPLACED =
       Result.Refused.of(Result.Reason.STALE_EPOCH, "the table was replaced by an online migration");
 
   private Refusals() {}
 
-  /// The answer to a write that does not get into the log; null if it may. What ends a transaction
-  /// always may: others have locked keys for it.
+  /// Returns the response to a write that must not be logged, or null if it may be. An entry that
+  /// ends a transaction is always admitted, because the transaction holds locks.
   ///
   /// @param unappliedCount the size of `unapplied`
-  /// @param unapplied those that are in the log and not applied
+  /// @param unapplied the calls that are in the log but not applied
   /// @param inheritedCount further unapplied entries, from an earlier term or process. Any of them
-  ///   may be a write of the same client.
+  ///     may be a write of the same client.
   public static @Nullable Result beforeLog(
       StateMachine machine,
       NodeCall write,

@@ -15,29 +15,29 @@ import dev.gamut.wire.NodeStatus;
 import dev.gamut.wire.Result;
 import java.util.Map;
 
-/// A node's copy of one partition, run by the table's strategy: the seam between a node and its
-/// strategies. A node knows nothing of how replicas agree, and a strategy nothing of sockets, files
-/// or other partitions; what it needs it asks of its [ReplicaHost].
+/// A node's copy of one partition, and the interface between the node and a replication strategy.
+/// The node does not depend on the replication protocol. The strategy reaches the network, the disk
+/// and other partitions only through its [ReplicaHost].
 ///
-/// Everything is called on the loop that owns the replica.
+/// All methods are called on the event loop that owns the replica.
 public interface Replica {
   PartitionDescriptor descriptor();
 
-  /// That of the descriptor.
+  /// Returns the epoch of the descriptor.
   default long epoch() {
     return descriptor().epoch();
   }
 
-  /// The catalog describes the partition anew; this node has a part in it still. Takes effect once
-  /// [#descriptor] says so.
+  /// Adopts a new descriptor in which this node still participates. The change has taken effect
+  /// once [#descriptor] returns it.
   default void reconfigure(PartitionDescriptor next) {
     throw new IllegalStateException("replicas of " + next.id() + " do not move");
   }
 
-  /// The table keeps or acknowledges writes differently from now on.
+  /// Applies changed table settings, such as retention or acknowledgment.
   default void alter(TableSpec changed) {}
 
-  /// Sees an operation through, as its coordinator: answers it now or later, exactly once.
+  /// Coordinates an operation, and responds exactly once, immediately or later.
   void handle(NodeCall call);
 
   /// Returns whether this replica executes writes now, instead of redirecting them to a leader.
@@ -50,49 +50,49 @@ public interface Replica {
     return false;
   }
 
-  /// Takes what another replica of the partition sent with [ReplicaHost#send].
+  /// Handles a message that another replica of the partition sent with [ReplicaHost#send].
   void receive(NodeId from, ByteReader message) throws MalformedException;
 
-  /// The process of a node with another replica has probably ended (see
-  /// [dev.gamut.io.Network.Receiver#ended]).
+  /// Reports that a peer's process has probably exited (see [dev.gamut.io.Network.Receiver#ended]).
   default void peerEnded(NodeId peer) {}
 
-  /// Nothing has been heard of a node for longer than a healthy one is silent. A hint: it may only
-  /// be slow.
+  /// Reports that a peer has been unresponsive for unusually long. This is a hint: it may only be
+  /// slow.
   default void peerSilent(NodeId peer) {}
 
-  /// Ends a turn for which the replica asked: what it gathered leaves now, as one batch.
+  /// Submits the work of this event loop turn as one batch. Requested by [ReplicaHost#touch].
   void endTurn();
 
-  /// Called now and then: lets go of what the journal holds and nobody needs any more, hands
-  /// leadership back to whom it belongs.
+  /// Performs periodic work, such as truncating the log and rebalancing leadership.
   void runMaintenance();
 
-  /// What its [DotLog] takes, of a leaderless replica.
+  /// Returns the size of a leaderless replica's [DotLog]; 0 for other replicas.
   default long dotLogBytes() {
     return 0;
   }
 
-  /// Whether it takes over from the others what it lacks before it can take part again.
+  /// Returns whether the replica must fetch missing data from its peers before it can participate.
   default boolean isRecovering() {
     return false;
   }
 
   NodeStatus.ReplicaStatus status();
 
-  /// Adds what else is to be seen of it in the node's status.
+  /// Adds the replica's metrics to the node's status.
   default void addFigures(Map<String, Long> figures) {}
 
-  /// The leader has confirmed that everything acknowledged before a moment is in the log up to a
-  /// position.
+  /// Records the leader's confirmation that every write acknowledged before `askedNanos` is in the
+  /// log at or before `position`.
   default void confirmed(long position, long askedNanos) {}
 
-  /// What the partition gives to reads that ask for a level, or why it cannot.
+  /// Returns what the partition provides to reads at a consistency level, or why it cannot serve
+  /// them.
   LevelOffer offer(Level.Kind level);
 
-  /// Lets another replica lead, because this node is about to stop; called again until it does.
+  /// Transfers leadership because this node is about to stop. Called repeatedly while it returns
+  /// true.
   ///
-  /// @return whether this one leads still, and another could
+  /// @return whether this replica is still the leader and has an eligible successor
   default boolean resignLeadership() {
     return false;
   }
@@ -107,27 +107,27 @@ public interface Replica {
     return false;
   }
 
-  /// Whether it is that of the locks, which takes requests for them and no others.
+  /// Returns whether this replica belongs to the lock table, which accepts only lock requests.
   default boolean holdsLocks() {
     return false;
   }
 
-  /// Has another replica lead, or this one, when it is ready; called again until it does.
+  /// Transfers leadership to a node once that node is ready. Called repeatedly until it leads.
   ///
-  /// @return false from the one that is to lead, while it does not
+  /// @return false if this replica is the chosen one and is not the leader yet
   default boolean chooseLeader(NodeId leader) {
     return true;
   }
 
-  /// A node is about to leave the cluster, and ends as soon as it hears that it has: it must not be
-  /// missed by then. Called again until it is not.
+  /// Removes a departing node from quorums. The node stops as soon as it learns that it has left
+  /// the cluster, so no quorum may depend on it by then. Called repeatedly until it returns true.
   ///
-  /// @return whether it has no part in majorities any more
+  /// @return whether quorums no longer depend on the node
   default boolean release(NodeId leaving) {
     return true;
   }
 
-  /// Whether it has a ledger of writes that it acknowledged and lost.
+  /// Returns whether the replica has a ledger of acknowledged writes that were lost.
   default boolean keepsLostWrites() {
     return descriptor().isLeaderless();
   }
@@ -143,7 +143,7 @@ public interface Replica {
     }
   }
 
-  /// Stops: unfinished calls are answered, nothing is sent any more.
+  /// Stops the replica. It responds to all unfinished calls, and sends no further messages.
   void close();
 
   /// Closes the replica because its node shuts down normally.

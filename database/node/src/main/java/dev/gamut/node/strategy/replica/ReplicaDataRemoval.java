@@ -14,12 +14,13 @@ import java.util.function.BooleanSupplier;
 public final class ReplicaDataRemoval {
   private ReplicaDataRemoval() {}
 
-  /// Goes on once that is done for every later look and write: a store that stalls takes it later.
+  /// Deletes a replica's data, and calls `done` once later reads and writes see the deletion. It
+  /// waits while the store is stalled.
   ///
   /// If a repair of the store has lost some of these keys, it also waits for a flush. A crash would
   /// otherwise mark them as lost again, and the next replica here would be considered damaged.
   ///
-  /// @param isWanted asked before each attempt: another replica may have begun in the meantime
+  /// @param isWanted checked before each attempt, because another replica may have started
   public static void remove(
       Store store, PartitionDescriptor partition, BooleanSupplier isWanted, Runnable done) {
     remove(store, partition, false, isWanted, done);

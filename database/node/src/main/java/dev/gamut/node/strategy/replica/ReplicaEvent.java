@@ -1,25 +1,25 @@
 package dev.gamut.node.strategy.replica;
 
-/// An event of a replica that is counted, for those who watch a node.
+/// A replica event that the node counts in its metrics.
 public enum ReplicaEvent {
   /// A replica stood for election.
   CANDIDACY,
   /// A replica became leader.
   LEADERSHIP,
-  /// A replica follows another leader than before, or has none any more.
+  /// A replica has a new leader, or has lost its leader.
   LEADER_CHANGE,
-  /// A snapshot began to be sent, to a replica that needs more than the log has.
+  /// A snapshot transfer started, to a replica that cannot catch up from the log.
   SNAPSHOT_SENT,
-  /// A snapshot began to be installed.
+  /// A snapshot installation started.
   SNAPSHOT_INSTALLED,
-  /// The journal lost records of a replica, so that it is built anew.
+  /// The journal lost records of a replica, which must be rebuilt.
   DAMAGED,
   /// A replica of a last-writer-wins table dropped a value that was concurrent with the winner.
   VALUE_LOST,
-  /// The leader of a single-leader partition noted a write that a failover lost.
+  /// The leader of a single-leader partition recorded a write that a failover lost.
   WRITE_LOST,
-  /// A replica of a leaderless table was compared with another, wholly.
+  /// A replica consistency check compared a leaderless replica with another in full.
   COMPARISON,
-  /// Such a comparison found a key that the other does not hold as it should.
+  /// A replica consistency check found a key on which the replicas differ.
   DIFFERENCE
 }

@@ -17,20 +17,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The services that a node lends to one of its replicas: the interfaces, narrowed to that
-/// partition.
+/// The services that a node provides to one replica, restricted to that replica's partition.
 public interface ReplicaHost {
   NodeId self();
 
   long monotonicNanos();
 
-  /// When the node began to run, by the same clock.
+  /// Returns when the node started, on the monotonic clock.
   long startedNanos();
 
-  /// The latest that the time of day may be; for stamps only.
+  /// Returns an upper bound on the wall-clock time. Use it only for timestamps.
   long wallMillis();
 
-  /// Both in one.
+  /// Returns the readings of both clocks.
   default Now now() {
     return new Now(monotonicNanos(), wallMillis());
   }
@@ -55,16 +54,16 @@ public interface ReplicaHost {
 
   OpenViews views();
 
-  /// A number that differs between nodes, partitions and starts.
+  /// Returns a number that differs between nodes, partitions and restarts.
   long seed();
 
-  /// Asks for [Replica#endTurn] at the end of this turn.
+  /// Requests a call to [Replica#endTurn] at the end of this event loop turn.
   void touch();
 
-  /// Appends an entry to the partition's log in the journal; one at or below the last replaces the
-  /// log from there.
+  /// Appends an entry to the partition's log in the journal. An index that already exists
+  /// overwrites the log from that index on.
   ///
-  /// @param record writes the entry, before this returns
+  /// @param record serializes the entry; called before this method returns
   /// @return the size of the entry in bytes
   @CanIgnoreReturnValue
   int logEntry(long index, Consumer<ByteWriter> record);
@@ -72,13 +71,13 @@ public interface ReplicaHost {
   /// Returns the size of the largest entry that [#logEntry] accepts.
   int entryBytesMax();
 
-  /// Keeps a small record beside the log: the latest wins.
+  /// Stores a small state record with the log, replacing the previous one.
   void logState(Bytes state);
 
   /// Drops the log below an index.
   void logStart(long firstIndex);
 
-  /// Drops the whole log and its state.
+  /// Drops the entire log and its state record.
   void logReset();
 
   /// Runs a task once all that this replica appended so far is durable; tasks run in order.
@@ -88,15 +87,15 @@ public interface ReplicaHost {
   /// never. Entries that the task appends share the sync of that batch.
   void beforeNextSync(Runnable task);
 
-  /// Reads entries back; an empty list when the first is not there any more.
+  /// Reads log entries. The result is empty if the first one no longer exists.
   void readLog(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> answer);
 
-  /// Entries that should be in the journal are not: the replica ends, and is built anew from
-  /// others.
+  /// Reports that entries are missing from the journal. The replica is closed and rebuilt from its
+  /// peers.
   void logLost(String what);
 
-  /// Up to where the replica should let go of entries because the journal needs their room, even at
-  /// the price of a snapshot for a slow follower; 0 for no pressure.
+  /// Returns the index up to which the replica should truncate its log because the journal needs
+  /// the space, even if a slow follower then needs a snapshot; 0 if there is no pressure.
   long logPressure();
 
   /// Returns the reporter of bulk transfers to this replica.
@@ -121,22 +120,22 @@ public interface ReplicaHost {
     return false;
   }
 
-  /// How many entries the log may keep that nobody needs yet: so few that those of all replicas
-  /// together are little beside what the journal holds.
+  /// Returns how many applied entries the log may retain as a precaution. The limit keeps the total
+  /// for all replicas small compared with the journal's capacity.
   long entriesKeptMax();
 
-  /// How much it keeps, and looks at in one go.
+  /// Returns the limits on the replica's retained state and page sizes.
   default ReplicaLimits limits() {
     return ReplicaLimits.DEFAULT;
   }
 
-  /// How large the replica's [DotLog] may be.
+  /// Returns the maximum size of the replica's [DotLog].
   ///
-  /// @param bytes that it has
+  /// @param bytes its current size
   long dotLogBytesMax(long bytes);
 
-  /// Whether the journal takes what others can send again; if not, the rest of its room is for what
-  /// frees some. It is also false while too many entries wait for the store.
+  /// Returns whether the journal accepts data that peers can resend. If not, its remaining space is
+  /// reserved for entries that free space. Also false while too many entries wait for the store.
   boolean hasDiskSpace();
 
   /// Returns whether a follower may append entries of this size. On a full disk, the end of the
@@ -148,13 +147,13 @@ public interface ReplicaHost {
   /// Returns the write pacing of the replica's event loop.
   Backpressure backpressure();
 
-  /// Sends a message to the replica of the same partition on another node, perhaps in vain.
+  /// Sends a message to the partition's replica on another node. Delivery is not guaranteed.
   void send(NodeId to, Consumer<ByteWriter> message);
 
-  /// Has the catalog changed, perhaps in vain.
+  /// Proposes a catalog change. The proposal may be lost.
   void suggest(CatalogChange.ReplicaChange change);
 
-  /// Runs a task soon if the catalog that this node has is the newest; otherwise not at all.
+  /// Runs a task soon if this node's catalog is the latest, and otherwise drops it.
   default void ifCatalogIsNewest(Runnable task) {
     task.run();
   }
@@ -167,10 +166,11 @@ public interface ReplicaHost {
     return 0;
   }
 
-  /// What the node has applied of the catalog; for the catalog's replica, on whose loop it is kept.
+  /// Returns the catalog as this node has applied it. Intended for the catalog's replica, whose
+  /// event loop owns it.
   Catalog catalog();
 
-  /// The leaders of other partitions.
+  /// Returns the means to reach the leaders of other partitions.
   OtherPartitions others();
 
   /// Returns whether another node has stopped, or has been silent for an election timeout.
@@ -183,24 +183,25 @@ public interface ReplicaHost {
     return false;
   }
 
-  /// Whether bulk to that node would be queued now.
+  /// Returns whether the connection to a node currently accepts bulk data.
   boolean isWritable(NodeId to);
 
-  /// Who watches; null in a server.
+  /// Returns the simulator's observer; null in a server.
   @Nullable ReplicaObserver probe();
 
-  /// Counts something that befell the replica.
+  /// Counts an event in the node's metrics.
   void count(ReplicaEvent event);
 
-  /// Writes a line to the node's log ([dev.gamut.base.LogLine]): something that matters happened.
+  /// Writes a significant event to the node's log, formatted by [dev.gamut.base.LogLine].
   void event(String what);
 
-  /// What a clock showed when a stamp was given: stamps are of the latest that it might have been.
+  /// Converts a timestamp, which is an upper bound on the time, to the clock reading at that
+  /// moment.
   default long timeOfDay(long stampMillis) {
     return stampMillis;
   }
 
-  /// The replica began with nothing, and so did all others: none has lost anything.
+  /// Reports that all replicas of the group started empty, so that none has lost data.
   default void groupIsNew() {}
 
   /// Serves the partition with another replica, in place of one that has closed itself.

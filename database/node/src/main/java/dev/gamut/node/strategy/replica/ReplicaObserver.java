@@ -12,20 +12,19 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Watches the replicas of a node from outside: where a simulation checks its invariants. A server
-/// has none.
+/// Observes the replicas of a node, so that a simulation can check invariants. A server has none.
 public interface ReplicaObserver {
-  /// A term, and who got the vote in it.
+  /// A term, and the node that received this replica's vote in it.
   record Ballot(long term, @Nullable NodeId vote) {}
 
-  /// From this index on, up to the next run, all entries are of this term.
+  /// A sequence of entries with the same term, which extends to the start of the next run.
   record Run(long firstIndex, long term) {}
 
-  /// The records with which a replica begins.
+  /// The recovered state with which a replica starts.
   ///
-  /// @param runs of the log; the first is the position behind which it begins
-  /// @param installing whether it is to be built anew from others, and holds nothing
-  /// @param behind whether it knows that it lost something it had acknowledged
+  /// @param runs the terms of the log; the first run is the position after which the log starts
+  /// @param installing whether the replica is empty and waits to be rebuilt
+  /// @param behind whether the replica knows that it lost acknowledged data
   record Found(
       Ballot ballot,
       List<Run> runs,
@@ -38,38 +37,38 @@ public interface ReplicaObserver {
     }
   }
 
-  /// A replica begins with what the last process left, or is about to be built anew from others.
+  /// A replica starts, with its recovered state or in order to be rebuilt.
   void started(PartitionId partition, Found found);
 
-  /// An entry goes to the journal; one at or below the last replaces the log from there.
+  /// An entry is submitted to the journal. An existing index overwrites the log from there on.
   void appended(PartitionId partition, LogEntry entry);
 
-  /// One write of the log is durable, as the journal says: entries as in [#appended], and the term
-  /// and vote beside them unless they are as before.
+  /// The journal reports a write as durable: entries as in [#appended], and the term and vote, or
+  /// null if the write does not include them.
   void durable(PartitionId partition, List<LogEntry> entries, @Nullable Ballot ballot);
 
-  /// That the log begins anew behind a position, whose term this is, goes to the journal: after a
-  /// snapshot, or empty at 0.
+  /// A restart of the log after a position is submitted to the journal. The position is that of a
+  /// snapshot, or 0 for an empty log.
   void restarted(PartitionId partition, long index, long term);
 
-  /// The journal says that the log begins anew so. What was written before is durable before.
+  /// The journal reports a restart of the log as durable. Earlier writes became durable before it.
   void restartedDurably(PartitionId partition, long index, long term);
 
-  /// An entry's changes are in the store, and this came of it.
+  /// An entry's changes are in the store, with this result.
   void applied(PartitionId partition, LogEntry entry, Result result);
 
-  /// The log of a replica says from this index on that these vote, unless that is taken back.
+  /// A replica's log specifies these voters from this index on, unless the entry is overwritten.
   void members(PartitionId partition, long index, Voters voters);
 
-  /// A replica has ended, and its node forgets all of it.
+  /// A replica is closed, and its node deletes all its state.
   ///
-  /// @param exists whether the partition still does, on other nodes
+  /// @param exists whether the partition still exists on other nodes
   void removed(PartitionId partition, boolean exists);
 
-  /// This node asks for votes in a new term.
+  /// This node requests votes in a new term.
   void stands(PartitionId partition, long term, Voters voters);
 
-  /// This node leads from now on, elected by these voters.
+  /// This node has become the leader, elected by these voters.
   void leads(PartitionId partition, long term, Voters voters);
 
   /// The voters of a Raft configuration.
@@ -98,25 +97,25 @@ public interface ReplicaObserver {
     }
   }
 
-  /// A linearizable read begins; the id is not used again by this replica.
+  /// A linearizable read starts. The replica does not reuse the ID.
   void readAsked(PartitionId partition, long id);
 
-  /// A read that began may be served from the state at this index, or a later one.
+  /// A read may be served from the state at this index, or a later one.
   void readConfirmed(PartitionId partition, long id, long index);
 
-  /// A replica of a leaderless partition has made a write of what its caller asked, durably; the
-  /// same again whenever it is applied again.
+  /// A leaderless replica has durably logged a write that it coordinates. This is reported again
+  /// whenever the write is reapplied.
   ///
-  /// @param superseded what the write says that it has seen of the key
+  /// @param superseded the versions of the key that the write replaces
   void coordinated(
       PartitionId partition, Bytes encodedKey, Item.Sibling sibling, Frontier superseded);
 
-  /// A replica of a single-leader partition notes a write as lost.
+  /// A single-leader replica records a write as lost.
   ///
-  /// @param wasExpected whether its status said that something of then may be lost
+  /// @param wasExpected whether its status had reported a possible loss for that time
   void lost(PartitionId partition, Version version, boolean wasExpected);
 
-  /// A replica of a leaderless partition has found that another differs from it where it must not.
+  /// A leaderless replica has found that another replica is inconsistent with it.
   void differs(PartitionId partition, String what);
 
   /// Returns the observer of the irreversible steps that no replicated log records.

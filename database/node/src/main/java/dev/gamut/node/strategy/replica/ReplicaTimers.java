@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/// The timers of a replica's protocol: one of each kind, of which the last that was set counts.
+/// The protocol timers of a replica. Setting a timer cancels the previous one of the same kind.
 public final class ReplicaTimers<K extends Enum<K>> {
   private final Loop loop;
   private final Consumer<K> fired;

@@ -6,8 +6,8 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.wire.NodeStatus;
 import java.util.List;
 
-/// The place of a replica that has lost part of what it had: whatever it told the others might
-/// contradict what it has forgotten.
+/// Stands in for a replica that has lost data. It sends no messages, because they might contradict
+/// earlier ones that it has forgotten.
 public abstract class SilentReplica implements Replica {
   public static final String LOST = "the node started with an empty disk";
   public static final String BEHIND =

@@ -5,10 +5,10 @@ import dev.gamut.node.statemachine.ReplicaLimits;
 import dev.gamut.storage.Store;
 import java.util.function.LongSupplier;
 
-/// The services that a node lends to the state machine of a replica.
+/// The services that a node provides to the state machine of a replica.
 ///
-/// @param catalogVersion of the catalog under which it begins
-/// @param onValueLost called when a concurrent value is not kept
+/// @param catalogVersion the version of the catalog when the replica starts
+/// @param onValueLost called when a concurrent value is discarded
 public record StateMachineHost(
     NodeId self,
     long catalogVersion,

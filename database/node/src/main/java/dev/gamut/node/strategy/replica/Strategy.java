@@ -11,16 +11,17 @@ import dev.gamut.storage.journal.RecoveredGroup;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// How the replicas of a partition agree, as a node sees it. Another strategy is another package
-/// with one of these, and a line in [dev.gamut.node.strategy.Strategies].
+/// Creates the state machines and replicas of one replication strategy. To add a strategy,
+/// implement this interface in a new package and list it in
+/// [dev.gamut.node.strategy.StrategyRegistry].
 public interface Strategy {
-  /// Makes what applies the log of a replica: of one whose log has an order, unless said otherwise.
+  /// Creates the state machine that applies a replica's log; by default, that of [#tableMachine].
   default StateMachine newStateMachine(
       Table table, PartitionDescriptor partition, StateMachineHost host) {
     return tableMachine(table, partition, host);
   }
 
-  /// What applies writes to items in one order.
+  /// Creates the state machine for a table whose writes are totally ordered.
   static TableStateMachine tableMachine(
       Table table, PartitionDescriptor partition, StateMachineHost host) {
     TableStateMachine machine =
@@ -34,19 +35,19 @@ public interface Strategy {
     return machine;
   }
 
-  /// Begins a replica whose store has all that it was given.
+  /// Starts a replica whose store is intact.
   ///
-  /// @param done hears of nothing when the replica cannot be served here
+  /// @param done receives the replica, or null if this node cannot serve it
   void start(Recovered replica, Consumer<@Nullable Replica> done);
 
-  /// Begins one, of several, that has lost something of what it had.
+  /// Starts a replica that has lost some of its data.
   void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done);
 
-  /// The recovered state of a replica when it begins.
+  /// The recovered state with which a replica starts.
   ///
-  /// @param group what the journal holds of the partition; null for nothing
-  /// @param applied what the state machine has loaded
-  /// @param installing the mark of a snapshot that was being installed when the node stopped
+  /// @param group the partition's state in the journal; null if there is none
+  /// @param applied the position that the state machine has loaded
+  /// @param installing the marker of a snapshot whose installation was interrupted; null for none
   record Recovered(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -55,8 +56,8 @@ public interface Strategy {
       StrategySettings settings,
       AppliedPosition applied,
       @Nullable Bytes installing) {
-    /// Whether the store lacks entries that the journal has let go of: it was lost, or another was
-    /// put in its place.
+    /// Returns whether the store is missing entries that the journal has already dropped, which
+    /// means that the store was lost or replaced.
     public boolean isBehindLog() {
       return installing == null
           && group != null

@@ -4,9 +4,9 @@ import dev.gamut.replication.leaderless.merkle.ConsistencyCheckConfig;
 import dev.gamut.replication.paxos.GarbageCollectionConfig;
 import dev.gamut.replication.raft.message.RaftConfig;
 
-/// How the strategies of a node are set.
+/// The node's settings for its replication strategies.
 ///
-/// @param votersMax how many of the descriptor's replicas vote at most, from the first
+/// @param votersMax the maximum number of voters, taken from the start of the descriptor's replicas
 public record StrategySettings(
     RaftConfig raft,
     int votersMax,
@@ -14,7 +14,7 @@ public record StrategySettings(
     int snapshotChunkBytes,
     ConsistencyCheckConfig comparing,
     GarbageCollectionConfig collecting) {
-  /// The same for a partition whose leader may acknowledge writes before they are committed.
+  /// Returns these settings for a partition whose leader may acknowledge uncommitted writes.
   public StrategySettings reportingTails() {
     return new StrategySettings(
         raft.reportingTails(), votersMax, entriesKept, snapshotChunkBytes, comparing, collecting);

@@ -95,7 +95,7 @@ public final class TransferProgress {
     end("aborted");
   }
 
-  /// Adds this transfer to the figures of a node's status.
+  /// Adds this transfer to the metrics in a node's status.
   public void addFigures(Map<String, Long> figures) {
     if (waiting) {
       figures.merge(NodeStatus.TRANSFERS_WAITING, 1L, Long::sum);

@@ -57,9 +57,9 @@ public final class ViewOpener {
         }
       };
 
-  /// Holds transactions back while views of several partitions are opened.
+  /// Pauses transactions while views of several partitions are opened.
   public interface Cuts {
-    /// Takes a step once the replica has applied all that was acknowledged.
+    /// Executes a snapshot step, after the replica has applied all acknowledged writes.
     ///
     /// @param view opens a view and responds, given [Result.ViewDetails#homes]
     void serve(NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view);
@@ -75,7 +75,8 @@ public final class ViewOpener {
     this.lastId = incarnation;
   }
 
-  /// The partition has transactions, which such views must not cut apart.
+  /// Coordinates views with the partition's transactions, so that no snapshot contains only part of
+  /// one.
   ///
   /// @param newLog proposes an entry
   /// @param isLogBlocked whether committing an entry needs a replica whose disk is full

@@ -7,7 +7,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.wire.NodeStatus;
 import java.util.Map;
 
-/// A replica around another one, which does what is not written otherwise.
+/// A base class for a replica that wraps another and delegates to it by default.
 public abstract class WrappedReplica implements Replica {
   protected final Replica log;
 

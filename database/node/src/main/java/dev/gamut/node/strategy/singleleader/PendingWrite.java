@@ -12,8 +12,8 @@ import dev.gamut.wire.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A write that a leader answers when the table says: perhaps before it is committed, perhaps only
-/// once more replicas have it.
+/// A write to a single-leader table. Depending on the table's settings, the leader acknowledges it
+/// before it is committed, or only once more replicas than a majority have it.
 final class PendingWrite implements LoggedCall, DelegatingCall {
   private final NodeCall call;
   private final Listener listener;
@@ -22,7 +22,7 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
   long term;
   HybridTime time = HybridTime.ZERO;
 
-  /// What came of it, while it is held back.
+  /// The result, while the response is delayed.
   private @Nullable Result result;
 
   private @Nullable Receipt receipt;
@@ -30,9 +30,9 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
   interface Listener {
     void appended(PendingWrite write);
 
-    /// It is committed and applied.
+    /// Called when the write is committed and applied.
     ///
-    /// @return whether its answer waits for more replicas
+    /// @return whether the response must wait for more replicas
     boolean holdsBack(PendingWrite write);
   }
 
@@ -87,7 +87,7 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
     call.answer(given, with);
   }
 
-  /// It was held back until these had it.
+  /// Sends the delayed response, with a receipt that lists the replicas that have the write.
   void release(List<NodeId> having) {
     if (result != null && !isAnswered) {
       answerNow(result, receipt == null ? null : receipt.answeredBy(having));

@@ -10,9 +10,9 @@ import dev.gamut.wire.NodeStatus;
 import java.util.List;
 import java.util.Map;
 
-/// How many replicas a leader reaches, and whether that is enough for what the table wants.
+/// Tracks whether a leader can reach as many replicas as the table requires for an acknowledgment.
 final class ReachedReplicas {
-  /// A follower that was silent for longer is not waited for.
+  /// A follower that has not responded for this long counts as unreachable.
   private static final long SILENCE_NANOS = 1_000_000_000L;
 
   private final ReplicaHost host;
@@ -20,7 +20,7 @@ final class ReachedReplicas {
   private final SingleLeaderReplica.LogView view;
   private final Acknowledgement acknowledgement;
 
-  /// How many have to have a write before it is acknowledged.
+  /// The number of replicas that must have a write before it is acknowledged.
   private final int wanted;
 
   private boolean isShort;
@@ -38,7 +38,7 @@ final class ReachedReplicas {
     this.wanted = wanted;
   }
 
-  /// Those that have been heard lately, this one among them.
+  /// Returns the number of voters that have responded recently, including the leader.
   int count() {
     int count = 1;
     for (FollowerStatus follower : view.followers()) {
@@ -67,7 +67,7 @@ final class ReachedReplicas {
     return count() >= wanted && count() - full < wanted;
   }
 
-  /// Why a write is refused.
+  /// Returns the error message for a write that is rejected because too few replicas are reachable.
   String shortage() {
     List<String> silent =
         view.followers().stream()
@@ -79,7 +79,7 @@ final class ReachedReplicas {
         String.join(" and ", silent) + (silent.size() == 1 ? " does" : " do"), wanted);
   }
 
-  /// Says once when there are too few, and when there are enough again.
+  /// Logs an event when the number of reachable replicas becomes insufficient, or sufficient again.
   void look() {
     if (view.leadingTerm() == 0) {
       isShort = false;

@@ -55,16 +55,16 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   private final SingleLeaderStateMachine machine;
   private Acknowledgement acknowledgement;
 
-  /// How many replicas have a write before it is acknowledged.
+  /// The number of replicas that must have a write before it is acknowledged.
   private int copies;
 
-  /// In the order of the log: what may be answered once it is durable here.
+  /// Writes to acknowledge as soon as they are durable on this node, in log order.
   private final ArrayDeque<PendingWrite> undurable = new ArrayDeque<>();
 
-  /// In the order of the log: committed, and held back until more replicas have it.
+  /// Committed writes whose response waits for more replicas, in log order.
   private final ArrayDeque<PendingWrite> heldBack = new ArrayDeque<>();
 
-  /// Reads that wait for what was acknowledged before them.
+  /// Reads that wait until the writes acknowledged before them are applied.
   private final ArrayDeque<WaitingRead> reads = new ArrayDeque<>();
 
   /// The last write that was acknowledged before it was committed.
@@ -72,7 +72,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private long acknowledgedTerm;
 
-  /// The last write for whose sync somebody waits.
+  /// The last write for which a durability callback is registered.
   private @Nullable PendingWrite awaited;
 
   private final UnappliedWrites unapplied;
@@ -82,20 +82,20 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   /// Unanswered requests that lock keys. A write behind one of them may be rejected.
   private int locking;
 
-  /// Noted as lost since people were told last.
+  /// The number of lost writes since the last log event.
   private int untoldLosses;
 
   private record WaitingRead(long index, NodeCall call, Runnable serve) {}
 
-  /// What this replica sees of the other one.
+  /// The state of the wrapped consensus replica that this class needs.
   public interface LogView {
-    /// The term in which it leads; 0 while it does not.
+    /// Returns the current term if the replica is the leader, and otherwise 0.
     long leadingTerm();
 
-    /// Of a leader: how far the others are.
+    /// Returns the progress of the followers, if the replica is the leader.
     List<FollowerStatus> followers();
 
-    /// The index of the last entry that says what another replica had.
+    /// Returns the index of the last entry that records a write lost in a failover.
     long lastNoteIndex();
 
     /// Asks the followers to stop batching their syncs, because a read is waiting for a commit.
@@ -116,8 +116,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     machine.onLost(this::lost);
   }
 
-  /// What waits for replicas is answered by what holds now. Whether a failover can lose a write
-  /// does not change with a table in use.
+  /// The new acknowledgment rule also applies to writes that are already waiting. Whether a
+  /// failover can lose writes does not change while a table is in use.
   @Override
   public void alter(TableSpec changed) {
     log.alter(changed);
@@ -128,8 +128,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// When writes of a table are acknowledged. Half of the replicas are half of those that there
-  /// are, also while the table gets another number of them.
+  /// Returns a table's acknowledgment rule. A majority refers to the actual number of replicas,
+  /// even while that number is changing.
   public static Acknowledgement acknowledgement(TableSpec table) {
     return table.acknowledgement().resized(table.replicaCount());
   }
@@ -142,7 +142,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// While the table gets more replicas, no more are waited for than there are.
+  /// Returns the required number of replicas, capped at those that exist while more are being
+  /// added.
   private int copies() {
     int replicas = descriptor().replicas().size();
     return Math.min(replicas, acknowledgement.copies(replicas));
@@ -167,7 +168,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
           write(countLocking(call));
       case Operation.OfTransaction of
           when view.leadingTerm() != 0 && of.kind() == OperationKind.TRANSACT ->
-          // What ends one waits for no replicas: others wait for it.
+          // Only this kind waits for more replicas. Ending a transaction must not, as it blocks
+          // others.
           write(call);
       case Operation.Get _ when isEventual(call) -> log.handle(call);
       case Operation.Read _ when mustDeferReads() -> defer(call, () -> log.handle(call));
@@ -247,7 +249,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  // Sooner than it is committed.
+  // Acknowledgment before the commit.
 
   @Override
   public void appended(PendingWrite write) {
@@ -277,7 +279,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// A deposed leader does not acknowledge any more; one that does not know yet may.
+  /// Acknowledges the writes up to `last`, unless this replica knows that it has been deposed.
   private void durable(PendingWrite last) {
     while (!undurable.isEmpty() && undurable.getFirst().index <= last.index) {
       PendingWrite write = undurable.remove();
@@ -316,7 +318,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  // Later than it is committed.
+  // Acknowledgment after the commit.
 
   @Override
   public boolean holdsBack(PendingWrite write) {
@@ -341,7 +343,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
         || (acknowledgement.goesOn() && having >= Math.min(copies, reached.count()));
   }
 
-  /// Who has a write durably. A replica that is still to join may leave again.
+  /// Returns the replicas that have a write durably. Learners do not count, because they may leave.
   private List<NodeId> holding(PendingWrite write) {
     List<NodeId> nodes = new ArrayList<>(List.of(host.self()));
     for (FollowerStatus follower : view.followers()) {
@@ -364,7 +366,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Another one leads, perhaps, and this one does not hear how far the others are.
+  /// Ends all waits, because a deposed leader no longer learns the progress of the followers.
   private void endLeading() {
     awaited = null;
     undurable.clear();
@@ -412,7 +414,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
         .forEach(range -> range.by(host::timeOfDay).putInto(figures));
   }
 
-  /// The leader that noted it tells people, who hear of some together.
+  /// Counts a lost write on the leader that recorded it. Losses are logged in batches.
   private void lost(Version version, long term, boolean wasExpected) {
     ReplicaObserver probe = host.probe();
     if (probe != null) {

@@ -10,24 +10,24 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The writes of a leader that are in its log and not applied yet. Whoever answers a write before
-/// it is applied must know what it will come to then, and that depends on those before it: they may
-/// be the same write, use up what is remembered of its client, or let its client id expire.
+/// Predicts the outcome of writes that are in a leader's log but not yet applied. A write may be
+/// acknowledged early only if its outcome is certain, and that depends on the preceding writes: one
+/// may be a duplicate, exhaust the client's deduplication slots, or cause its client ID to expire.
 final class UnappliedWrites {
   private final SingleLeaderStateMachine machine;
   private final ArrayDeque<Unapplied> writes = new ArrayDeque<>();
 
-  /// Only looked up.
+  /// By client ID. Never iterated.
   private final Map<Long, OfClient> clients = new HashMap<>();
 
   private long term;
   private long grantedMillis;
 
-  /// Without what it writes: the last ones stay here until others come.
+  /// Omits the payload, because the last writes stay in the queue until further ones arrive.
   private record Unapplied(long index, OperationId id) {}
 
   private static final class OfClient {
-    /// How many there are of each number.
+    /// The number of unapplied writes for each sequence number.
     final Map<Long, Integer> sequences = new HashMap<>();
 
     long lowestUnfinished;
@@ -37,7 +37,8 @@ final class UnappliedWrites {
     this.machine = machine;
   }
 
-  /// Why a write will not take effect that is proposed now; null if it may.
+  /// Returns the outcome of a write that would have no effect if proposed now, or null if it may
+  /// succeed.
   Outcome.@Nullable Unknown refusal(OperationId id, long leadingTerm) {
     forget(leadingTerm);
     return !contains(id) && foresee(id, machine.logTime()) instanceof Outcome.Unknown unknown
@@ -45,9 +46,9 @@ final class UnappliedWrites {
         : null;
   }
 
-  /// A write is in the log.
+  /// Records a write that was appended to the log.
   ///
-  /// @return whether it will certainly take effect if the log is kept
+  /// @return whether it will certainly take effect if its entry is committed
   boolean add(PendingWrite write) {
     forget(write.term);
     OperationId id = write.request().envelope().operation();
@@ -81,7 +82,7 @@ final class UnappliedWrites {
                 grantedMillis, client.lowestUnfinished, client.sequences.size()));
   }
 
-  /// Lets go of what is applied, and of what an earlier term left.
+  /// Removes the applied writes, and all writes of an earlier term.
   private void forget(long leadingTerm) {
     if (term != leadingTerm) {
       term = leadingTerm;

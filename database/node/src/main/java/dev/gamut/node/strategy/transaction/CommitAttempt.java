@@ -33,7 +33,8 @@ final class CommitAttempt {
   private final TransactionCoordinator home;
   private final TransactionId id;
 
-  /// Random; 0 while a node may not support releases.
+  /// A random number that identifies the attempt; 0 while a node may not support `Release`
+  /// requests.
   private final long number;
 
   private final Set<PartitionId> participants = new TreeSet<>();
@@ -70,7 +71,7 @@ final class CommitAttempt {
     return TransactionRequest.AwaitTurn.of(id.request(), steps);
   }
 
-  /// Returns whether a restart would leave no locks, except in partitions that are gone.
+  /// Returns whether a restart would leave no locks, except in dropped or replaced partitions.
   boolean canRestart(Predicate<PartitionId> isGone) {
     return number != 0 || holders.stream().allMatch(isGone);
   }

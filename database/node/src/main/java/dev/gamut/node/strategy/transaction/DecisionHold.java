@@ -57,12 +57,12 @@ final class DecisionHold implements ViewOpener.Cuts {
   private final Transactions state;
   private final Function<CommitRecord, Collection<PartitionId>> unfinished;
 
-  /// By the number of the cut.
+  /// By snapshot ID.
   private final Map<Long, Hold> holds = new TreeMap<>();
 
   final WritePause writes = new WritePause();
 
-  /// After this time no cut may join while a decision waits, so that overlapping holds end too.
+  /// While a decision is waiting, no hold may start after this time, so that overlapping holds end.
   private long joinUntilNanos;
 
   private List<Decision> heldBack = new ArrayList<>();
@@ -126,7 +126,8 @@ final class DecisionHold implements ViewOpener.Cuts {
     state.locks().onPrepared(this::noteHomes);
   }
 
-  /// A step has reached the leader. What is proposed from now on is behind what it will see.
+  /// Called when a snapshot step reaches the leader, before leadership is confirmed. A hold starts
+  /// here, so that all decisions that it does not delay precede the state that the step sees.
   void arrived(NodeCall call, Operation.SnapshotOperation of) {
     long now = host.monotonicNanos();
     long timeoutNanos = call.deadlineNanos() - call.arrivedNanos();
@@ -204,9 +205,9 @@ final class DecisionHold implements ViewOpener.Cuts {
     }
   }
 
-  /// Proposes a decision, now or after the holds that it concerns.
+  /// Proposes a decision, immediately or after the holds that affect it.
   ///
-  /// @param partitions those in which the transaction has keys
+  /// @param partitions the partitions in which the transaction has keys
   void decide(Set<PartitionId> partitions, Runnable propose) {
     if (isHeld(partitions) && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
       DefensiveBranch.DECISION_HELD_FOR_SNAPSHOT.taken();
@@ -221,7 +222,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     return !holds.isEmpty() && holds.values().stream().anyMatch(hold -> hold.views(partitions));
   }
 
-  /// A decision is applied, or never will be in this term.
+  /// Records that a decision is applied, or will not be applied in this term.
   void decided(Set<PartitionId> partitions) {
     proposed.remove(partitions);
     look();
@@ -264,7 +265,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     decisions.forEach(each -> decide(each.partitions(), each.propose()));
   }
 
-  /// Another term has begun, or the replica ends: nothing is held any more.
+  /// Releases all holds, because the term has changed or the replica is closing.
   void end() {
     List.copyOf(holds.keySet()).forEach(this::release);
   }

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// The log of a partition as its leader uses it to end transactions: each entry once at a time.
-/// What ends one is asked for again and again until it is applied, and a node whose disk is full
-/// has little room for that.
+/// Submits a leader's transaction entries to its partition's log. Requests that end a transaction
+/// are retried until they are applied, so duplicates of an entry in flight are rejected. A node
+/// whose disk is full would have no space for them.
 final class LeaderLog {
   private static final long ANSWER_NANOS = 1_000_000_000;
 
@@ -31,12 +31,12 @@ final class LeaderLog {
   private final LongSupplier leadingTerm;
   private final Consumer<NodeCall> log;
 
-  /// In the log, and not applied.
+  /// The entries that were submitted but are not yet applied.
   private final Set<Entry> underWay = new HashSet<>();
 
   private record Entry(OperationId operation, Operation request) {}
 
-  /// @param leadingTerm the term in which the replica leads; 0 while it does not
+  /// @param leadingTerm returns the term while the replica is the leader, and otherwise 0
   LeaderLog(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -61,12 +61,12 @@ final class LeaderLog {
     return leadingTerm.getAsLong();
   }
 
-  /// Takes what begins or decides a transaction.
+  /// Submits an entry that starts or decides a transaction, or a plain write.
   void begin(NodeCall call) {
     log.accept(call);
   }
 
-  /// Takes what ends one.
+  /// Submits an entry that ends a transaction, unless an identical one is in flight.
   void end(NodeCall call) {
     Entry entry = new Entry(call.request().envelope().operation(), call.request().operation());
     if (!underWay.add(entry)) {
@@ -82,7 +82,7 @@ final class LeaderLog {
             }));
   }
 
-  /// The same of the leader's own.
+  /// Submits such an entry on behalf of the leader itself.
   void end(OperationId operation, TransactionRequest request, Consumer<Result> done) {
     Envelope envelope =
         Envelope.own(

@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Ends locks that stay behind, at the leader of a participant: it asks the home. A home that knows
-/// nothing of a transaction decides against it there and then; so locks stay only as long as the
-/// home has no leader.
+/// Resolves orphaned locks on a participant's leader by querying the transaction's coordinator
+/// (home). A coordinator that does not know the transaction aborts it, so locks remain only while
+/// the coordinator has no leader.
 final class LeftLocks {
-  /// How long a home may leave locks here before it is asked.
+  /// How long a transaction may stay prepared before its coordinator is queried.
   private static final Limit ASK_AFTER_NANOS =
       new Limit("transaction.resolve-delay", ofMillis(300), ofMillis(1), ofMillis(200));
 
@@ -30,7 +30,7 @@ final class LeftLocks {
   private final Transactions state;
   private final LeaderLog log;
 
-  /// Since when this leader has seen what is prepared here, or last asked about it.
+  /// When this leader first saw each prepared transaction, or last queried its coordinator.
   private final TreeMap<TransactionId, Long> seenNanos = new TreeMap<>();
 
   LeftLocks(OtherPartitions others, Transactions state, LeaderLog log) {
@@ -39,7 +39,7 @@ final class LeftLocks {
     this.log = log;
   }
 
-  /// Another leader has seen nothing yet.
+  /// Resets the timeouts for a new term.
   void clear() {
     seenNanos.clear();
   }
@@ -79,7 +79,8 @@ final class LeftLocks {
         });
   }
 
-  /// Whether the home is gone, or has done another transaction by this one's operation id.
+  /// Returns whether the coordinator's table was dropped, or the operation ID belongs to another
+  /// transaction.
   private static boolean isFinal(Result.Refused refused) {
     return refused.equals(OtherPartitions.DROPPED)
         || refused.reason() == Result.Reason.OPERATION_ID_REUSED;

@@ -30,24 +30,23 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Writes and transactions that wait at a leader for locked keys, in the order in which they came.
+/// Queues the writes and transactions that wait for locked keys on a leader, in arrival order.
 ///
-/// A lock stands in nobody's way any more once the entry that ends it is on its way into the log:
-/// whatever is proposed after that is applied after it. So the next in line does not wait for a
-/// sync.
+/// A lock stops blocking as soon as the entry that releases it is proposed, because later proposals
+/// are applied after it. The next waiter therefore does not wait for a sync.
 ///
-/// A write waits for the locks that it has met. A transaction over several partitions waits for its
-/// *turn*: until then for all that came before it and want the same keys, also if they wait
-/// themselves; else one that wants many keys would never get them. From then on the keys are kept
-/// for it against other transactions, until it has locked them or its time is up.
+/// A write waits for the locks that it conflicted with on arrival. A multi-partition transaction
+/// waits for its *turn*, behind all earlier transactions that need the same keys, even those that
+/// are waiting themselves. Otherwise a transaction with many keys could starve. Its keys are then
+/// reserved against other transactions until it locks them or the reservation expires.
 ///
-/// All of this is known to one leader only, and the next begins without it. It keeps transactions
-/// out of each other's way; that they are right is the matter of [TransactionLocks] alone.
+/// The queue is not replicated, and a new leader starts with an empty one. It only reduces
+/// conflicts; correctness depends on [TransactionLocks] alone.
 public final class LockQueue {
-  /// It is the turn of a transaction, which met nobody.
+  /// The transaction's turn was granted without waiting.
   static final Result FREE = new Result.Missing();
 
-  /// It is the turn of a transaction, which has waited for others.
+  /// The transaction's turn was granted after it waited for others.
   static final Result FREED = new Result.Written(new Outcome.Applied(Version.NONE));
 
   static final Result COLLISION = new Result.Written(Outcome.Aborted.COLLISION);
@@ -56,8 +55,8 @@ public final class LockQueue {
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the transaction coordinator has requested the locks again");
 
-  /// For how long keys are kept for a transaction that does not lock them. It may have to wait for
-  /// its turn elsewhere meanwhile; its leader may also have failed.
+  /// How long keys stay reserved for a transaction that does not lock them. It may be waiting for
+  /// its turn in another partition, or its coordinator may have failed.
   private static final Limit KEPT_NANOS =
       new Limit("transaction.reservation", ofMillis(1_500), ofMillis(1), ofMillis(300));
 
@@ -73,10 +72,10 @@ public final class LockQueue {
   private List<WaitingWrite> writes = new ArrayList<>();
   private final Map<TransactionId, Turn> turns = new LinkedHashMap<>();
 
-  /// Transactions whose locks are on their way into the log.
+  /// Transactions whose prepare entry is in flight.
   private final Map<TransactionId, List<KeyUse>> locking = new HashMap<>();
 
-  /// Transactions whose end is on its way into the log.
+  /// Transactions whose finish entry is in flight.
   private final Set<TransactionId> ending = new HashSet<>();
 
   private boolean isReplaced;
@@ -98,7 +97,7 @@ public final class LockQueue {
     }
   }
 
-  /// @param locks null where there are none
+  /// @param locks null if the partition does not support transactions
   public LockQueue(@Nullable TransactionLocks locks, LongSupplier nowNanos) {
     this.locks = locks;
     this.reads = new LockWaits(locks);
@@ -118,7 +117,7 @@ public final class LockQueue {
     proceed();
   }
 
-  /// Reads that wait, too.
+  /// Returns the reads that wait for locks.
   public LockWaits reads() {
     return reads;
   }
@@ -131,7 +130,7 @@ public final class LockQueue {
     return writes.isEmpty() && turns.isEmpty();
   }
 
-  /// Whether a write has to wait; then it goes on by itself later.
+  /// Returns whether a write must wait for a lock. If so, `then` runs when the lock is released.
   public boolean waits(NodeCall call, Runnable then) {
     if (isUnlocked()) {
       return false;
@@ -168,7 +167,7 @@ public final class LockQueue {
     return keys;
   }
 
-  /// The transactions that hold any of these keys, as far as whatever is proposed now meets them.
+  /// Returns the transactions whose locks would block an entry for these keys that is proposed now.
   private Set<TransactionId> holders(List<KeyUse> keys) {
     Set<TransactionId> found = new TreeSet<>();
     if (isUnlocked() || locks == null) {
@@ -187,15 +186,14 @@ public final class LockQueue {
     return found;
   }
 
-  /// The same without the transaction that wants them: a leader before this one may have locked
-  /// them for it.
+  /// Returns the holders other than `own`, whose keys an earlier leader may already have locked.
   private Set<TransactionId> holders(TransactionId own, List<KeyUse> keys) {
     Set<TransactionId> found = holders(keys);
     found.remove(own);
     return found;
   }
 
-  /// Whether two transactions cannot have their keys at the same time.
+  /// Returns whether two sets of keys conflict: they share a key that at least one of them writes.
   private static boolean meet(List<KeyUse> some, List<KeyUse> others) {
     if (PAIRWISE_KEYS_MAX.isExceededBy(Math.min(some.size(), others.size()))) {
       Map<Bytes, Boolean> wanted = new HashMap<>();
@@ -212,7 +210,7 @@ public final class LockQueue {
     return false;
   }
 
-  /// Whether a transaction that locked these keys now would meet another one.
+  /// Returns whether locking these keys now would conflict with another transaction.
   boolean isBusy(TransactionId id, List<KeyUse> keys) {
     Turn own = turns.get(id);
     if (own != null && own.isHeld) {
@@ -226,8 +224,8 @@ public final class LockQueue {
     return !holders(id, keys).isEmpty();
   }
 
-  /// Answers once it is the turn of a transaction. One that has read what another is about to write
-  /// hears of a collision at once: it has to read again in any case.
+  /// Responds when it is the transaction's turn. A transaction that has read a key that another is
+  /// about to write gets a collision immediately, because it has to read again in any case.
   void await(TransactionId id, List<KeyUse> keys, long untilNanos, Consumer<Result> answer) {
     Turn known = turns.get(id);
     if (isReplaced) {
@@ -263,7 +261,7 @@ public final class LockQueue {
             || turns.values().stream().anyMatch(turn -> meet(read, turn.keys)));
   }
 
-  /// A transaction's locks are on their way into the log.
+  /// Records that a transaction's prepare entry is being proposed.
   void locking(TransactionId id, List<KeyUse> keys) {
     locking.put(id, keys);
   }
@@ -272,24 +270,24 @@ public final class LockQueue {
     return locking.containsKey(id);
   }
 
-  /// They are there, or will not be.
+  /// Records that the prepare entry was applied or has failed.
   void locked(TransactionId id) {
     locking.remove(id);
     leave(id);
   }
 
-  /// A transaction's end is about to get into the log. Whoever waits for it goes on with [#leave],
-  /// once it is on its way there.
+  /// Records that a finish entry is about to be proposed. Call [#leave] after proposing it, to
+  /// resume the waiters.
   void ending(TransactionId id) {
     ending.add(id);
   }
 
-  /// The end is applied, or never got there.
+  /// Records that the finish entry was applied or has failed.
   void ended(TransactionId id) {
     ending.remove(id);
   }
 
-  /// Nothing needs to be kept for a transaction any more.
+  /// Removes a transaction's reservation or queue entry, and resumes the waiters.
   void leave(TransactionId id) {
     Turn left = turns.remove(id);
     if (left != null && !left.isHeld) {
@@ -306,7 +304,7 @@ public final class LockQueue {
     }
   }
 
-  /// Lets go on who is no longer kept waiting.
+  /// Resumes the waiters that are no longer blocked.
   private void proceed() {
     if (isEmpty()) {
       return;
@@ -338,7 +336,7 @@ public final class LockQueue {
   }
 
   private void proceedTurns(List<Runnable> next) {
-    // What those before want, and whether to write it.
+    // The keys of the earlier transactions, and whether any of them writes the key.
     Map<Bytes, Boolean> wanted = new HashMap<>();
     long now = nowNanos.getAsLong();
     for (Map.Entry<TransactionId, Turn> entry : turns.entrySet()) {
@@ -363,8 +361,8 @@ public final class LockQueue {
     return forWriting != null && (forWriting || key.isWritten());
   }
 
-  /// Refuses those who have waited for as long as they may, so that their callers hear in time that
-  /// nothing was done.
+  /// Rejects the waiters that have timed out, so that their clients learn before the deadline that
+  /// nothing was executed. Also drops expired reservations.
   public void expire() {
     long now = nowNanos.getAsLong();
     reads.expire(now);
@@ -399,13 +397,13 @@ public final class LockQueue {
     endAll(Refusals.REPLACED);
   }
 
-  /// Answers all: what they wait for is not known here any more.
+  /// Rejects all waiting requests, including reads.
   public void endAll(Result.Refused why) {
     reads.endAll(why);
     leadershipLost(why);
   }
 
-  /// The same of all that only a leader does.
+  /// Rejects the waiting writes and transactions, which only a leader can serve.
   void leadershipLost(Result.Refused why) {
     List<Runnable> refused = new ArrayList<>();
     writes.forEach(write -> refused.add(() -> write.call().answer(why, null)));

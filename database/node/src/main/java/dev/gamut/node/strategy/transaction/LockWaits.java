@@ -12,23 +12,23 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The reads of a leader that wait for the locks of transactions, mostly for a few milliseconds.
-/// They wait until what was written under a lock is in the store. Writes wait in [LockQueue].
+/// Queues the reads that wait for transaction locks on a leader, usually for a few milliseconds.
+/// They wait until the transaction's writes are in the store. Writes wait in [LockQueue].
 public final class LockWaits {
   private final @Nullable TransactionLocks locks;
   private List<Waiting> waiting = new ArrayList<>();
 
-  /// @param inTheWay what locked it when it came; what comes later need not be waited for
-  /// @param untilNanos when it is refused, so that its caller hears in time that nothing was done
+  /// @param inTheWay the lock holders when the read arrived; later ones do not block it
+  /// @param untilNanos when to reject the read, so that the client learns of it before its deadline
   private record Waiting(
       NodeCall call, Set<TransactionId> inTheWay, long untilNanos, Runnable then) {}
 
-  /// @param locks null where there are none
+  /// @param locks null if the partition does not support transactions
   public LockWaits(@Nullable TransactionLocks locks) {
     this.locks = locks;
   }
 
-  /// Whether a call has to wait; then it goes on by itself later.
+  /// Returns whether a read must wait for a lock. If so, `then` runs when the lock is released.
   public boolean waits(NodeCall call, Operation.Read read, long nowNanos, Runnable then) {
     if (locks == null || locks.isEmpty() || Defect.READ_LOCKED_KEYS.isPlanted()) {
       return false;
@@ -47,12 +47,12 @@ public final class LockWaits {
     return waiting.isEmpty();
   }
 
-  /// Whether a read would be shown what a transaction may have replaced.
+  /// Returns whether a read could return a value that a transaction may have replaced.
   public boolean isLocked(Operation.Read read) {
     return locks != null && !locks.inTheWayOf(read).isEmpty();
   }
 
-  /// Locks are gone, and what was written under them is in the store.
+  /// Resumes the unblocked reads, after locks were released and their writes reached the store.
   public void released() {
     if (waiting.isEmpty() || locks == null) {
       return;
@@ -68,7 +68,7 @@ public final class LockWaits {
     }
   }
 
-  /// Refuses those who have waited for half of their time.
+  /// Rejects the reads that have waited for half of their remaining time.
   public void expire(long nowNanos) {
     if (waiting.isEmpty()) {
       return;
@@ -84,7 +84,7 @@ public final class LockWaits {
     }
   }
 
-  /// Answers all: what they wait for is not known here any more.
+  /// Rejects all waiting reads.
   public void endAll(Result.Refused why) {
     List<Waiting> all = waiting;
     waiting = new ArrayList<>();

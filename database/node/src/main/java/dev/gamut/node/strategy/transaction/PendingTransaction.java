@@ -46,12 +46,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction over several partitions at the leader of its home, from its request to its
-/// outcome.
+/// Runs two-phase commit for one multi-partition transaction on its coordinator, the leader of its
+/// home partition.
 ///
-/// Mostly it meets no other: all participants prepare at once. If its keys are contended it first
-/// waits for its turn in each partition ([LockQueue]), in the order of their ids. So no two
-/// transactions wait for each other, and none locks a key before it can have all.
+/// Without contention, all participants prepare concurrently. If its keys are contended, the
+/// transaction first waits for its turn in each partition ([LockQueue]), in partition ID order.
+/// Transactions therefore cannot deadlock, and none locks a key before it can lock all of them.
 final class PendingTransaction {
   /// The timeout of one attempt to prepare a participant.
   private static final long PREPARE_NANOS = 700_000_000;
@@ -74,17 +74,18 @@ final class PendingTransaction {
   private List<Integer> fingerprints = List.of();
   private Outcome.@Nullable Aborted fault;
 
-  /// Until then the present step may take, so that the caller hears in time that nothing was done.
+  /// The deadline of the current phase, early enough to report an abort before the client times
+  /// out.
   private long untilNanos;
 
-  /// Partitions that have yet to say whether they are ready.
+  /// The participants that have not responded to the prepare request.
   private final Set<PartitionId> awaited = new TreeSet<>();
 
-  /// Why a partition could not be asked, the last time.
+  /// The latest error from each partition.
   private final Map<PartitionId, Result.Refused> troubles = new HashMap<>();
 
-  /// Where each participant has locked its keys, for the session of the caller: a replica that has
-  /// applied that shows nothing of before.
+  /// The log positions of the participants' locks, for the client's session. A replica that has
+  /// applied its position cannot return a value from before the transaction.
   private SessionMark locked = SessionMark.NONE;
 
   /// Why the client must send the transaction again, unless another participant aborts it.
@@ -159,7 +160,7 @@ final class PendingTransaction {
     home.contended.add(parts.values(), home.host.withRoundTrips(home.host.monotonicNanos(), 4));
   }
 
-  // Its turns.
+  // Queue phase.
 
   private void awaitTurns(List<PartitionId> left) {
     if (!isAwaitingTurns) {
@@ -251,10 +252,10 @@ final class PendingTransaction {
     }
   }
 
-  // What the participants have to do first.
+  // Prepare phase.
 
   private void prepareAll() {
-    // Keys in the other partitions stay locked meanwhile, so a lasting outage gets one attempt.
+    // Keys in the other partitions stay locked while waiting, so a lasting outage gets one attempt.
     boolean isOutage = !Collections.disjoint(home.unavailable, parts.keySet());
     long budgetNanos = isOutage ? PREPARE_NANOS : FAILOVER_NANOS;
     untilNanos =
@@ -264,7 +265,7 @@ final class PendingTransaction {
                 halfOfTheTimeLeft(),
                 first.deadlineNanos() - home.host.withRoundTrips(DECISION_NANOS, 4)));
     awaited.addAll(parts.keySet());
-    // One that is led here may answer much later: once all replicas have what a table wants so.
+    // A participant on this node can exceed its timeout while it waits for all required replicas.
     timeUp = home.host.loop().schedule(untilNanos, this::timeIsUp);
     parts.forEach(
         (partition, steps) -> {
@@ -370,7 +371,7 @@ final class PendingTransaction {
     }
   }
 
-  // What becomes of it.
+  // Decision phase.
 
   private void decide() {
     List<PartitionId> participants = new ArrayList<>(parts.keySet());
@@ -386,7 +387,7 @@ final class PendingTransaction {
         parts.keySet(),
         () -> {
           home.log.begin(next);
-          // What is proposed here from now on is applied after it.
+          // Anything proposed from here on is applied after the decision.
           home.queue.leave(id);
         });
   }
@@ -399,8 +400,8 @@ final class PendingTransaction {
     } else if (result instanceof Result.Refused refused && !isReused(result)) {
       abort(Outcome.Aborted.unavailable(-1, refused.message()));
     } else if (TOO_MANY.equals(result)) {
-      // That is not remembered: asked for again later, it could be committed without those who
-      // have been told to forget it.
+      // This outcome is not stored. Without an abort, a retry could commit after the participants
+      // had rolled back.
       abort(TOO_MANY_UNFINISHED);
     } else {
       if (result.equals(LockQueue.COLLISION)) {
@@ -411,7 +412,7 @@ final class PendingTransaction {
     }
   }
 
-  /// Only the log can say that it is not committed: another leader may have decided it before.
+  /// Logs an abort. Only the log determines the outcome, because another leader may have committed.
   private void abort(Outcome.Aborted why) {
     isAwaitingTurns = false;
     home.queue.leave(id);
@@ -440,7 +441,7 @@ final class PendingTransaction {
     boolean isOpen =
         result instanceof Result.Written(Outcome.Unknown(Outcome.Cause cause)) && !cause.isFinal();
     if (isOpen) {
-      // The participants will ask.
+      // The participants will query the coordinator.
       return;
     }
     TreeSet<PartitionId> participants = new TreeSet<>(parts.keySet());
@@ -449,7 +450,7 @@ final class PendingTransaction {
     home.settled(id, participants, isCommitted(result) && home.state.mayAwaitCommit(id));
   }
 
-  /// Replaces a result that is not the last word on the operation id with one that causes a retry.
+  /// Replaces a result that is not final for the operation ID with one that causes a retry.
   private Result forCallers(Result result) {
     if (isReused(result) && isDecidedInOtherFormat(first.request(), id, home.state.retries())) {
       // The next retry adopts the id of the stored outcome, and receives that outcome.
@@ -458,8 +459,8 @@ final class PendingTransaction {
     if (!(result instanceof Result.Written(Outcome.Aborted _))) {
       return result;
     }
-    // The copy may have taken over the outcomes before this abort, and may commit another attempt,
-    // or have done so. If the cutover is canceled, the retry receives the stored abort.
+    // The migration's target may have copied the outcomes before this abort, and may commit another
+    // attempt, or have done so. If the cutover is canceled, the retry receives the stored abort.
     if (home.queue.isReplaced()) {
       return Refusals.REPLACED;
     }

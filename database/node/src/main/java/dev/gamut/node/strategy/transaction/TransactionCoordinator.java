@@ -95,13 +95,13 @@ public final class TransactionCoordinator {
   /// The participants that were not prepared in time for their latest transaction.
   final Set<PartitionId> unavailable = new TreeSet<>();
 
-  /// Those that are being decided here.
+  /// The undecided transactions that this leader coordinates.
   private final Map<TransactionId, PendingTransaction> deciding = new HashMap<>();
 
-  /// What was committed and participants have yet to finish.
+  /// The committed transactions that some participants have yet to finish.
   private final Map<TransactionId, Finishing> finishing = new HashMap<>();
 
-  /// All have finished, and the home's log does not say so yet.
+  /// The transactions that all participants have finished, but whose commit record still exists.
   private final TreeSet<TransactionId> finished = new TreeSet<>();
 
   /// The latest transactions that were rejected because they address a replaced table.
@@ -118,9 +118,9 @@ public final class TransactionCoordinator {
 
   private record Finishing(Set<PartitionId> left, long askedNanos) {}
 
-  /// @param queue of those who wait for what is prepared here
-  /// @param leadingTerm the term in which the replica leads; 0 while it does not
-  /// @param log takes what the log orders
+  /// @param queue the requests that wait for this partition's locks
+  /// @param leadingTerm returns the term while the replica is the leader, and otherwise 0
+  /// @param log submits an entry to the partition's log
   public TransactionCoordinator(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -143,7 +143,7 @@ public final class TransactionCoordinator {
     confirmLeadership = confirm;
   }
 
-  /// Takes a request to the leader.
+  /// Handles a transaction request on the leader.
   public void handle(NodeCall call, TransactionRequest request) {
     followLeadership();
     OperationId operation = call.request().envelope().operation();
@@ -185,8 +185,8 @@ public final class TransactionCoordinator {
     }
   }
 
-  /// A step towards a cut has come, and is served once the replica has applied what was
-  /// acknowledged.
+  /// Registers a snapshot step on arrival. [#serve] executes it once all acknowledged writes are
+  /// applied.
   public void arrived(NodeCall call, Operation.SnapshotOperation of) {
     followLeadership();
     hold.arrived(call, of);
@@ -197,7 +197,7 @@ public final class TransactionCoordinator {
     hold.writes.admit(() -> log.begin(call));
   }
 
-  /// Serves it, see [ViewOpener.Cuts].
+  /// Executes a snapshot step. See [ViewOpener.Cuts].
   public void serve(
       NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
     followLeadership();
@@ -236,8 +236,9 @@ public final class TransactionCoordinator {
             }));
   }
 
-  /// Whether a stored "prepared" may stem from an attempt with another home, before a conversion.
-  /// That attempt may have been rolled back, so this home must not commit on the strength of it.
+  /// Returns whether a stored "prepared" result may come from an attempt with another coordinator,
+  /// before a migration. That attempt may have been rolled back, so this coordinator must not rely
+  /// on it.
   private boolean isOfEarlierAttempt(
       Result result, TransactionRequest.Prepare prepare, TransactionId id) {
     Version written = result instanceof Result.Written(Outcome outcome) ? outcome.written() : null;
@@ -246,8 +247,8 @@ public final class TransactionCoordinator {
         && (!prepare.fingerprints().isEmpty() || written.dot().origin() != descriptor.origin());
   }
 
-  /// Tells a participant the decision on a transaction that it has prepared. A commit counts only
-  /// if it was decided for this very [TransactionId], and not merely under its operation id.
+  /// Reports to a participant the decision on a transaction that it has prepared. A commit counts
+  /// only if it was decided for this exact [TransactionId], and not merely under its operation ID.
   private void resolve(NodeCall call, TransactionId id) {
     log.end(
         OwnCall.of(
@@ -260,7 +261,7 @@ public final class TransactionCoordinator {
 
   private void finish(NodeCall call, TransactionId id, boolean isCommitted) {
     if (!isCommitted && !queue.isLocking(id) && !state.isPrepared(id)) {
-      // It has only waited here, or not even that.
+      // The transaction holds no locks here; at most it is queued.
       queue.leave(id);
       call.answer(new Result.Missing(), null);
       return;
@@ -341,12 +342,13 @@ public final class TransactionCoordinator {
     return isClosed;
   }
 
-  /// Whether nobody has answered the callers of a transaction yet; from now on somebody has.
+  /// Unregisters a transaction. Returns true only once, to the caller that must respond to its
+  /// clients.
   boolean isOver(TransactionId id, PendingTransaction transaction) {
     return deciding.remove(id, transaction);
   }
 
-  /// Tells the participants what a transaction has come to.
+  /// Sends a transaction's outcome to its participants.
   void settled(TransactionId id, Set<PartitionId> participants, boolean isCommitted) {
     if (isCommitted) {
       finish(id, participants);
@@ -382,7 +384,7 @@ public final class TransactionCoordinator {
     schedule();
   }
 
-  /// Entries were applied, or leadership may have changed.
+  /// Called when entries were applied, or leadership may have changed.
   public void applied() {
     if (!state.prepared().isEmpty() || !state.decided().isEmpty() || !queue.isEmpty()) {
       schedule();
@@ -390,7 +392,7 @@ public final class TransactionCoordinator {
     hold.look();
   }
 
-  /// Looks after what waits, in a moment.
+  /// Schedules a check of waiting requests and unfinished transactions.
   void schedule() {
     if (timer == null && !isClosed && log.leadingTerm() != 0) {
       timer = host.loop().schedule(host.monotonicNanos() + LOOK_NANOS.get(), this::look);
@@ -435,7 +437,7 @@ public final class TransactionCoordinator {
         && host.monotonicNanos() < host.withRoundTrips(termStartNanos + RESEND_NANOS, 4);
   }
 
-  /// What is known only here belongs to one term.
+  /// Discards the in-memory state of the previous term if the term has changed.
   private void followLeadership() {
     long leads = log.leadingTerm();
     if (leads != term) {
@@ -455,7 +457,7 @@ public final class TransactionCoordinator {
     List.copyOf(deciding.values()).forEach(each -> each.abandon(why));
   }
 
-  /// Called now and then.
+  /// Performs periodic work.
   public void runMaintenance() {
     followLeadership();
     // A retried commit can add an entry just before its commit record is deleted.
@@ -465,7 +467,7 @@ public final class TransactionCoordinator {
     applied();
   }
 
-  /// Adds which keys have been locked here for long, and by which home.
+  /// Adds the long-held locks and their coordinators to the metrics.
   public void addFigures(Map<String, Long> figures) {
     if (log.leadingTerm() == 0) {
       return;

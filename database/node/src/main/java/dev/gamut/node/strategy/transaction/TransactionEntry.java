@@ -12,8 +12,8 @@ import dev.gamut.wire.TransactionRequest;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// An entry that begins or decides a transaction on its way through a partition's log: in the
-/// client's name and time, and acknowledged as the table says.
+/// A call that logs a transaction's prepare or decision. It uses the envelope and deadline of the
+/// original request, and is acknowledged according to the table's settings.
 final class TransactionEntry implements LoggedCall {
   private final NodeCall asked;
   private final Request request;
@@ -52,8 +52,7 @@ final class TransactionEntry implements LoggedCall {
     tellPlace(asked);
   }
 
-  /// Tells a call that is answered by this where in the log that is: its answer may have to wait
-  /// until enough replicas are there.
+  /// Reports this entry's log position to a call whose response may have to wait for more replicas.
   void tellPlace(NodeCall call) {
     if (index != 0 && call instanceof LoggedCall logged) {
       logged.appended(index, term, time);

@@ -31,7 +31,7 @@ final class TransactionResults {
 
   private TransactionResults() {}
 
-  /// Why a participant that does not accept the operation id aborts the transaction.
+  /// Returns the abort for a participant that does not accept the operation ID.
   static Outcome.Aborted unprepared(Outcome.Cause cause) {
     return cause == Outcome.Cause.TOO_MANY_UNFINISHED
         ? TOO_MANY_UNFINISHED
@@ -74,7 +74,7 @@ final class TransactionResults {
     return !refused.reason().isRetryable() && refused.reason() != Result.Reason.TOO_LATE;
   }
 
-  /// Whether the home has done another transaction by this one's operation id.
+  /// Returns whether the coordinator has executed another transaction with the same operation ID.
   static boolean isReused(Result result) {
     return result instanceof Result.Refused(var reason, _, _, _)
         && reason == Result.Reason.OPERATION_ID_REUSED;
