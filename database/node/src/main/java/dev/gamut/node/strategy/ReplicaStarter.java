@@ -33,7 +33,7 @@ public final class ReplicaStarter {
   private final PartitionDescriptor descriptor;
   private final StateMachine machine;
   private final @Nullable RecoveredGroup group;
-  private final StrategySettings tuning;
+  private final StrategySettings settings;
 
   /// Returns the term of an encoded log entry. The journal indexes these terms for [#start].
   public static long termOf(Bytes entry) {
@@ -46,12 +46,12 @@ public final class ReplicaStarter {
       PartitionDescriptor descriptor,
       StateMachine machine,
       @Nullable RecoveredGroup group,
-      StrategySettings tuning) {
+      StrategySettings settings) {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
     this.group = group;
-    this.tuning = tuning;
+    this.settings = settings;
   }
 
   /// @param done receives the replica, or null if this node cannot serve it
@@ -134,7 +134,7 @@ public final class ReplicaStarter {
   }
 
   private Strategy.Recovered recovered(AppliedPosition applied, @Nullable Bytes installing) {
-    return new Strategy.Recovered(host, descriptor, machine, group, tuning, applied, installing);
+    return new Strategy.Recovered(host, descriptor, machine, group, settings, applied, installing);
   }
 
   private void load(Strategy strategy, Consumer<@Nullable Replica> done) {
@@ -153,8 +153,8 @@ public final class ReplicaStarter {
   private void start(
       Strategy strategy, Strategy.Recovered replica, Consumer<@Nullable Replica> done) {
     if (group != null && group.damaged() && descriptor.isOnlyReplica(host.self())) {
-      String why = group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE;
-      strategy.startDamaged(replica, why, done);
+      String reason = group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE;
+      strategy.startDamaged(replica, reason, done);
     } else {
       strategy.start(replica, done);
     }

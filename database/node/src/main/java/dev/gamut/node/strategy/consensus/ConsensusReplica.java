@@ -193,8 +193,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     switch (operation) {
       case Operation.Scan scan when Defect.SCAN_WITHOUT_READ_INDEX.isPlanted() ->
           reads.serveNow(call, scan, Level.Kind.EVENTUAL, applier.position().index());
-      case Operation.SnapshotOperation of when transactions != null -> {
-        transactions.arrived(call, of);
+      case Operation.SnapshotOperation snapshot when transactions != null -> {
+        transactions.arrived(call, snapshot);
         reads.arrive(call);
       }
       case Operation.Read _, Operation.NewestCatalog _ -> reads.arrive(call);
@@ -248,17 +248,17 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     }
     long applied = applier.position().index();
     long now = host.monotonicNanos();
-    Level.Kind given = replicaReads.given(call, applied, now);
-    if (given != null) {
+    Level.Kind level = replicaReads.given(call, applied, now);
+    if (level != null) {
       call.waitsFor(Wait.STORE, now);
-      reads.serveNow(call, read, given, applied);
+      reads.serveNow(call, read, level, applied);
     }
-    return given != null;
+    return level != null;
   }
 
   @Override
-  public void confirmed(long position, long askedNanos) {
-    replicaReads.confirmed(position, askedNanos, applier.position().index());
+  public void confirmed(long position, long requestedNanos) {
+    replicaReads.confirmed(position, requestedNanos, applier.position().index());
   }
 
   @Override

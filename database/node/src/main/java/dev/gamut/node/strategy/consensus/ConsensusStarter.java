@@ -36,8 +36,8 @@ public final class ConsensusStarter {
   private final PartitionDescriptor descriptor;
   private final StateMachine machine;
   private final @Nullable RecoveredGroup group;
-  private final StrategySettings tuning;
-  private final NonVotingMarker behindMark;
+  private final StrategySettings settings;
+  private final NonVotingMarker nonVotingMarker;
 
   /// Whether the replica must catch up before it votes, as recorded by the [NonVotingMarker].
   private boolean behind;
@@ -47,13 +47,13 @@ public final class ConsensusStarter {
       PartitionDescriptor descriptor,
       StateMachine machine,
       @Nullable RecoveredGroup group,
-      StrategySettings tuning) {
+      StrategySettings settings) {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
     this.group = group;
-    this.tuning = tuning;
-    this.behindMark = new NonVotingMarker(host, descriptor.id());
+    this.settings = settings;
+    this.nonVotingMarker = new NonVotingMarker(host, descriptor.id());
   }
 
   /// Returns the journal state that marks a replica as having left its group. If the replica starts
@@ -75,7 +75,7 @@ public final class ConsensusStarter {
   /// @param applied the position that the state machine has loaded
   public void start(
       @Nullable Bytes installing, AppliedPosition applied, Consumer<@Nullable Replica> done) {
-    behindMark.find(
+    nonVotingMarker.find(
         loss -> {
           behind = loss > kept().recovered();
           startMarked(installing, applied, done);
@@ -87,10 +87,10 @@ public final class ConsensusStarter {
   /// local replica or a Raft replica without local entries.
   public void startFromLocal(AppliedPosition applied) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
-    var kept =
+    var groupState =
         new LogCompaction.Kept(new HardState(applied.term(), null, applied.index(), null), point);
     restartLog(
-        kept,
+        groupState,
         new TermReader(host::readLog),
         applied,
         replica -> host.replaceWith(requireNonNull(replica)));
@@ -102,14 +102,14 @@ public final class ConsensusStarter {
       startBlank(done);
       return;
     }
-    LogCompaction.Kept kept = kept();
+    LogCompaction.Kept groupState = kept();
     if (group != null && group.damaged()) {
       // A blank replica has no records until its first snapshot is installed.
-      rebuild(group.isLost() && behind ? "was being rebuilt" : "has damaged records", kept, done);
+      rebuild(group.isLost() && behind ? "was being rebuilt" : "has damaged records", groupState, done);
       return;
     }
     if (installing != null) {
-      resumeInstalling(SnapshotInstallMarker.decode(installing), kept, done);
+      resumeInstalling(SnapshotInstallMarker.decode(installing), groupState, done);
       return;
     }
     TermReader reader = new TermReader(host::readLog);
@@ -119,8 +119,8 @@ public final class ConsensusStarter {
           .get(
               StoreKeys.installed(descriptor.id()),
               installed -> {
-                Runnable restart = () -> restartLog(kept, reader, applied, done);
-                if (isWiped(kept) && applied.encode().equals(installed)) {
+                Runnable restart = () -> restartLog(groupState, reader, applied, done);
+                if (isWiped(groupState) && applied.encode().equals(installed)) {
                   doubt(restart);
                 } else {
                   fallBehind("has applied more than its log holds", restart);
@@ -132,36 +132,36 @@ public final class ConsensusStarter {
         group,
         () ->
             mendMembers(
-                kept,
+                groupState,
                 reader,
-                mended -> doubt(() -> finishUnlessForgetful(mended, reader, applied, done))),
-        () -> rebuild("has records that cannot be read", kept, done));
+                repaired -> doubt(() -> finishUnlessForgetful(repaired, reader, applied, done))),
+        () -> rebuild("has records that cannot be read", groupState, done));
   }
 
   /// Repairs the membership after a crash. A pending membership is persisted before its log entry.
   /// If that entry was lost, the log may still contain an earlier pending membership that it was to
   /// overwrite, and that one is in effect.
   private static void mendMembers(
-      LogCompaction.Kept kept, TermReader reader, Consumer<LogCompaction.Kept> next) {
-    MemberLists lists = kept.state().members();
+      LogCompaction.Kept groupState, TermReader reader, Consumer<LogCompaction.Kept> next) {
+    MemberLists lists = groupState.state().members();
     MemberLists.Listed pending = lists == null ? null : lists.pending();
     if (lists == null || pending == null || reader.has(pending.index(), pending.term())) {
-      next.accept(kept);
+      next.accept(groupState);
       return;
     }
     MemberLists.Listed committed = lists.committed();
     reader.findMembers(
-        Math.max(committed.index(), kept.point().index()) + 1,
+        Math.max(committed.index(), groupState.point().index()) + 1,
         null,
         found ->
-            next.accept(kept.with(kept.state().withMembers(new MemberLists(committed, found)))));
+            next.accept(groupState.with(groupState.state().withMembers(new MemberLists(committed, found)))));
   }
 
   /// Returns whether the log was discarded for a snapshot and has not been restarted. The node then
   /// stopped right after the installation, and has acknowledged nothing since. In contrast, a log
   /// that lost its tail may have extended beyond the applied position.
-  private boolean isWiped(LogCompaction.Kept kept) {
-    return kept.point().index() == 0 && (group == null || group.lastIndex() == 0);
+  private boolean isWiped(LogCompaction.Kept groupState) {
+    return groupState.point().index() == 0 && (group == null || group.lastIndex() == 0);
   }
 
   /// Returns whether the replica has no state, and cannot assume that its group is new. On an empty
@@ -189,8 +189,8 @@ public final class ConsensusStarter {
   /// A replica that had left its group waits for a snapshot. It must not assume that the group is
   /// new: an outdated catalog may list only this replica, or others that have also left.
   private void startBlank(Consumer<@Nullable Replica> done) {
-    LogCompaction.Kept kept = kept();
-    boolean hadLeft = kept.recovered() == LogCompaction.LEFT;
+    LogCompaction.Kept groupState = kept();
+    boolean hadLeft = groupState.recovered() == LogCompaction.LEFT;
     if (group != null && !hadLeft && !isOnItsWay()) {
       host.event(
           LogLine.of(
@@ -203,23 +203,23 @@ public final class ConsensusStarter {
     }
     InitialState.Standing standing =
         hadLeft ? InitialState.Standing.INSTALLING : InitialState.Standing.BLANK;
-    Runnable begin = () -> finish(start(kept, standing, null), AppliedPosition.START, kept, done);
+    Runnable startReplica = () -> finish(start(groupState, standing, null), AppliedPosition.START, groupState, done);
     if (behind) {
-      begin.run();
+      startReplica.run();
     } else {
       behind = true;
-      behindMark.set(descriptor.id(), kept.recovered() + 1, begin);
+      nonVotingMarker.set(descriptor.id(), groupState.recovered() + 1, startReplica);
     }
   }
 
   /// Starts a replica whose snapshot installation was interrupted. It waits for another snapshot.
   /// If its voting record is intact, it votes according to the log that it discarded.
   private void resumeInstalling(
-      @Nullable SnapshotPoint givenUp, LogCompaction.Kept kept, Consumer<@Nullable Replica> done) {
-    if (givenUp == null || behind || isSuspect() || givenUp.term() > kept.state().term()) {
-      rebuild("was being rebuilt", kept, done);
+      @Nullable SnapshotPoint discardedLogEnd, LogCompaction.Kept groupState, Consumer<@Nullable Replica> done) {
+    if (discardedLogEnd == null || behind || isSuspect() || discardedLogEnd.term() > groupState.state().term()) {
+      rebuild("was being rebuilt", groupState, done);
     } else {
-      finish(rebuilding(kept, givenUp), AppliedPosition.START, kept, done);
+      finish(rebuilding(groupState, discardedLogEnd), AppliedPosition.START, groupState, done);
     }
   }
 
@@ -240,52 +240,52 @@ public final class ConsensusStarter {
 
   /// Restarts the log after the applied position. The journal needs this before the next append.
   private void restartLog(
-      LogCompaction.Kept kept,
+      LogCompaction.Kept groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
-    new LogCompaction(host, kept, tuning.entriesKept()).restart(point);
-    finishUnlessForgetful(kept.with(point), reader, applied, done);
+    new LogCompaction(host, groupState, settings.entriesKept()).restart(point);
+    finishUnlessForgetful(groupState.with(point), reader, applied, done);
   }
 
   /// Finishes the start, as a non-voter if the record of term and vote was lost. A term is always
   /// durable before its entries, so a log with a later term than the hard state shows that loss.
   /// The replica must not vote again in the terms that it has forgotten.
   private void finishUnlessForgetful(
-      LogCompaction.Kept kept,
+      LogCompaction.Kept groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     long term = Math.max(applied.term(), reader.lastTerm());
-    if (term > kept.state().term()) {
-      HardState state = new HardState(term, null, kept.state().commit(), kept.state().members());
-      LogCompaction.Kept raised = kept.with(state);
+    if (term > groupState.state().term()) {
+      HardState state = new HardState(term, null, groupState.state().commit(), groupState.state().members());
+      LogCompaction.Kept raised = groupState.with(state);
       fallBehind("has lost its term and vote", () -> finishWhole(raised, reader, applied, done));
     } else {
-      finishWhole(kept, reader, applied, done);
+      finishWhole(groupState, reader, applied, done);
     }
   }
 
   private void finishWhole(
-      LogCompaction.Kept kept,
+      LogCompaction.Kept groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
-    finish(whole(kept, kept.point(), reader, applied), applied, kept, done);
+    finish(whole(groupState, groupState.point(), reader, applied), applied, groupState, done);
   }
 
   /// Starts a replica that neither votes nor counts toward a quorum until a leader has rebuilt it.
-  private void rebuild(String why, LogCompaction.Kept kept, Consumer<@Nullable Replica> done) {
+  private void rebuild(String reason, LogCompaction.Kept groupState, Consumer<@Nullable Replica> done) {
     fallBehind(
-        why + ": waits for a snapshot",
-        () -> finish(rebuilding(kept, null), AppliedPosition.START, kept, done));
+        reason + ": waits for a snapshot",
+        () -> finish(rebuilding(groupState, null), AppliedPosition.START, groupState, done));
   }
 
-  private void fallBehind(String why, Runnable next) {
-    host.event(LogLine.of("replica-behind", "partition", descriptor.id(), "reason", why));
+  private void fallBehind(String reason, Runnable next) {
+    host.event(LogLine.of("replica-behind", "partition", descriptor.id(), "reason", reason));
     behind = true;
-    behindMark.set(descriptor.id(), kept().recovered() + 1, next);
+    nonVotingMarker.set(descriptor.id(), kept().recovered() + 1, next);
   }
 
   private LogCompaction.Kept kept() {
@@ -306,12 +306,12 @@ public final class ConsensusStarter {
   }
 
   private InitialState whole(
-      LogCompaction.Kept kept, SnapshotPoint point, TermReader reader, AppliedPosition applied) {
+      LogCompaction.Kept groupState, SnapshotPoint point, TermReader reader, AppliedPosition applied) {
     boolean empty = reader.runs().isEmpty();
     return new InitialState(
         host.self(),
         membership(),
-        kept.state(),
+        groupState.state(),
         point,
         reader.runs(),
         empty ? point.index() : reader.lastIndex(),
@@ -319,29 +319,29 @@ public final class ConsensusStarter {
         Math.max(applied.index(), point.index()),
         behind ? InitialState.Standing.BEHIND : InitialState.Standing.WHOLE,
         null,
-        tuning.raft(),
+        settings.raft(),
         host.seed());
   }
 
-  private InitialState rebuilding(LogCompaction.Kept kept, @Nullable SnapshotPoint givenUp) {
-    return start(kept, InitialState.Standing.INSTALLING, givenUp);
+  private InitialState rebuilding(LogCompaction.Kept groupState, @Nullable SnapshotPoint discardedLogEnd) {
+    return start(groupState, InitialState.Standing.INSTALLING, discardedLogEnd);
   }
 
   /// Returns an initial state with an empty log.
   private InitialState start(
-      LogCompaction.Kept kept, InitialState.Standing standing, @Nullable SnapshotPoint givenUp) {
+      LogCompaction.Kept groupState, InitialState.Standing standing, @Nullable SnapshotPoint discardedLogEnd) {
     return new InitialState(
         host.self(),
         membership(),
-        new HardState(kept.state().term(), kept.state().vote(), 0, kept.state().members()),
+        new HardState(groupState.state().term(), groupState.state().vote(), 0, groupState.state().members()),
         SnapshotPoint.ZERO,
         List.of(),
         0,
         HybridTime.ZERO,
         0,
         standing,
-        givenUp,
-        tuning.raft(),
+        discardedLogEnd,
+        settings.raft(),
         host.seed());
   }
 
@@ -355,7 +355,7 @@ public final class ConsensusStarter {
   }
 
   private Membership membership() {
-    return membership(descriptor, group, tuning.votersMax());
+    return membership(descriptor, group, settings.votersMax());
   }
 
   /// Returns the persisted membership, if it has ever changed. Otherwise the members are the
@@ -377,11 +377,11 @@ public final class ConsensusStarter {
   private void finish(
       InitialState start,
       AppliedPosition applied,
-      LogCompaction.Kept kept,
+      LogCompaction.Kept groupState,
       Consumer<@Nullable Replica> done) {
     ConsensusReplica replica =
         new ConsensusReplica(
-            host, descriptor, machine, new ConsensusReplica.Origin(start, applied, kept, tuning));
+            host, descriptor, machine, new ConsensusReplica.Origin(start, applied, groupState, settings));
     done.accept(replica);
     replica.begin();
   }

@@ -41,17 +41,17 @@ public final class ConsensusStrategy implements Strategy {
 
   /// Returns a callback that wraps the Raft replica of a lock or single-leader partition.
   private static Consumer<@Nullable Replica> serving(
-      Recovered of, Consumer<@Nullable Replica> done) {
+      Recovered recovered, Consumer<@Nullable Replica> done) {
     return replica ->
-        done.accept(replica instanceof ConsensusReplica log ? around(log, of) : replica);
+        done.accept(replica instanceof ConsensusReplica log ? around(log, recovered) : replica);
   }
 
-  private static Replica around(ConsensusReplica log, Recovered of) {
-    return switch (of.machine()) {
-      case LockStateMachine locks -> new LockReplica(of.host(), log, log::leadingTerm, locks);
+  private static Replica around(ConsensusReplica log, Recovered recovered) {
+    return switch (recovered.machine()) {
+      case LockStateMachine locks -> new LockReplica(recovered.host(), log, log::leadingTerm, locks);
       case SingleLeaderStateMachine machine ->
           new SingleLeaderReplica(
-              of.host(),
+              recovered.host(),
               log,
               new SingleLeaderReplica.LogView() {
                 @Override
@@ -89,19 +89,19 @@ public final class ConsensusStrategy implements Strategy {
     }
   }
 
-  private static ConsensusStarter starter(Recovered of, @Nullable RecoveredGroup group) {
+  private static ConsensusStarter starter(Recovered recovered, @Nullable RecoveredGroup group) {
     boolean canLose =
-        of.machine() instanceof SingleLeaderStateMachine machine
+        recovered.machine() instanceof SingleLeaderStateMachine machine
             && machine.acknowledgement().canLose();
-    StrategySettings settings = canLose ? of.settings().reportingTails() : of.settings();
-    return new ConsensusStarter(of.host(), of.descriptor(), of.machine(), group, settings);
+    StrategySettings settings = canLose ? recovered.settings().reportingTails() : recovered.settings();
+    return new ConsensusStarter(recovered.host(), recovered.descriptor(), recovered.machine(), group, settings);
   }
 
   /// Discards the replica's state and waits for a snapshot, or quarantines an only replica.
   @Override
-  public void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done) {
+  public void startDamaged(Recovered replica, String reason, Consumer<@Nullable Replica> done) {
     if (replica.descriptor().isOnlyReplica(replica.host().self())) {
-      done.accept(new QuarantinedReplica(replica.host(), replica.descriptor(), why));
+      done.accept(new QuarantinedReplica(replica.host(), replica.descriptor(), reason));
       return;
     }
     RecoveredGroup group = replica.group();

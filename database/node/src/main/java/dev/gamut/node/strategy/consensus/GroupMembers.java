@@ -78,7 +78,7 @@ final class GroupMembers {
   private long releasedUntilNanos;
 
   /// The last logged reason why a membership change is blocked.
-  private @Nullable String told;
+  private @Nullable String reportedReason;
 
   private boolean closed;
 
@@ -167,7 +167,7 @@ final class GroupMembers {
       notBeforeNanos = host.monotonicNanos() + FAREWELL_NANOS;
     }
     suggestedNanos = Long.MIN_VALUE;
-    told = null;
+    reportedReason = null;
     proceed(raft);
   }
 
@@ -225,10 +225,10 @@ final class GroupMembers {
     if (!descriptor.id().equals(PartitionId.CATALOG) || next.role() != MemberRole.VOTER) {
       return false;
     }
-    List<NodeId> wanted = wanted(now).voters();
-    return wanted.containsAll(now.voters())
+    List<NodeId> target = wanted(now).voters();
+    return target.containsAll(now.voters())
         && SiteTolerance.crowded(host.catalog(), now.voters()).isEmpty()
-        && wanted.stream().anyMatch(node -> !now.isVoter(node) && host.isUnreachable(node));
+        && target.stream().anyMatch(node -> !now.isVoter(node) && host.isUnreachable(node));
   }
 
   /// Returns whether a voter may have acknowledged writes that it has not reported. A node to which
@@ -244,30 +244,30 @@ final class GroupMembers {
 
   /// Returns the next membership change, or null if the membership matches the target.
   private RaftEvent.@Nullable ChangeMember next(Membership now) {
-    Membership wanted = wanted(now);
-    List<NodeId> all = new ArrayList<>(wanted.voters());
-    all.addAll(wanted.learners());
+    Membership target = wanted(now);
+    List<NodeId> all = new ArrayList<>(target.voters());
+    all.addAll(target.learners());
     for (NodeId node : all) {
       if (!now.isMember(node)) {
         return new RaftEvent.ChangeMember(node, MemberRole.LEARNER);
       }
     }
     NodeId outgoing = now.outgoing();
-    if (outgoing != null && !wanted.isVoter(outgoing)) {
-      return new RaftEvent.ChangeMember(outgoing, wanted.roleOf(outgoing));
+    if (outgoing != null && !target.isVoter(outgoing)) {
+      return new RaftEvent.ChangeMember(outgoing, target.roleOf(outgoing));
     }
-    for (NodeId node : wanted.voters()) {
+    for (NodeId node : target.voters()) {
       if (!now.isVoter(node)) {
-        return new RaftEvent.ChangeMember(node, MemberRole.VOTER, replaced(now, wanted));
+        return new RaftEvent.ChangeMember(node, MemberRole.VOTER, replaced(now, target));
       }
     }
     for (NodeId node : now.voters()) {
-      if (!wanted.isVoter(node)) {
-        return new RaftEvent.ChangeMember(node, wanted.roleOf(node));
+      if (!target.isVoter(node)) {
+        return new RaftEvent.ChangeMember(node, target.roleOf(node));
       }
     }
     for (NodeId node : now.learners()) {
-      if (!wanted.isMember(node)) {
+      if (!target.isMember(node)) {
         return new RaftEvent.ChangeMember(node, MemberRole.NONE);
       }
     }
@@ -276,34 +276,34 @@ final class GroupMembers {
 
   /// Returns the voter that a promotion replaces, or null. Release 0.5.0 has no joint
   /// configurations.
-  private @Nullable NodeId replaced(Membership now, Membership wanted) {
+  private @Nullable NodeId replaced(Membership now, Membership target) {
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        ? now.voters().stream().filter(node -> !wanted.isVoter(node)).findFirst().orElse(null)
+        ? now.voters().stream().filter(node -> !target.isVoter(node)).findFirst().orElse(null)
         : null;
   }
 
-  private void suggest(boolean back) {
+  private void suggest(boolean revert) {
     long now = host.monotonicNanos();
     boolean isDue =
         suggestedNanos == Long.MIN_VALUE || SUGGEST_NANOS.isReachedBy(now - suggestedNanos);
     if (descriptor.peers().move() != null && isDue) {
       suggestedNanos = now;
-      host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.stage(), back));
+      host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.stage(), revert));
     }
   }
 
   /// Logs a rejected change if it may need an operator. Most rejections are transient.
   void refused(NodeId node, ChangeRefusal reason) {
-    boolean needsPeople =
+    boolean needsOperator =
         reason == ChangeRefusal.NO_LIVE_MAJORITY || reason == ChangeRefusal.TOO_MANY;
-    if (needsPeople) {
+    if (needsOperator) {
       tell(node, reason.text());
     }
   }
 
   private void tell(NodeId node, String reason) {
-    if (!reason.equals(told)) {
-      told = reason;
+    if (!reason.equals(reportedReason)) {
+      reportedReason = reason;
       host.event(
           LogLine.of(
               "member-change-waits", "partition", descriptor.id(), "node", node, "reason", reason));

@@ -49,15 +49,15 @@ final class LeaderRebalancing {
   private NodeId preferred;
   private @Nullable NodeId chosen;
   private long chosenNanos;
-  private long pauseNanos = PAUSE_NANOS_MIN;
+  private long backoffNanos = PAUSE_NANOS_MIN;
   private long notBeforeNanos = Long.MIN_VALUE;
-  private @Nullable NodeId last;
+  private @Nullable NodeId lastLeader;
 
   /// The target of the latest resignation, and the term in which it was chosen.
   private @Nullable NodeId successor;
 
   private long successorTerm;
-  private long resignPauseNanos = RESIGN_PAUSE_NANOS_MIN;
+  private long resignBackoffNanos = RESIGN_PAUSE_NANOS_MIN;
   private long resignNotBeforeNanos = Long.MIN_VALUE;
 
   LeaderRebalancing(ReplicaHost host, PartitionDescriptor descriptor) {
@@ -76,7 +76,7 @@ final class LeaderRebalancing {
   /// another, because nodes forget it on restart and must not disagree about it.
   void choose(NodeId leader, long nowNanos) {
     if (!leader.equals(chosen)) {
-      pauseNanos = PAUSE_NANOS_MIN;
+      backoffNanos = PAUSE_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }
     chosen = leader;
@@ -86,26 +86,26 @@ final class LeaderRebalancing {
   private NodeId preferred(long nowNanos) {
     NodeId choice = chosen;
     boolean isDue = choice != null && nowNanos - chosenNanos < CHOICE_NANOS;
-    return choice != null && (isDue || choice.equals(last)) ? choice : preferred;
+    return choice != null && (isDue || choice.equals(lastLeader)) ? choice : preferred;
   }
 
   /// Records a leader change; `leader` is null if no leader is known.
   void leaderChanged(@Nullable NodeId leader, long nowNanos) {
-    if (leader != null && !leader.equals(chosen) && last != null && last.equals(chosen)) {
+    if (leader != null && !leader.equals(chosen) && lastLeader != null && lastLeader.equals(chosen)) {
       chosen = null;
     }
-    if (self.equals(leader) && preferred.equals(last)) {
+    if (self.equals(leader) && preferred.equals(lastLeader)) {
       // If its replica is moving away, this leader first needs several round trips to demote it.
       notBeforeNanos = Math.max(notBeforeNanos, nowNanos + host.withRoundTrips(RESIGNING_NANOS, 8));
     }
-    last = leader == null ? last : leader;
+    lastLeader = leader == null ? lastLeader : leader;
     if (leader != null && !self.equals(leader)) {
-      resignPauseNanos = RESIGN_PAUSE_NANOS_MIN;
+      resignBackoffNanos = RESIGN_PAUSE_NANOS_MIN;
       resignNotBeforeNanos = Long.MIN_VALUE;
     }
     // Electing the preferred replica after a failed transfer to the chosen one keeps the backoff.
     if (preferred.equals(leader) && preferred.equals(preferred(nowNanos))) {
-      pauseNanos = PAUSE_NANOS_MIN;
+      backoffNanos = PAUSE_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }
   }
@@ -163,19 +163,19 @@ final class LeaderRebalancing {
     if (ready.isEmpty()) {
       return false;
     }
-    int before = successor == null ? -1 : ready.indexOf(successor);
-    boolean isAsked = before >= 0 && raft.term() == successorTerm;
-    if (!isAsked) {
+    int successorIndex = successor == null ? -1 : ready.indexOf(successor);
+    boolean isInProgress = successorIndex >= 0 && raft.term() == successorTerm;
+    if (!isInProgress) {
       if (nowNanos < resignNotBeforeNanos) {
         return true;
       }
-      before = (before + 1) % ready.size();
-      successor = ready.get(before);
+      successorIndex = (successorIndex + 1) % ready.size();
+      successor = ready.get(successorIndex);
       successorTerm = raft.term();
-      resignNotBeforeNanos = nowNanos + resignPauseNanos;
-      resignPauseNanos = Math.min(2 * resignPauseNanos, PAUSE_NANOS_MAX);
+      resignNotBeforeNanos = nowNanos + resignBackoffNanos;
+      resignBackoffNanos = Math.min(2 * resignBackoffNanos, PAUSE_NANOS_MAX);
     }
-    step.accept(new RaftEvent.TransferLeadership(ready.get(before)));
+    step.accept(new RaftEvent.TransferLeadership(ready.get(successorIndex)));
     return raft.role() == Role.LEADER;
   }
 
@@ -192,8 +192,8 @@ final class LeaderRebalancing {
     }
     for (FollowerStatus follower : raft.followers()) {
       if (follower.node().equals(wanted) && isReady(raft, follower, nowNanos)) {
-        notBeforeNanos = nowNanos + pauseNanos;
-        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+        notBeforeNanos = nowNanos + backoffNanos;
+        backoffNanos = Math.min(2 * backoffNanos, PAUSE_NANOS_MAX);
         return wanted;
       }
     }

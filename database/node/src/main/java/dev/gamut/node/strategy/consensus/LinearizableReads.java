@@ -38,7 +38,7 @@ final class LinearizableReads {
   private List<NodeCall> arrived = new ArrayList<>();
 
   /// Rounds that await confirmation, by read ID. Iterated only to reject all reads.
-  private final Map<Long, Round> asked = new HashMap<>();
+  private final Map<Long, Round> unconfirmed = new HashMap<>();
 
   /// Rounds that are confirmed but not yet applied, in index order.
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
@@ -46,7 +46,7 @@ final class LinearizableReads {
   /// Tasks that await a leadership confirmation: those of this turn, and earlier ones by read ID.
   private final List<Runnable> arrivedTasks = new ArrayList<>();
 
-  private final Map<Long, List<Runnable>> askedTasks = new HashMap<>();
+  private final Map<Long, List<Runnable>> unconfirmedTasks = new HashMap<>();
 
   private long lastId;
   private long lastRoundNanos;
@@ -90,7 +90,7 @@ final class LinearizableReads {
   void ask(Consumer<RaftEvent> step) {
     askForReads(step);
     if (!arrivedTasks.isEmpty()) {
-      askedTasks.put(++lastId, List.copyOf(arrivedTasks));
+      unconfirmedTasks.put(++lastId, List.copyOf(arrivedTasks));
       arrivedTasks.clear();
       step.accept(new RaftEvent.ReadRequested(lastId, true));
     }
@@ -118,12 +118,12 @@ final class LinearizableReads {
 
   /// Returns whether no read is waiting for confirmation, for the log or for a lock.
   boolean isIdle() {
-    return arrived.isEmpty() && asked.isEmpty() && confirmed.isEmpty() && locks.isEmpty();
+    return arrived.isEmpty() && unconfirmed.isEmpty() && confirmed.isEmpty() && locks.isEmpty();
   }
 
   private void begin(Round round, Consumer<RaftEvent> step) {
     lastRoundNanos = host.monotonicNanos();
-    asked.put(++lastId, round);
+    unconfirmed.put(++lastId, round);
     ReplicaObserver probe = host.probe();
     if (probe != null) {
       probe.readAsked(descriptor.id(), lastId);
@@ -136,12 +136,12 @@ final class LinearizableReads {
   /// @return when the confirmation was requested, or [Long#MIN_VALUE] if it does not bound
   ///     staleness
   long ready(long id, long index, long appliedIndex) {
-    List<Runnable> tasks = askedTasks.remove(id);
+    List<Runnable> tasks = unconfirmedTasks.remove(id);
     if (tasks != null) {
       tasks.forEach(Runnable::run);
       return Long.MIN_VALUE; // As in announce.
     }
-    Round round = asked.remove(id);
+    Round round = unconfirmed.remove(id);
     if (round == null) {
       throw new IllegalStateException("read " + id + " is not asked for");
     }
@@ -165,7 +165,7 @@ final class LinearizableReads {
   }
 
   private void serve(Round round, long position) {
-    AppliedStateReader.Given given =
+    AppliedStateReader.Given guarantee =
         reader.given(Level.Kind.LINEARIZABLE, () -> answeredBy.since(round.askedNanos()), position);
     long now = host.monotonicNanos();
     for (NodeCall call : round.calls()) {
@@ -176,8 +176,8 @@ final class LinearizableReads {
       switch (call.request().operation()) {
         case Operation.Read read -> {
           call.waitsFor(Wait.STORE, now);
-          if (!locks.waits(call, read, now, () -> reader.serve(call, read, given))) {
-            reader.serve(call, read, given);
+          if (!locks.waits(call, read, now, () -> reader.serve(call, read, guarantee))) {
+            reader.serve(call, read, guarantee);
           }
         }
         case Operation.NewestCatalog(long known, boolean withUsers) ->
@@ -193,8 +193,8 @@ final class LinearizableReads {
   }
 
   void refused(long id, @Nullable NodeId leader) {
-    askedTasks.remove(id);
-    Round round = asked.remove(id);
+    unconfirmedTasks.remove(id);
+    Round round = unconfirmed.remove(id);
     if (round != null) {
       round.calls().forEach(call -> call.answer(Refusals.notLeader(leader), null));
     }
@@ -202,11 +202,11 @@ final class LinearizableReads {
 
   void close() {
     arrived.forEach(LinearizableReads::refuseStopping);
-    asked.values().forEach(round -> round.calls().forEach(LinearizableReads::refuseStopping));
+    unconfirmed.values().forEach(round -> round.calls().forEach(LinearizableReads::refuseStopping));
     confirmed.forEach(
         waiting -> waiting.round().calls().forEach(LinearizableReads::refuseStopping));
     arrived.clear();
-    asked.clear();
+    unconfirmed.clear();
     confirmed.clear();
   }
 

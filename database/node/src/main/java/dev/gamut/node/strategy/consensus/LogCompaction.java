@@ -26,10 +26,10 @@ final class LogCompaction {
   static final long LEFT = -1;
 
   /// How many applied entries are retained, so that a short outage does not require a snapshot.
-  private final long entriesKept;
+  private final long retainedEntries;
 
   private final ReplicaHost host;
-  private Kept kept;
+  private Kept groupState;
 
   /// The state record that the journal stores with a group's log.
   ///
@@ -87,20 +87,20 @@ final class LogCompaction {
     }
   }
 
-  LogCompaction(ReplicaHost host, Kept kept, long entriesKept) {
+  LogCompaction(ReplicaHost host, Kept groupState, long retainedEntries) {
     this.host = host;
-    this.kept = kept;
-    this.entriesKept = entriesKept;
+    this.groupState = groupState;
+    this.retainedEntries = retainedEntries;
   }
 
   void keep(HardState state) {
-    kept = kept.with(state);
-    host.logState(kept.encode());
+    groupState = groupState.with(state);
+    host.logState(groupState.encode());
   }
 
   /// Returns the number to assign to the next data loss.
   long nextLoss() {
-    return kept.recovered() + 1;
+    return groupState.recovered() + 1;
   }
 
   /// Records that the replica has recovered everything that it may have lost.
@@ -110,13 +110,13 @@ final class LogCompaction {
     if (isNewGroup) {
       host.groupIsNew();
     }
-    kept = new Kept(kept.state(), kept.point(), nextLoss());
-    host.logState(kept.encode());
+    groupState = new Kept(groupState.state(), groupState.point(), nextLoss());
+    host.logState(groupState.encode());
   }
 
   /// Returns the highest index that may be dropped from the log.
   long limit(Raft raft) {
-    long limit = raft.appliedIndex() - Math.min(entriesKept, host.entriesKeptMax());
+    long limit = raft.appliedIndex() - Math.min(retainedEntries, host.entriesKeptMax());
     if (raft.role() == Role.LEADER && !FOLLOWERS_IGNORED.isTaken()) {
       for (FollowerStatus follower : raft.followers()) {
         limit = Math.min(limit, follower.matchIndex());
@@ -144,7 +144,7 @@ final class LogCompaction {
   }
 
   private void point(SnapshotPoint at) {
-    kept = kept.with(at);
-    host.logState(kept.encode());
+    groupState = groupState.with(at);
+    host.logState(groupState.encode());
   }
 }

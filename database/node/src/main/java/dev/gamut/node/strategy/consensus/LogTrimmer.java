@@ -54,12 +54,12 @@ final class LogTrimmer {
     if (retained != 0) {
       limit = Math.min(limit, Math.max(retained, archive.end()) - 1);
     }
-    AppliedPosition cut = applier.truncate(limit);
+    AppliedPosition point = applier.truncate(limit);
     if (!raft.isInstalling()
-        && cut != null
-        && cut.index() >= raft.firstIndex()
-        && cut.index() > archivedUpTo) {
-      truncate(cut);
+        && point != null
+        && point.index() >= raft.firstIndex()
+        && point.index() > archivedUpTo) {
+      truncate(point);
     }
     if (retained != 0 && (host.logPressure() > 0 || EARLY_ARCHIVE.isTaken())) {
       archive.extend(retained, applier.position().index());
@@ -80,13 +80,13 @@ final class LogTrimmer {
     return 0;
   }
 
-  private void truncate(AppliedPosition cut) {
-    compaction.truncate(cut);
-    if (!archive.isEmpty() && cut.index() >= archive.first()) {
-      archivedUpTo = cut.index();
+  private void truncate(AppliedPosition point) {
+    compaction.truncate(point);
+    if (!archive.isEmpty() && point.index() >= archive.first()) {
+      archivedUpTo = point.index();
       step.accept(new RaftEvent.Compact(archive.first() - 1));
     } else {
-      step.accept(new RaftEvent.Compact(cut.index()));
+      step.accept(new RaftEvent.Compact(point.index()));
     }
   }
 

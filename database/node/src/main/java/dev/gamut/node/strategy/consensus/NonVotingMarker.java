@@ -33,9 +33,9 @@ final class NonVotingMarker {
     batch.put(StoreKeys.behind(partition), new ByteWriter(9).varint(loss).take());
   }
 
-  /// @param answer receives the number of the loss, or 0 if there is no marker
-  void find(Consumer<Long> answer) {
-    store.get(key, found -> answer.accept(found == null ? 0 : lossOf(found)));
+  /// @param callback receives the number of the loss, or 0 if there is no marker
+  void find(Consumer<Long> callback) {
+    store.get(key, found -> callback.accept(found == null ? 0 : lossOf(found)));
   }
 
   private static long lossOf(Bytes mark) {

@@ -56,7 +56,7 @@ final class PendingWrites {
   private final ArrayDeque<Appended> appended = new ArrayDeque<>();
 
   /// Resubmits a write that was blocked by a lock when it was applied.
-  private final Consumer<NodeCall> arriveAgain;
+  private final Consumer<NodeCall> resubmit;
 
   private long lastId;
 
@@ -76,10 +76,10 @@ final class PendingWrites {
       AppliedStateReader reader,
       AnsweredBy answeredBy,
       LockQueue locks,
-      Consumer<NodeCall> arriveAgain) {
+      Consumer<NodeCall> resubmit) {
     this.host = host;
     this.descriptor = descriptor;
-    this.arriveAgain = arriveAgain;
+    this.resubmit = resubmit;
     this.locks = locks;
     this.machine = machine;
     this.answeredBy = answeredBy;
@@ -226,14 +226,14 @@ final class PendingWrites {
       Appended first = appended.removeFirst();
       if (first.index() == index && first.term() == applied.entry().term()) {
         if (TransactionLocks.LOCKED.equals(applied.result())) {
-          arriveAgain.accept(first.call());
+          resubmit.accept(first.call());
           continue;
         }
-        AppliedStateReader.Given given =
+        AppliedStateReader.Given guarantee =
             reader.given(Level.Kind.LINEARIZABLE, () -> answeredBy.holding(index), index);
         first
             .call()
-            .answer(applied.result(), reader.receipt(first.call(), given, applied.result()));
+            .answer(applied.result(), reader.receipt(first.call(), guarantee, applied.result()));
       } else {
         // Another leader's entry has overwritten it.
         answerUnknown(first.call());

@@ -42,12 +42,12 @@ final class RaftStatus {
   private List<NodeStatus.PeerStatus> behind(long nowNanos) {
     List<NodeStatus.PeerStatus> behind = new ArrayList<>();
     for (FollowerStatus follower : raft.followers()) {
-      long lacks = raft.lastIndex() - follower.matchIndex();
-      if (lacks > 0 && follower.matchIndex() > 0) {
+      long missingEntries = raft.lastIndex() - follower.matchIndex();
+      if (missingEntries > 0 && follower.matchIndex() > 0) {
         behind.add(
             new NodeStatus.PeerStatus(
                 follower.node(),
-                lacks,
+                missingEntries,
                 0,
                 follower.nanosBehind() / MILLI,
                 Math.max(0, nowNanos - follower.lastContactNanos()) / MILLI,
@@ -64,20 +64,20 @@ final class RaftStatus {
     }
   }
 
-  /// @param isCountedOn false while the replica is still moving to this node
-  void addFigures(Map<String, Long> figures, boolean isCountedOn, long nowNanos) {
-    if (isCountedOn && raft.role() != Role.LEADER) {
+  /// @param hasJoined false while the replica is still moving to this node
+  void addFigures(Map<String, Long> metrics, boolean hasJoined, long nowNanos) {
+    if (hasJoined && raft.role() != Role.LEADER) {
       if (lag.isStarting(nowNanos)) {
-        figures.merge(NodeStatus.REPLICAS_STARTING, 1L, Long::sum);
+        metrics.merge(NodeStatus.REPLICAS_STARTING, 1L, Long::sum);
       }
       if (lag.isBehind(nowNanos)) {
-        figures.merge(NodeStatus.REPLICAS_BEHIND, 1L, Long::sum);
+        metrics.merge(NodeStatus.REPLICAS_BEHIND, 1L, Long::sum);
       }
     }
     for (FollowerStatus follower : raft.followers()) {
       if (follower.bytesBehind() > 0 && follower.matchIndex() > 0) {
         String name = NodeStatus.backlogFigure(descriptor.id(), follower.node());
-        figures.put(name, follower.bytesBehind());
+        metrics.put(name, follower.bytesBehind());
       }
     }
   }

@@ -20,7 +20,7 @@ final class ReplicaReads {
   private final PartitionDescriptor descriptor;
 
   /// Every write that was acknowledged before this time is applied.
-  private long newAsOfNanos = Long.MIN_VALUE;
+  private long freshAsOfNanos = Long.MIN_VALUE;
 
   /// Once this position is applied, the state is fresh as of `nextNanos`.
   private long nextPosition;
@@ -46,48 +46,48 @@ final class ReplicaReads {
 
   /// Records a position that the leader has confirmed.
   ///
-  /// @param askedNanos a time before the confirmation was requested
-  void confirmed(long position, long askedNanos, long applied) {
+  /// @param requestedNanos a time before the confirmation was requested
+  void confirmed(long position, long requestedNanos, long applied) {
     advance(applied);
     if (position <= applied) {
-      newAsOfNanos = Math.max(newAsOfNanos, askedNanos);
-    } else if (nextNanos <= newAsOfNanos) {
+      freshAsOfNanos = Math.max(freshAsOfNanos, requestedNanos);
+    } else if (nextNanos <= freshAsOfNanos) {
       nextPosition = position;
-      nextNanos = askedNanos;
+      nextNanos = requestedNanos;
     }
   }
 
   /// Resets the freshness, because a snapshot that may be older is replacing the applied state.
   void forget() {
-    newAsOfNanos = Long.MIN_VALUE;
+    freshAsOfNanos = Long.MIN_VALUE;
     nextPosition = 0;
     nextNanos = Long.MIN_VALUE;
   }
 
   private void advance(long applied) {
     if (nextPosition <= applied) {
-      newAsOfNanos = Math.max(newAsOfNanos, nextNanos);
+      freshAsOfNanos = Math.max(freshAsOfNanos, nextNanos);
     }
   }
 
   /// Returns the level at which this replica can serve a read, or null if it needs the leader.
   Level.@Nullable Kind given(NodeCall call, long applied, long nowNanos) {
-    Level.Rung asked = call.request().envelope().level().rungs().getFirst();
-    boolean isGiven =
-        switch (asked.kind()) {
+    Level.Rung requested = call.request().envelope().level().rungs().getFirst();
+    boolean isSatisfied =
+        switch (requested.kind()) {
           case EVENTUAL -> true;
           case SESSION -> hasSeen(call.sessionNeed(), applied);
           case BOUNDED -> {
             advance(applied);
-            boolean isNew =
-                newAsOfNanos != Long.MIN_VALUE && nowNanos - newAsOfNanos <= asked.stalenessNanos();
-            yield (isNew || Defect.TRUST_ANY_BOUND.isPlanted())
+            boolean isFresh =
+                freshAsOfNanos != Long.MIN_VALUE && nowNanos - freshAsOfNanos <= requested.stalenessNanos();
+            yield (isFresh || Defect.TRUST_ANY_BOUND.isPlanted())
                 && hasSeen(call.sessionNeed(), applied);
           }
           case LINEARIZABLE, CAUSAL, REGULAR, OF_TABLE, ATOMIC -> false;
         };
-    DefensiveBranch.REPLICA_TOO_STALE_FOR_READ.takenIf(!isGiven);
-    return isGiven ? asked.kind() : null;
+    DefensiveBranch.REPLICA_TOO_STALE_FOR_READ.takenIf(!isSatisfied);
+    return isSatisfied ? requested.kind() : null;
   }
 
   private boolean hasSeen(@Nullable SessionNeed session, long applied) {

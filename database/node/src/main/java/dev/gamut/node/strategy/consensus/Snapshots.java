@@ -104,16 +104,16 @@ final class Snapshots {
     this.source = host.self();
   }
 
-  void read(RaftEffect.ReadSnapshotChunk wanted, AppliedPosition applied) {
-    if (wanted.chunk() == 0) {
-      open(wanted, applied);
+  void read(RaftEffect.ReadSnapshotChunk request, AppliedPosition applied) {
+    if (request.chunk() == 0) {
+      open(request, applied);
     }
-    if (wanted.chunk() == 1 && READ_FAILURE.isTaken()) {
-      close(wanted.to(), wanted.snapshotId());
+    if (request.chunk() == 1 && READ_FAILURE.isTaken()) {
+      close(request.to(), request.snapshotId());
     }
-    Sending open = sending.get(wanted.to());
-    if (open == null || open.snapshotId() != wanted.snapshotId()) {
-      step.accept(new RaftEvent.SnapshotFailed(wanted.to(), wanted.snapshotId()));
+    Sending open = sending.get(request.to());
+    if (open == null || open.snapshotId() != request.snapshotId()) {
+      step.accept(new RaftEvent.SnapshotFailed(request.to(), request.snapshotId()));
       return;
     }
     open.reader()
@@ -121,17 +121,17 @@ final class Snapshots {
             chunk ->
                 step.accept(
                     new RaftEvent.SnapshotChunkRead(
-                        wanted.to(),
-                        wanted.snapshotId(),
+                        request.to(),
+                        request.snapshotId(),
                         open.point(),
-                        wanted.chunk(),
+                        request.chunk(),
                         chunk.data(),
                         chunk.last(),
                         open.estimatedBytes())));
   }
 
-  private void open(RaftEffect.ReadSnapshotChunk wanted, AppliedPosition applied) {
-    Sending old = sending.remove(wanted.to());
+  private void open(RaftEffect.ReadSnapshotChunk request, AppliedPosition applied) {
+    Sending old = sending.remove(request.to());
     if (old != null) {
       old.reader().close();
     }
@@ -144,11 +144,11 @@ final class Snapshots {
             "index",
             applied.index(),
             "to",
-            wanted.to()));
+            request.to()));
     sending.put(
-        wanted.to(),
+        request.to(),
         new Sending(
-            wanted.snapshotId(),
+            request.snapshotId(),
             new SnapshotPoint(applied.index(), applied.term(), applied.time()),
             Math.max(1, estimateBytes()),
             new SnapshotReader(host.store().view(), machine.snapshotRanges(), chunkBytes)));
@@ -245,11 +245,11 @@ final class Snapshots {
       cancelInstalling();
       installing = begin(chunk, steps);
     }
-    Installing under = installing;
-    if (under != null && under.snapshotId() == chunk.snapshotId()) {
+    Installing current = installing;
+    if (current != null && current.snapshotId() == chunk.snapshotId()) {
       admission.progressed();
       host.transfer().received(chunk.data().length());
-      write(under, chunk, steps);
+      write(current, chunk, steps);
     }
   }
 
@@ -273,9 +273,9 @@ final class Snapshots {
     return new Installing(chunk.snapshotId(), installer);
   }
 
-  private void write(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
+  private void write(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
     try {
-      under.installer().chunk(chunk.data(), () -> pace(under, chunk, steps));
+      current.installer().chunk(chunk.data(), () -> pace(current, chunk, steps));
     } catch (MalformedException e) {
       host.event(
           LogLine.of("snapshot-refused", "partition", descriptor.id(), "reason", e.getMessage()));
@@ -284,23 +284,23 @@ final class Snapshots {
   }
 
   /// The sender waits for acknowledgments, so delaying them slows the snapshot down.
-  private void pace(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
+  private void pace(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
     host.backpressure()
-        .paceTransfer(descriptor.id(), chunk.data().length(), () -> written(under, chunk, steps));
+        .paceTransfer(descriptor.id(), chunk.data().length(), () -> written(current, chunk, steps));
   }
 
-  private void written(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
-    if (!isUnderWay(under.installer())) {
+  private void written(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
+    if (!isUnderWay(current.installer())) {
       return;
     }
     if (chunk.last()) {
-      finish(under, chunk, steps);
+      finish(current, chunk, steps);
     } else {
       steps.installed();
     }
   }
 
-  private void finish(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
+  private void finish(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
     SnapshotPoint point = chunk.point();
     AppliedPosition position = new AppliedPosition(point.index(), point.term(), point.time());
     Store.Batch last =
@@ -310,14 +310,14 @@ final class Snapshots {
     if (point.leavesBehind(chunk.givenUp())) {
       NonVotingMarker.put(last, descriptor.id(), steps.nextLoss());
     }
-    under
+    current
         .installer()
         .finish(
             last,
             () ->
                 reload(
                     () -> {
-                      if (isUnderWay(under.installer())) {
+                      if (isUnderWay(current.installer())) {
                         installing = null;
                         host.transfer().complete();
                         admission.release();
@@ -338,10 +338,10 @@ final class Snapshots {
 
     private SnapshotInstallMarker() {}
 
-    static Bytes encode(@Nullable SnapshotPoint givenUp) {
-      return givenUp == null
+    static Bytes encode(@Nullable SnapshotPoint discardedLogEnd) {
+      return discardedLogEnd == null
           ? UNKNOWN
-          : new AppliedPosition(givenUp.index(), givenUp.term(), givenUp.time()).encode();
+          : new AppliedPosition(discardedLogEnd.index(), discardedLogEnd.term(), discardedLogEnd.time()).encode();
     }
 
     static @Nullable SnapshotPoint decode(Bytes mark) {

@@ -23,22 +23,22 @@ final class StrangerFilter {
 
   private final ReplicaHost host;
   private final boolean isCatalog;
-  private final long patienceNanos;
+  private final long gracePeriodNanos;
 
   /// When the group was last observed to have a leader.
-  private long ledNanos;
+  private long leaderSeenNanos;
 
   StrangerFilter(ReplicaHost host, PartitionId partition, RaftConfig raft) {
     this.host = host;
     this.isCatalog = partition.equals(PartitionId.CATALOG);
-    this.patienceNanos = TIMEOUTS * raft.electionTimeoutMaxNanos();
-    this.ledNanos = host.monotonicNanos();
+    this.gracePeriodNanos = TIMEOUTS * raft.electionTimeoutMaxNanos();
+    this.leaderSeenNanos = host.monotonicNanos();
   }
 
   /// Records the time if the group has a leader.
   void runMaintenance(Raft raft) {
     if (raft.leader() != null) {
-      ledNanos = host.monotonicNanos();
+      leaderSeenNanos = host.monotonicNanos();
     }
   }
 
@@ -55,8 +55,8 @@ final class StrangerFilter {
 
   private boolean isTooEarly(RaftMessage message, Raft raft) {
     runMaintenance(raft);
-    boolean asksForVote =
+    boolean isVoteRequest =
         message instanceof RaftMessage.PreVote || message instanceof RaftMessage.RequestVote;
-    return asksForVote && host.monotonicNanos() - ledNanos < patienceNanos;
+    return isVoteRequest && host.monotonicNanos() - leaderSeenNanos < gracePeriodNanos;
   }
 }

@@ -29,7 +29,7 @@ public final class TermReader {
 
   /// Reads log entries, like [ReplicaHost#readLog].
   interface Log {
-    void read(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> answer);
+    void read(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> callback);
   }
 
   TermReader(Log log) {
@@ -66,8 +66,8 @@ public final class TermReader {
   }
 
   /// @param group null if the journal has no records of the group
-  /// @param lost called instead of `done` if the last entry cannot be read
-  void read(@Nullable RecoveredGroup group, Runnable done, Runnable lost) {
+  /// @param onUnreadable called instead of `done` if the last entry cannot be read
+  void read(@Nullable RecoveredGroup group, Runnable done, Runnable onUnreadable) {
     if (group == null || group.firstIndex() > group.lastIndex()) {
       done.run();
       return;
@@ -79,7 +79,7 @@ public final class TermReader {
         ONE_ENTRY,
         records -> {
           if (records.isEmpty()) {
-            lost.run();
+            onUnreadable.run();
           } else {
             take(group, decode(last, records).getFirst());
             done.run();
@@ -118,13 +118,13 @@ public final class TermReader {
   /// Finds the last membership entry in the log.
   ///
   /// @param from the first index to search
-  /// @param before the result if there is no such entry
+  /// @param fallback the result if there is no such entry
   void findMembers(
       long from,
-      MemberLists.@Nullable Listed before,
-      Consumer<MemberLists.@Nullable Listed> answer) {
+      MemberLists.@Nullable Listed fallback,
+      Consumer<MemberLists.@Nullable Listed> callback) {
     if (from > lastIndex) {
-      answer.accept(before);
+      callback.accept(fallback);
       return;
     }
     log.read(
@@ -132,11 +132,11 @@ public final class TermReader {
         lastIndex + 1,
         PAGE_BYTES,
         records -> {
-          MemberLists.Listed found = before;
+          MemberLists.Listed found = fallback;
           for (Entry entry : decode(from, records)) {
             found = entry.kind() == Entry.Kind.MEMBERS ? MemberLists.Listed.of(entry) : found;
           }
-          findMembers(records.isEmpty() ? lastIndex + 1 : from + records.size(), found, answer);
+          findMembers(records.isEmpty() ? lastIndex + 1 : from + records.size(), found, callback);
         });
   }
 

@@ -275,11 +275,11 @@ public final class LocalReplica implements Replica {
   }
 
   @Override
-  public void addFigures(Map<String, Long> figures) {
-    transactions.addFigures(figures);
-    MigrationSteps copying = machine.copying();
-    if (copying != null) {
-      copying.addFigures(figures);
+  public void addFigures(Map<String, Long> metrics) {
+    transactions.addFigures(metrics);
+    MigrationSteps migration = machine.copying();
+    if (migration != null) {
+      migration.addFigures(metrics);
     }
   }
 

@@ -49,21 +49,21 @@ public final class LocalStrategy implements Strategy {
         || (!hasLog && replica.descriptor().hasJoined(replica.host().self()));
   }
 
-  private static Replica replica(Recovered of, List<LogEntry> unapplied) {
+  private static Replica replica(Recovered recovered, List<LogEntry> unapplied) {
     return new LocalReplica(
-        of.host(),
-        of.descriptor(),
-        of.machine(),
-        of.applied(),
+        recovered.host(),
+        recovered.descriptor(),
+        recovered.machine(),
+        recovered.applied(),
         unapplied,
         (moving, applied) ->
-            new ConsensusStarter(of.host(), moving, of.machine(), null, of.settings())
+            new ConsensusStarter(recovered.host(), moving, recovered.machine(), null, recovered.settings())
                 .startFromLocal(applied));
   }
 
   /// Quarantines the only replica, and rebuilds the destination of a move.
   @Override
-  public void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done) {
-    raft.startDamaged(replica, why, done);
+  public void startDamaged(Recovered replica, String reason, Consumer<@Nullable Replica> done) {
+    raft.startDamaged(replica, reason, done);
   }
 }

@@ -16,7 +16,7 @@ final class ClaimState {
   final Claim claim;
 
   /// The index of the entry that created the claim. Waiters are served in this order.
-  final long place;
+  final long createdIndex;
 
   /// The fencing token, derived from the index of the granting entry; 0 while the claim waits.
   long token;
@@ -27,9 +27,9 @@ final class ClaimState {
   /// The remaining lease time in the log, from which a new leader counts down.
   long leftMillis;
 
-  ClaimState(Claim claim, long place, long nowMillis) {
+  ClaimState(Claim claim, long createdIndex, long nowMillis) {
     this.claim = claim;
-    this.place = place;
+    this.createdIndex = createdIndex;
     this.sinceMillis = nowMillis;
     this.leftMillis = claim.leaseMillis();
   }
@@ -52,7 +52,7 @@ final class ClaimState {
   Bytes encode() {
     ByteWriter out = new ByteWriter(96).u8(FORMAT);
     claim.write(out);
-    return out.varint(place).varint(token).varint(sinceMillis).varint(leftMillis).take();
+    return out.varint(createdIndex).varint(token).varint(sinceMillis).varint(leftMillis).take();
   }
 
   static ClaimState decode(Bytes record) throws MalformedException {

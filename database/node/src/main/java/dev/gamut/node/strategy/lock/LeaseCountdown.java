@@ -47,8 +47,8 @@ final class LeaseCountdown {
       leases.put(claim.claim.id(), new Lease(ends, claim.leftMillis, false));
     } else if (!old.isEnding) {
       // An earlier leader's entry may record less time than this leader has counted.
-      long noted = Math.min(old.notedMillis, claim.leftMillis);
-      leases.put(claim.claim.id(), new Lease(Math.max(ends, old.endsNanos), noted, false));
+      long logged = Math.min(old.notedMillis, claim.leftMillis);
+      leases.put(claim.claim.id(), new Lease(Math.max(ends, old.endsNanos), logged, false));
     }
   }
 
@@ -91,16 +91,16 @@ final class LeaseCountdown {
 
   /// Returns the lease updates that are due. Call [#forget] for any that fails to reach the log.
   List<LockRequest.NoteLease> due(Collection<ClaimState> claims, long nowNanos) {
-    List<LockRequest.NoteLease> notes = new ArrayList<>();
+    List<LockRequest.NoteLease> updates = new ArrayList<>();
     for (ClaimState claim : claims) {
       Lease lease = of(claim, nowNanos);
       if (!lease.isEnding && nowNanos >= nextNanos(claim, lease)) {
         long left = Math.max(0, (lease.endsNanos - nowNanos + MILLI - 1) / MILLI);
         leases.put(claim.claim.id(), new Lease(lease.endsNanos, left, left == 0));
-        notes.add(new LockRequest.NoteLease(claim.claim.id(), left));
+        updates.add(new LockRequest.NoteLease(claim.claim.id(), left));
       }
     }
-    return notes;
+    return updates;
   }
 
   /// Records that a lease update may not have reached the log, so that it is proposed again.

@@ -142,7 +142,7 @@ public final class LockReplica extends WrappedReplica {
 
   /// Runs `next` once leadership is confirmed and all earlier entries are applied.
   private void confirmed(NodeCall call, Runnable next) {
-    long asked = term;
+    long requestTerm = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
     log.handle(
         OwnCall.instead(
@@ -151,7 +151,7 @@ public final class LockReplica extends WrappedReplica {
             (result, _) -> {
               if (result instanceof Result.Refused) {
                 call.answer(result, null);
-              } else if (asked != leadingTerm.getAsLong()) {
+              } else if (requestTerm != leadingTerm.getAsLong()) {
                 call.answer(Refusals.notLeader(null), null);
               } else {
                 isReady = true;
@@ -180,17 +180,17 @@ public final class LockReplica extends WrappedReplica {
   /// Logs the full lease time, and then renews the claim. Before that entry is applied, the claim
   /// may end, its expiration or a shorter time may be proposed, or the leader may change.
   private void restore(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
-    long asked = term;
-    long noted = leases.notedMillis(claim, now());
+    long requestTerm = term;
+    long loggedMillis = leases.notedMillis(claim, now());
     note(
         new LockRequest.NoteLease(renew.claim(), claim.claim.leaseMillis()),
         result -> {
           long now = now();
-          if (!(result instanceof Result.LockResult) || asked != leadingTerm.getAsLong()) {
+          if (!(result instanceof Result.LockResult) || requestTerm != leadingTerm.getAsLong()) {
             call.answer(Refusals.notLeader(null), null);
           } else if (locks.find(renew.claim()) != claim) {
             call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
-          } else if (leases.isEnding(claim, now) || leases.notedMillis(claim, now) < noted) {
+          } else if (leases.isEnding(claim, now) || leases.notedMillis(claim, now) < loggedMillis) {
             call.answer(LockViews.ENDING, null);
           } else {
             keepAlive(call, renew, claim);
@@ -207,8 +207,8 @@ public final class LockReplica extends WrappedReplica {
     }
 
     if (claim.isHolding() || renew.waitMillis() == 0) {
-      Result stands = new Result.LockResult(claim.answer());
-      call.answer(views.explain(stands, claim.claim, now), null);
+      Result currentState = new Result.LockResult(claim.answer());
+      call.answer(views.explain(currentState, claim.claim, now), null);
     } else {
       NodeCall displaced = parked.park(renew.claim(), call, now + renew.waitMillis() * 1_000_000L);
       if (displaced != null) {
@@ -220,8 +220,8 @@ public final class LockReplica extends WrappedReplica {
     }
   }
 
-  private void note(LockRequest.NoteLease note, Consumer<Result> done) {
-    log.handle(OwnCall.of(host, log.descriptor(), new Operation.OfLocks(note), done));
+  private void note(LockRequest.NoteLease update, Consumer<Result> done) {
+    log.handle(OwnCall.of(host, log.descriptor(), new Operation.OfLocks(update), done));
   }
 
   /// Handles claims whose changes have been written to the store.
@@ -229,14 +229,14 @@ public final class LockReplica extends WrappedReplica {
     long now = now();
     for (ClaimState claim : claims) {
       ClaimId id = claim.claim.id();
-      ClaimState there = locks.find(id);
-      if (there != claim) {
+      ClaimState current = locks.find(id);
+      if (current != claim) {
         leases.remove(claim);
         ended.add(id, now);
       } else if (term != 0) {
         leases.applied(claim, now);
       }
-      parked.changed(id, there);
+      parked.changed(id, current);
     }
     schedule();
   }
@@ -244,11 +244,11 @@ public final class LockReplica extends WrappedReplica {
   /// Resets the leader's state if the term has changed. Noticing a change late only lengthens
   /// leases.
   private void followLeadership() {
-    long leads = leadingTerm.getAsLong();
-    if (leads == term || isClosed) {
+    long currentTerm = leadingTerm.getAsLong();
+    if (currentTerm == term || isClosed) {
       return;
     }
-    term = leads;
+    term = currentTerm;
     isReady = false;
     leases.clear();
     parked.endAll(call -> call.answer(Refusals.notLeader(null), null));
@@ -259,7 +259,7 @@ public final class LockReplica extends WrappedReplica {
 
   /// Issues a linearizable read, to learn when all entries of earlier leaders are applied.
   private void catchUp() {
-    long asked = term;
+    long requestTerm = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
     log.handle(
         OwnCall.of(
@@ -267,7 +267,7 @@ public final class LockReplica extends WrappedReplica {
             log.descriptor(),
             read,
             result -> {
-              if (asked == term && !(result instanceof Result.Refused)) {
+              if (requestTerm == term && !(result instanceof Result.Refused)) {
                 isReady = true;
                 schedule();
               }
@@ -299,14 +299,14 @@ public final class LockReplica extends WrappedReplica {
     }
     long now = now();
     parked.tick(now);
-    for (LockRequest.NoteLease note : leases.due(locks.claims(), now)) {
-      note(note, result -> noted(note, result));
+    for (LockRequest.NoteLease update : leases.due(locks.claims(), now)) {
+      note(update, result -> noted(update, result));
     }
     schedule();
   }
 
-  private void noted(LockRequest.NoteLease note, Result result) {
-    ClaimState claim = locks.find(note.claim());
+  private void noted(LockRequest.NoteLease update, Result result) {
+    ClaimState claim = locks.find(update.claim());
     if (claim != null && !(result instanceof Result.LockResult)) {
       leases.forget(claim);
       schedule();

@@ -33,11 +33,11 @@ public final class LockStateMachine implements StateMachine {
   private final PartitionDescriptor descriptor;
   private final Bytes records;
 
-  /// Changes that are not in a batch yet, by [ClaimState#place]; null for a removed claim.
+  /// Changes that are not in a batch yet, by [ClaimState#createdIndex]; null for a removed claim.
   private final Map<Long, @Nullable ClaimState> unsaved = new LinkedHashMap<>();
 
   /// Claims that changed since the store was last written.
-  private final List<ClaimState> news = new ArrayList<>();
+  private final List<ClaimState> changedClaims = new ArrayList<>();
 
   private final LockTable locks;
 
@@ -52,14 +52,14 @@ public final class LockStateMachine implements StateMachine {
             new LockTable.Changes() {
               @Override
               public void changed(ClaimState claim) {
-                unsaved.put(claim.place, claim);
-                news.add(claim);
+                unsaved.put(claim.createdIndex, claim);
+                changedClaims.add(claim);
               }
 
               @Override
               public void removed(ClaimState claim) {
-                unsaved.put(claim.place, null);
-                news.add(claim);
+                unsaved.put(claim.createdIndex, null);
+                changedClaims.add(claim);
               }
             },
             LocksTable.tokensFrom(descriptor.origin()));
@@ -93,26 +93,26 @@ public final class LockStateMachine implements StateMachine {
   @Override
   public void save(Store.Batch batch) {
     unsaved.forEach(
-        (place, claim) -> {
+        (createdIndex, claim) -> {
           if (claim == null) {
-            batch.delete(key(place));
+            batch.delete(key(createdIndex));
           } else {
-            batch.put(key(place), claim.encode());
+            batch.put(key(createdIndex), claim.encode());
           }
         });
     unsaved.clear();
   }
 
   /// Returns a claim's store key. Keys sort in creation order.
-  private Bytes key(long place) {
-    return StoreKeys.state(descriptor, Text.format("claim/%016x", place));
+  private Bytes key(long createdIndex) {
+    return StoreKeys.state(descriptor, Text.format("claim/%016x", createdIndex));
   }
 
   @Override
   public void written() {
-    if (!news.isEmpty()) {
-      List<ClaimState> changed = List.copyOf(news);
-      news.clear();
+    if (!changedClaims.isEmpty()) {
+      List<ClaimState> changed = List.copyOf(changedClaims);
+      changedClaims.clear();
       listener.accept(changed);
     }
   }
@@ -121,7 +121,7 @@ public final class LockStateMachine implements StateMachine {
   public void load(Runnable done) {
     locks.clear();
     unsaved.clear();
-    news.clear();
+    changedClaims.clear();
     StateLoader.page(
         store,
         new Store.Range(records, StoreKeys.behind(records), PAGE_COUNT, PAGE_SIZE),

@@ -104,7 +104,7 @@ final class LockTable {
               claims.size()));
     }
     if (isFree) {
-      claim.token = tokensFrom + claim.place;
+      claim.token = tokensFrom + claim.createdIndex;
     }
     restore(claim);
     changes.changed(claim);

@@ -36,18 +36,18 @@ final class LockViews {
 
   /// Adds the lock's holders to a response, or the remaining lease if the claim is a holder. The
   /// claim may have ended since the log granted it.
-  Result explain(Result result, Claim asked, long nowNanos) {
-    ClaimQueue lock = locks.locks().get(asked.lock());
+  Result explain(Result result, Claim requested, long nowNanos) {
+    ClaimQueue lock = locks.locks().get(requested.lock());
     if (!(result instanceof Result.LockResult(LockAnswer answer))) {
       return result;
     }
     return switch (answer.state()) {
-      case HELD -> held(answer, locks.find(asked.id()), nowNanos);
+      case HELD -> held(answer, locks.find(requested.id()), nowNanos);
       case BUSY, WAITING ->
           lock == null
               ? result
               : new Result.LockResult(
-                  new LockAnswer(answer.state(), 0, view(asked.lock(), lock, nowNanos)));
+                  new LockAnswer(answer.state(), 0, view(requested.lock(), lock, nowNanos)));
       case GONE, RELEASED -> result;
     };
   }
@@ -59,20 +59,20 @@ final class LockViews {
     if (leases.isEnding(claim, nowNanos)) {
       return ENDING;
     }
-    LockView alone =
+    LockView ownView =
         new LockView(
             claim.claim.lock(),
             claim.claim.permits(),
             members(List.of(claim), false, nowNanos),
             List.of(),
             0);
-    return new Result.LockResult(new LockAnswer(answer.state(), answer.token(), alone));
+    return new Result.LockResult(new LockAnswer(answer.state(), answer.token(), ownView));
   }
 
-  LockPage page(LockRequest.List asked, long nowNanos) {
-    int countMax = Math.clamp(asked.countMax(), 1, Limits.LOCK_PAGE_COUNT_MAX);
+  LockPage page(LockRequest.List requested, long nowNanos) {
+    int countMax = Math.clamp(requested.countMax(), 1, Limits.LOCK_PAGE_COUNT_MAX);
     List<LockView> found = new ArrayList<>();
-    for (Map.Entry<String, ClaimQueue> lock : locks.locks().tailMap(asked.from()).entrySet()) {
+    for (Map.Entry<String, ClaimQueue> lock : locks.locks().tailMap(requested.from()).entrySet()) {
       if (found.size() == countMax) {
         return new LockPage(found, false);
       }

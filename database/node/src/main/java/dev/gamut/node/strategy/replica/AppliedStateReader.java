@@ -136,47 +136,47 @@ public final class AppliedStateReader {
         Frontier.EMPTY);
   }
 
-  public void serve(NodeCall call, Operation.Read read, Given promised) {
+  public void serve(NodeCall call, Operation.Read read, Given initial) {
     // A read from disk may also return writes that are applied while it is in flight.
-    Given given =
+    Given guarantee =
         new Given(
-            promised.level(),
-            promised.answered(),
-            promised.position(),
+            initial.level(),
+            initial.answered(),
+            initial.position(),
             () ->
-                promised
+                initial
                     .seen()
                     .get()
                     .and(SessionMark.of(descriptor.origin(), applied.position().getAsLong())),
-            promised.isGone(),
-            promised.known());
+            initial.isGone(),
+            initial.known());
     switch (read) {
-      case Operation.Get(Bytes encodedKey) -> get(call, encodedKey, given);
-      case Operation.Scan scan -> scan(call, scan, given);
-      case Operation.ScanStored scan -> stored(call, scan, given);
-      case Operation.ScanReplica scan -> replica(call, scan, given);
-      case ReadChangedKeys asked -> allKeys(call, asked, given);
-      case Operation.Query query -> query(call, query, given);
-      case Operation.ReadChanges asked -> changes(call, asked, given);
-      case Operation.SnapshotOperation of -> views.serve(call, of, descriptor);
+      case Operation.Get(Bytes encodedKey) -> get(call, encodedKey, guarantee);
+      case Operation.Scan scan -> scan(call, scan, guarantee);
+      case Operation.ScanStored scan -> stored(call, scan, guarantee);
+      case Operation.ScanReplica scan -> replica(call, scan, guarantee);
+      case ReadChangedKeys request -> allKeys(call, request, guarantee);
+      case Operation.Query query -> query(call, query, guarantee);
+      case Operation.ReadChanges request -> changes(call, request, guarantee);
+      case Operation.SnapshotOperation snapshot -> views.serve(call, snapshot, descriptor);
     }
   }
 
   /// @param expired the omitted item that expired last; null if no expired item was omitted
   private void answer(
-      NodeCall call, Given given, Result result, Result.@Nullable EncodedItem expired) {
-    if (given.isGone().getAsBoolean()) {
+      NodeCall call, Given guarantee, Result result, Result.@Nullable EncodedItem expired) {
+    if (guarantee.isGone().getAsBoolean()) {
       call.answer(GONE, null);
       return;
     }
-    if (expired == null || given.level() != Level.Kind.LINEARIZABLE) {
-      call.answer(result, receipt(call, given, result, expired));
+    if (expired == null || guarantee.level() != Level.Kind.LINEARIZABLE) {
+      call.answer(result, receipt(call, guarantee, result, expired));
       return;
     }
     Runnable respond =
         () -> {
           expiry.reportOmitted(expired.encodedKey(), expired.item());
-          call.answer(result, receipt(call, given, result, expired));
+          call.answer(result, receipt(call, guarantee, result, expired));
         };
     if (expiry.isSettled(expired.item())) {
       respond.run();
@@ -194,7 +194,7 @@ public final class AppliedStateReader {
         });
   }
 
-  private void query(NodeCall call, Operation.Query query, Given given) {
+  private void query(NodeCall call, Operation.Query query, Given guarantee) {
     IndexReader reader = indexes;
     if (reader == null) {
       call.refuse(Result.Reason.BAD_REQUEST, "this partition has no indexes");
@@ -207,15 +207,15 @@ public final class AppliedStateReader {
       reader.read(
           query,
           new ReadDeadline(host, call),
-          found -> answer(call, given, filled(found.matches(), given.known()), found.expired()));
+          found -> answer(call, guarantee, filled(found.matches(), guarantee.known()), found.expired()));
     }
   }
 
-  private void changes(NodeCall call, Operation.ReadChanges asked, Given given) {
+  private void changes(NodeCall call, Operation.ReadChanges request, Given guarantee) {
     if (changes == null) {
       call.refuse(Result.Reason.BAD_REQUEST, "this partition has no change feed");
     } else {
-      changes.read(asked, call.deadlineNanos(), result -> answer(call, given, result, null));
+      changes.read(request, call.deadlineNanos(), result -> answer(call, guarantee, result, null));
     }
   }
 
@@ -252,29 +252,29 @@ public final class AppliedStateReader {
             found.examined());
   }
 
-  private void get(NodeCall call, Bytes encodedKey, Given given) {
+  private void get(NodeCall call, Bytes encodedKey, Given guarantee) {
     host.store()
         .get(
             StoreKeys.item(descriptor.table(), encodedKey),
             new ReadDeadline(host, call),
             found -> {
-              Item held = found == null ? null : ItemWriter.decode(found);
-              if (held == null) {
-                answer(call, given, new Result.Missing(), null);
-              } else if (held.deadlineMillis() <= expiry.now()) {
-                answer(call, given, new Result.Missing(), new Result.EncodedItem(encodedKey, held));
+              Item storedItem = found == null ? null : ItemWriter.decode(found);
+              if (storedItem == null) {
+                answer(call, guarantee, new Result.Missing(), null);
+              } else if (storedItem.deadlineMillis() <= expiry.now()) {
+                answer(call, guarantee, new Result.Missing(), new Result.EncodedItem(encodedKey, storedItem));
               } else {
-                answer(call, given, new Result.Found(held), null);
+                answer(call, guarantee, new Result.Found(storedItem), null);
               }
             });
   }
 
-  private void scan(NodeCall call, Operation.Scan scan, Given given) {
+  private void scan(NodeCall call, Operation.Scan scan, Given guarantee) {
     Bytes from = max(scan.from(), descriptor.from());
     Bytes to = min(scan.to(), descriptor.to());
     if (to != null && from.compareTo(to) >= 0) {
       Result empty = new Result.Page(List.of(), null);
-      call.answer(empty, receipt(call, given, empty));
+      call.answer(empty, receipt(call, guarantee, empty));
       return;
     }
     int countMax = scan.prefix().isEmpty() ? scan.countMax() : host.limits().page(EXAMINED_MAX);
@@ -285,20 +285,20 @@ public final class AppliedStateReader {
             end,
             Math.min(countMax, Limits.PAGE_COUNT_MAX),
             Math.min(scan.sizeMax(), Limits.PAGE_SIZE_MAX));
-    scan(call, scan, given, range);
+    scan(call, scan, guarantee, range);
   }
 
-  private void scan(NodeCall call, Operation.Scan scan, Given given, Store.Range range) {
+  private void scan(NodeCall call, Operation.Scan scan, Given guarantee, Store.Range range) {
     host.store()
-        .scan(range, new ReadDeadline(host, call), page -> page(call, scan, given, range, page));
+        .scan(range, new ReadDeadline(host, call), page -> page(call, scan, guarantee, range, page));
   }
 
-  private void stored(NodeCall call, Operation.ScanStored scan, Given given) {
+  private void stored(NodeCall call, Operation.ScanStored scan, Given guarantee) {
     host.store()
         .scan(
             range(scan.from(), scan.countMax(), scan.sizeMax()),
             new ReadDeadline(host, call),
-            page -> answer(call, given, decoded(page, this::liveOrNothing), null));
+            page -> answer(call, guarantee, decoded(page, this::liveOrNothing), null));
   }
 
   private Item liveOrNothing(Item stored) {
@@ -306,12 +306,12 @@ public final class AppliedStateReader {
     return shown.siblings().isEmpty() ? Item.NOTHING : shown;
   }
 
-  private void replica(NodeCall call, Operation.ScanReplica scan, Given given) {
+  private void replica(NodeCall call, Operation.ScanReplica scan, Given guarantee) {
     long now = expiry.now();
     Consumer<Store.Page> respond =
         page -> {
           Result.Page items = decoded(page, item -> item.at(now));
-          answer(call, given, new Result.ReplicaPage(items, given.known(), false), null);
+          answer(call, guarantee, new Result.ReplicaPage(items, guarantee.known(), false), null);
         };
     if (scan.keys().isEmpty()) {
       host.store()
@@ -330,10 +330,10 @@ public final class AppliedStateReader {
   }
 
   /// A handoff node has no change feed. Everything that it stores is a recent change.
-  private void allKeys(NodeCall call, ReadChangedKeys asked, Given given) {
+  private void allKeys(NodeCall call, ReadChangedKeys request, Given guarantee) {
     host.store()
         .scan(
-            range(asked.after(), asked.countMax(), asked.sizeMax()),
+            range(request.after(), request.countMax(), request.sizeMax()),
             new ReadDeadline(host, call),
             page -> {
               List<Bytes> keys =
@@ -346,7 +346,7 @@ public final class AppliedStateReader {
                       ? TrackedChanges.ofKeys(TrackedChanges.State.END, keys, Bytes.EMPTY)
                       : TrackedChanges.ofKeys(
                           TrackedChanges.State.MORE, keys, StoreKeys.encodedKeyOf(next));
-              answer(call, given, result, null);
+              answer(call, guarantee, result, null);
             });
   }
 
@@ -371,7 +371,7 @@ public final class AppliedStateReader {
   }
 
   private void page(
-      NodeCall call, Operation.Scan scan, Given given, Store.Range range, Store.Page page) {
+      NodeCall call, Operation.Scan scan, Given guarantee, Store.Range range, Store.Page page) {
     long now = expiry.now();
     Result.EncodedItem expired = null;
     List<Result.EncodedItem> items = new ArrayList<>();
@@ -385,13 +385,13 @@ public final class AppliedStateReader {
       }
       int size = entry.key().length() + entry.value().length();
       if (items.size() == scan.countMax() || (!items.isEmpty() && size > sizeLeft)) {
-        answer(call, given, new Result.Page(items, encodedKey), expired);
+        answer(call, guarantee, new Result.Page(items, encodedKey), expired);
         return;
       }
-      Item held = ItemWriter.decode(entry.value());
-      Item shown = applied.shown().apply(held.fill(given.known()).at(now));
+      Item storedItem = ItemWriter.decode(entry.value());
+      Item shown = applied.shown().apply(storedItem.fill(guarantee.known()).at(now));
       if (shown.siblings().isEmpty()) {
-        expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, held));
+        expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, storedItem));
       } else {
         sizeLeft -= size;
         items.add(
@@ -400,13 +400,13 @@ public final class AppliedStateReader {
     }
     Bytes next = page.next();
     Store.Range wider = items.isEmpty() && next != null ? widen(range, page) : null;
-    if (wider != null && !given.isGone().getAsBoolean()) {
+    if (wider != null && !guarantee.isGone().getAsBoolean()) {
       // From the start again, so that the page reflects a single state.
-      scan(call, scan, given, wider);
+      scan(call, scan, guarantee, wider);
       return;
     }
-    Bytes behind = next == null ? null : StoreKeys.encodedKeyOf(next);
-    answer(call, given, new Result.Page(items, behind), expired);
+    Bytes nextKey = next == null ? null : StoreKeys.encodedKeyOf(next);
+    answer(call, guarantee, new Result.Page(items, nextKey), expired);
   }
 
   /// Returns the range with higher limits, or null if the one that ended the page is at its
@@ -430,43 +430,43 @@ public final class AppliedStateReader {
   }
 
   @Nullable
-  public Receipt receipt(NodeCall call, Given given, Result result) {
-    return receipt(call, given, result, null);
+  public Receipt receipt(NodeCall call, Given guarantee, Result result) {
+    return receipt(call, guarantee, result, null);
   }
 
   private @Nullable Receipt receipt(
-      NodeCall call, Given given, Result result, Result.@Nullable EncodedItem expired) {
+      NodeCall call, Given guarantee, Result result, Result.@Nullable EncodedItem expired) {
     if (!call.request().envelope().receiptWanted()) {
       return null;
     }
     return new Receipt(
-            given.level(),
+            guarantee.level(),
             0,
             host.self(),
             descriptor.id(),
             descriptor.replicas(),
-            given.answered().get(),
+            guarantee.answered().get(),
             List.of(),
-            given.position(),
-            result instanceof Result.Missing && removals != null && !given.isGone().getAsBoolean()
+            guarantee.position(),
+            result instanceof Result.Missing && removals != null && !guarantee.isGone().getAsBoolean()
                 ? ReceiptVersions.ofMissing(
                     call.request(), expired, removals, applied.position().getAsLong())
                 : ReceiptVersions.of(result))
-        .seeing(seen(call, given))
+        .seeing(seen(call, guarantee))
         .expiringIn(
             result instanceof Result.Found(Item item) ? item.deadlineMillis() - expiry.now() : 0);
   }
 
   /// A stale log position must not replace a mark that the token has dropped, which may be later.
   /// Only partitions without a single log have peer origins.
-  private SessionMark seen(NodeCall call, Given given) {
+  private SessionMark seen(NodeCall call, Given guarantee) {
     SessionNeed need = call.sessionNeed();
     boolean mayBeStale =
         descriptor.peers().origins().isEmpty()
-            && (given.level() == Level.Kind.EVENTUAL || given.level() == Level.Kind.BOUNDED);
+            && (guarantee.level() == Level.Kind.EVENTUAL || guarantee.level() == Level.Kind.BOUNDED);
     return need == null || (need.mark() == null && mayBeStale)
         ? SessionMark.NONE
-        : given.seen().get();
+        : guarantee.seen().get();
   }
 
   private static Bytes max(Bytes a, Bytes b) {

@@ -46,11 +46,11 @@ public final class ChangeFeedReader {
 
   /// A read in progress, whose `position` refers to this replica's log.
   private record Waiting(
-      ReadChanges asked,
+      ReadChanges request,
       PartitionPosition position,
       FeedFloor floor,
       long untilNanos,
-      Consumer<Result> answer) {
+      Consumer<Result> callback) {
     /// The index up to which everything is read.
     long after() {
       return position.index();
@@ -92,51 +92,51 @@ public final class ChangeFeedReader {
   /// Reads a page of changes.
   ///
   /// @param deadlineNanos the request's deadline
-  public void read(ReadChanges asked, long deadlineNanos, Consumer<Result> answer) {
+  public void read(ReadChanges request, long deadlineNanos, Consumer<Result> callback) {
     // The state of the feed includes the batch that is being applied. No position may be past the
     // store, or a reader would find a write neither in the table nor in the changes after it.
     if (!feed.isKept() || feed.from() > progress.index()) {
-      answer.accept(NOT_YET);
-    } else if (asked.after().equals(ReadChanges.FROM_START)) {
+      callback.accept(NOT_YET);
+    } else if (request.after().equals(ReadChanges.FROM_START)) {
       // If this replica's feed started late, the consumer must get older changes from another.
-      answerWithStart(answer, feed.isYoung());
-    } else if (asked.after().equals(ReadChanges.FROM_NOW)) {
+      answerWithStart(callback, feed.isYoung());
+    } else if (request.after().equals(ReadChanges.FROM_NOW)) {
       // Omit trailing entries without changes: a consumer would wait in vain to reach them.
       long index = Math.clamp(feed.last(), feed.from(), progress.index());
       PartitionPosition end = at(index, 0, progress.seen());
       Frontier seen = progress.seen();
       Bytes next =
-          asked.equals(FeedEnd.REQUEST) ? end.encode(seen) : FeedFloor.NONE.encode(end, seen);
-      answer.accept(nothingBehind(next, false));
-    } else if (asked.after().equals(ReadChanges.FROM_FIRST) && feed.hasBackfill()) {
-      answerWithStart(answer, true);
+          request.equals(FeedEnd.REQUEST) ? end.encode(seen) : FeedFloor.NONE.encode(end, seen);
+      callback.accept(nothingBehind(next, false));
+    } else if (request.after().equals(ReadChanges.FROM_FIRST) && feed.hasBackfill()) {
+      answerWithStart(callback, true);
     } else {
-      readBehind(asked, deadlineNanos, answer);
+      readBehind(request, deadlineNanos, callback);
     }
   }
 
-  private void readBehind(ReadChanges asked, long deadlineNanos, Consumer<Result> answer) {
+  private void readBehind(ReadChanges request, long deadlineNanos, Consumer<Result> callback) {
     PartitionPosition position;
     FeedFloor floor;
     try {
       position =
-          asked.after().equals(ReadChanges.FROM_FIRST)
+          request.after().equals(ReadChanges.FROM_FIRST)
               ? at(feed.begin(), 0, Frontier.EMPTY)
-              : PartitionPosition.read(asked.after());
+              : PartitionPosition.read(request.after());
       if (position.isOfReplica() != (progress.origin() != 0)) {
         throw new MalformedException("it belongs to a table with another strategy");
       }
-      floor = floor(asked.after(), position);
+      floor = floor(request.after(), position);
     } catch (MalformedException e) {
-      answer.accept(
+      callback.accept(
           Result.Refused.of(
               Result.Reason.BAD_REQUEST, "invalid position for this partition: " + e.getMessage()));
       return;
     }
     long now = host.monotonicNanos();
     // Leave time for an empty response to arrive before the deadline.
-    long waitNanos = Math.min(asked.waitMillis() * MILLI, (deadlineNanos - now) / 2);
-    Waiting reader = new Waiting(asked, position, floor, now + waitNanos, answer);
+    long waitNanos = Math.min(request.waitMillis() * MILLI, (deadlineNanos - now) / 2);
+    Waiting reader = new Waiting(request, position, floor, now + waitNanos, callback);
     if (position.origin() == progress.origin() || Defect.TRUST_POSITION_OF_ANOTHER.isPlanted()) {
       read(reader);
     } else {
@@ -160,28 +160,28 @@ public final class ChangeFeedReader {
   /// Translates a position from another replica's feed, and reads from there.
   private void find(Waiting reader) {
     PartitionPosition all = progress.position();
-    PartitionPosition there = reader.position();
+    PartitionPosition foreign = reader.position();
     Consumer<@Nullable Long> found =
         index -> {
           if (index == null) {
             gone(reader);
           } else {
-            PartitionPosition here = at(index, 0, there.seen());
+            PartitionPosition local = at(index, 0, foreign.seen());
             read(
                 new Waiting(
-                    reader.asked(), here, reader.floor(), reader.untilNanos(), reader.answer()));
+                    reader.request(), local, reader.floor(), reader.untilNanos(), reader.callback()));
           }
         };
-    Frontier since = there.origin() == PartitionPosition.ANY_BACKFILL ? feed.backfillSince() : null;
-    if (since != null && there.seen().reaches(since)) {
+    Frontier since = foreign.origin() == PartitionPosition.ANY_BACKFILL ? feed.backfillSince() : null;
+    if (since != null && foreign.seen().reaches(since)) {
       found.accept(feed.hasBackfill() ? 0 : feed.from());
-    } else if (there.seen().isEmpty() && feed.begin() >= feed.from()) {
+    } else if (foreign.seen().isEmpty() && feed.begin() >= feed.from()) {
       // The changes that a migration announced have no dots.
       found.accept(feed.begin());
-    } else if (there.seen().reaches(progress.seen())) {
+    } else if (foreign.seen().reaches(progress.seen())) {
       found.accept(Math.max(all.index(), feed.from()));
     } else {
-      PositionSearch.run(host.store(), feed, feed.start(), there.seen(), found);
+      PositionSearch.run(host.store(), feed, feed.start(), foreign.seen(), found);
     }
   }
 
@@ -189,23 +189,23 @@ public final class ChangeFeedReader {
     return new PartitionPosition(index, records, progress.origin(), seen);
   }
 
-  private static Result nothingBehind(Bytes position, boolean isGone) {
-    return new Result.ChangesResult(List.of(), position, isGone);
+  private static Result nothingBehind(Bytes position, boolean isTruncated) {
+    return new Result.ChangesResult(List.of(), position, isTruncated);
   }
 
   private void gone(Waiting reader) {
-    answerWithStart(reader.answer(), true);
+    answerWithStart(reader.callback(), true);
   }
 
-  private void answerWithStart(Consumer<Result> answer, boolean isGone) {
+  private void answerWithStart(Consumer<Result> callback, boolean isTruncated) {
     if (feed.start() > progress.index()) {
-      answer.accept(NOT_YET);
+      callback.accept(NOT_YET);
     } else {
       long from = feed.hasBackfill() ? 0 : feed.start();
       seenAfter(
           from,
           seen ->
-              answer.accept(nothingBehind(FeedFloor.NONE.encode(at(from, 0, seen), seen), isGone)));
+              callback.accept(nothingBehind(FeedFloor.NONE.encode(at(from, 0, seen), seen), isTruncated)));
     }
   }
 
@@ -241,14 +241,14 @@ public final class ChangeFeedReader {
       nothing(reader, reached);
       return;
     }
-    ReadChanges asked = reader.asked();
+    ReadChanges request = reader.request();
     Frontier applied = progress.seen();
     host.store()
         .scan(
             feed.after(
                 reader.position(),
-                Math.min(asked.countMax(), host.limits().page(Limits.PAGE_COUNT_MAX)),
-                SHORT_PAGE.isTaken() ? 1 : Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
+                Math.min(request.countMax(), host.limits().page(Limits.PAGE_COUNT_MAX)),
+                SHORT_PAGE.isTaken() ? 1 : Math.min(request.sizeMax(), Limits.PAGE_SIZE_MAX)),
             page -> {
               // Retention may have deleted records during the scan.
               if (isTrimmed(after)) {
@@ -265,7 +265,7 @@ public final class ChangeFeedReader {
     long last = entries.isEmpty() ? reader.after() : StoreKeys.changeIndex(entries.getLast().key());
     // The page may or may not contain changes that were applied during the scan.
     if (page.next() == null && last <= reached.index()) {
-      reader.answer().accept(result(reader, entries, reached, applied));
+      reader.callback().accept(result(reader, entries, reached, applied));
     } else {
       seenAfter(
           last,
@@ -273,7 +273,7 @@ public final class ChangeFeedReader {
             if (isTrimmed(last)) {
               gone(reader);
             } else {
-              reader.answer().accept(result(reader, entries, null, later));
+              reader.callback().accept(result(reader, entries, null, later));
             }
           });
     }
@@ -292,11 +292,11 @@ public final class ChangeFeedReader {
     Frontier after = applied;
     for (Store.Entry entry : entries.reversed()) {
       Frontier before = PositionSearch.seen(entry);
-      PartitionPosition behind =
+      PartitionPosition resumeAt =
           behind(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
       // Announcements and backfills record no frontier.
       Frontier highest = after.isEmpty() ? progress.seen() : after;
-      records.addFirst(new Result.EncodedChange(floor.encode(behind, highest), sendable(entry)));
+      records.addFirst(new Result.EncodedChange(floor.encode(resumeAt, highest), sendable(entry)));
       after = StoreKeys.changeNumber(entry.key()) == 0 ? before : after;
     }
     Bytes next =
@@ -325,7 +325,7 @@ public final class ChangeFeedReader {
     if (host.monotonicNanos() >= reader.untilNanos() || EARLY_TIMEOUT.isTaken()) {
       boolean isBehind = reached.index() < reader.position().lastRead();
       Bytes next = reader.floor().encode(isBehind ? reader.position() : reached, progress.seen());
-      reader.answer().accept(nothingBehind(next, false));
+      reader.callback().accept(nothingBehind(next, false));
       return;
     }
     waiting.add(reader);
@@ -376,7 +376,7 @@ public final class ChangeFeedReader {
     all.forEach(
         reader ->
             reader
-                .answer()
+                .callback()
                 .accept(Result.Refused.of(Result.Reason.DRAINING, "the replica is stopping")));
   }
 }

@@ -14,7 +14,7 @@ public final class ChangeRetention {
   private final Log log;
 
   /// Whether a change of the retention period is in flight.
-  private boolean isAsking;
+  private boolean isProposing;
 
   private long notBeforeNanos = Long.MIN_VALUE;
 
@@ -57,9 +57,9 @@ public final class ChangeRetention {
 
   private void ask() {
     changes.track(host.trackingMillis(table));
-    if (!isAsking && log.isDue()) {
-      isAsking = true;
-      log.keep(changes.wantedMillis(), changes.wantsKeysOnly(), () -> isAsking = false);
+    if (!isProposing && log.isDue()) {
+      isProposing = true;
+      log.keep(changes.wantedMillis(), changes.wantsKeysOnly(), () -> isProposing = false);
     }
   }
 }

@@ -51,35 +51,35 @@ public final class ChangedKeys {
   }
 
   /// Reads a page from a view of the feed, which retention does not affect.
-  void ofView(Bytes after, int countMax, Consumer<Result> answer) {
-    start(after, answer, position -> read(position, countMax, Limits.PAGE_SIZE_MAX, answer));
+  void ofView(Bytes after, int countMax, Consumer<Result> callback) {
+    start(after, callback, position -> read(position, countMax, Limits.PAGE_SIZE_MAX, callback));
   }
 
   /// Reads a page from the store of a leaderless replica, also after a position of another replica.
-  public void ofReplica(Store store, ReadChangedKeys asked, Consumer<Result> answer) {
+  public void ofReplica(Store store, ReadChangedKeys requested, Consumer<Result> callback) {
     from = feed::keysFrom;
     Consumer<PartitionPosition> read =
-        position -> read(position, asked.countMax(), asked.size(), answer);
+        position -> read(position, requested.countMax(), requested.size(), callback);
     start(
-        asked.after(),
-        answer,
-        there -> {
+        requested.after(),
+        callback,
+        resumeFrom -> {
           PartitionPosition here = end.position();
-          if (there.origin() == here.origin()) {
-            read.accept(there);
-          } else if (there.seen().reaches(here.seen())) {
-            answer.accept(TrackedChanges.of(State.END, end.encode()));
+          if (resumeFrom.origin() == here.origin()) {
+            read.accept(resumeFrom);
+          } else if (resumeFrom.seen().reaches(here.seen())) {
+            callback.accept(TrackedChanges.of(State.END, end.encode()));
           } else {
             PositionSearch.run(
                 store,
                 feed,
                 feed.keysFrom(),
-                there.seen(),
+                resumeFrom.seen(),
                 index -> {
                   if (index == null) {
-                    answer.accept(TrackedChanges.of(State.GONE, end.encode()));
+                    callback.accept(TrackedChanges.of(State.GONE, end.encode()));
                   } else {
-                    read.accept(new PartitionPosition(index, 0, here.origin(), there.seen()));
+                    read.accept(new PartitionPosition(index, 0, here.origin(), resumeFrom.seen()));
                   }
                 });
           }
@@ -87,58 +87,58 @@ public final class ChangedKeys {
   }
 
   /// Continues if the position belongs to this replica's history, or to another replica.
-  private void start(Bytes after, Consumer<Result> answer, Consumer<PartitionPosition> then) {
+  private void start(Bytes after, Consumer<Result> callback, Consumer<PartitionPosition> then) {
     if (!isTracked || after.isEmpty()) {
-      answer.accept(
+      callback.accept(
           isTracked
               ? TrackedChanges.of(State.GONE, end.encode())
               : TrackedChanges.of(State.UNTRACKED, Bytes.EMPTY));
       return;
     }
-    TrackedPosition asked;
+    TrackedPosition requested;
     try {
-      asked = TrackedPosition.decode(after);
-      if (asked.position().isOfReplica() != end.position().isOfReplica()) {
+      requested = TrackedPosition.decode(after);
+      if (requested.position().isOfReplica() != end.position().isOfReplica()) {
         throw new MalformedException("it belongs to a table with another strategy");
       }
     } catch (MalformedException e) {
-      answer.accept(
+      callback.accept(
           Result.Refused.of(Result.Reason.BAD_REQUEST, "invalid position: " + e.getMessage()));
       return;
     }
-    if (asked.position().origin() != end.position().origin() || asked.isWithinRead()) {
-      then.accept(asked.position());
+    if (requested.position().origin() != end.position().origin() || requested.isWithinRead()) {
+      then.accept(requested.position());
       return;
     }
     verify(
-        asked,
+        requested,
         isSameHistory -> {
           if (isSameHistory) {
-            then.accept(afterWitness(asked));
+            then.accept(afterWitness(requested));
           } else {
-            answer.accept(TrackedChanges.of(State.DIVERGED, end.encode()));
+            callback.accept(TrackedChanges.of(State.DIVERGED, end.encode()));
           }
         });
   }
 
   /// Returns the position from which to resume. The feed had no change between the requested
   /// position and its witness, but may have some after a rollback to the witness.
-  private PartitionPosition afterWitness(TrackedPosition asked) {
-    PartitionPosition position = asked.position();
-    long verified = Math.max(asked.witnessIndex(), from.getAsLong());
+  private PartitionPosition afterWitness(TrackedPosition requested) {
+    PartitionPosition position = requested.position();
+    long verified = Math.max(requested.witnessIndex(), from.getAsLong());
     return verified < position.index()
         ? new PartitionPosition(verified, 0, position.origin(), position.seen())
         : position;
   }
 
-  private void verify(TrackedPosition asked, Consumer<Boolean> isSameHistory) {
-    long witness = asked.witnessIndex();
+  private void verify(TrackedPosition requested, Consumer<Boolean> isSameHistory) {
+    long witness = requested.witnessIndex();
     long reached = end.position().index();
-    if (asked.position().index() > reached) {
+    if (requested.position().index() > reached) {
       isSameHistory.accept(false);
     } else if (witness == 0) {
       // After a rollback, another table can have the same id.
-      isSameHistory.accept(asked.witnessMillis() == feed.trackedMillis());
+      isSameHistory.accept(requested.witnessMillis() == feed.trackedMillis());
     } else if (witness <= from.getAsLong()) {
       isSameHistory.accept(true);
     } else if (witness > reached) {
@@ -153,18 +153,18 @@ public final class ChangedKeys {
                 witness <= from.getAsLong()
                     || (found != null
                         && StoreKeys.changeIndex(found.key()) == witness
-                        && decode(found).time().millis() == asked.witnessMillis()));
+                        && decode(found).time().millis() == requested.witnessMillis()));
           });
     }
   }
 
-  private void read(PartitionPosition after, int countMax, int sizeMax, Consumer<Result> answer) {
+  private void read(PartitionPosition after, int countMax, int sizeMax, Consumer<Result> callback) {
     int count = Math.min(countMax, Limits.PAGE_COUNT_MAX);
     records.accept(
         feed.after(after, count, feed.isKept() ? sizeMax : KEY_RECORDS_BYTES_MAX.cap(sizeMax)),
         page -> {
-          boolean isGone = after.index() < from.getAsLong();
-          answer.accept(isGone ? TrackedChanges.of(State.GONE, end.encode()) : keys(page, count));
+          boolean isTrimmed = after.index() < from.getAsLong();
+          callback.accept(isTrimmed ? TrackedChanges.of(State.GONE, end.encode()) : keys(page, count));
         });
   }
 

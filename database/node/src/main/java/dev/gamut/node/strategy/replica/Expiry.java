@@ -96,16 +96,16 @@ public final class Expiry {
   ///
   /// @param done receives null on success, and otherwise the error
   void delete(Bytes encodedKey, Item expired, Consumer<Result.@Nullable Refused> done) {
-    PartitionDescriptor of = partition;
-    if (of == null) {
+    PartitionDescriptor descriptor = partition;
+    if (descriptor == null) {
       throw new IllegalStateException("no log passes the time of " + encodedKey);
     }
     ReplicaObserver probe = host.probe();
     if (probe != null) {
-      probe.steps().expiring(of.id(), encodedKey, expired.single().version());
+      probe.steps().expiring(descriptor.id(), encodedKey, expired.single().version());
     }
     writes.accept(
-        OwnCall.delete(host, of, encodedKey, expired, result -> done.accept(refusal(result))));
+        OwnCall.delete(host, descriptor, encodedKey, expired, result -> done.accept(refusal(result))));
   }
 
   private static Result.@Nullable Refused refusal(Result result) {

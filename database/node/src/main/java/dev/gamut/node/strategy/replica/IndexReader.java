@@ -66,16 +66,16 @@ final class IndexReader {
     if (indexes.isDropped(id)) {
       return Result.Refused.of(Result.Reason.NOT_FOUND, "the index was dropped");
     }
-    String why =
+    String reason =
         index == null
             ? "the index is not known to this node yet"
             : Text.format(
                 "index '%s' is being built: %d items of %s so far",
                 index.spec().name(), index.itemCount(), partition.id());
-    return new Result.Refused(Result.Reason.RECOVERING, why, RETRY_MILLIS, null);
+    return new Result.Refused(Result.Reason.RECOVERING, reason, RETRY_MILLIS, null);
   }
 
-  void read(Operation.Query query, Store.Caller caller, Consumer<Found> answer) {
+  void read(Operation.Query query, Store.Caller caller, Consumer<Found> callback) {
     DerivedEntries index = indexes.find(query.index());
     if (index == null) {
       throw new IllegalStateException("no index " + query.index());
@@ -83,11 +83,11 @@ final class IndexReader {
     Consumer<Found> complete =
         found -> {
           if (index.mayHaveMarkers() && !query.from().isEmpty()) {
-            UnaryOperator<Item> visible = held -> shown.apply(held.at(expiry.now()));
+            UnaryOperator<Item> visible = stored -> shown.apply(stored.at(expiry.now()));
             new OverflowReader(store, partition, index, query, visible)
-                .addTo(found, caller, answer);
+                .addTo(found, caller, callback);
           } else {
-            answer.accept(found);
+            callback.accept(found);
           }
         };
     new Reading(query, index, caller, complete).run();
@@ -103,7 +103,7 @@ final class IndexReader {
     private final Operation.Query query;
     private final DerivedEntries index;
     private final Store.Caller caller;
-    private final Consumer<Found> answer;
+    private final Consumer<Found> callback;
     private final List<Result.Match> matches = new ArrayList<>();
     private final int countMax;
     private List<Store.Entry> entries = List.of();
@@ -116,19 +116,19 @@ final class IndexReader {
     private Result.@Nullable EncodedItem expired;
     private int entriesLeft = SHORT_PAGE.isTaken() ? 1 : ENTRIES_MAX;
     private long examined;
-    private long room;
-    private boolean asked;
+    private long bytesLeft;
+    private boolean isReadPending;
     private boolean running;
 
     Reading(
-        Operation.Query query, DerivedEntries index, Store.Caller caller, Consumer<Found> answer) {
+        Operation.Query query, DerivedEntries index, Store.Caller caller, Consumer<Found> callback) {
       this.caller = caller.onDropped(() -> readAhead.close());
       this.query = query;
       this.index = index;
-      this.answer = answer;
+      this.callback = callback;
       this.next = query.start().isEmpty() ? query.from() : query.start();
       this.countMax = Math.min(query.countMax(), Limits.PAGE_COUNT_MAX);
-      this.room = FULL_PAGE.isTaken() ? 1 : Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
+      this.bytesLeft = FULL_PAGE.isTaken() ? 1 : Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
     }
 
     /// Processes entries in a loop until a read has to wait for the disk. Its callback resumes the
@@ -138,7 +138,7 @@ final class IndexReader {
         return;
       }
       running = true;
-      while (!asked && room > 0 && matches.size() < countMax) {
+      while (!isReadPending && bytesLeft > 0 && matches.size() < countMax) {
         if (entriesRead < entries.size()) {
           look(entriesRead++);
         } else if (next != null && entriesLeft > 0) {
@@ -148,28 +148,28 @@ final class IndexReader {
         }
       }
       running = false;
-      if (!asked) {
+      if (!isReadPending) {
         readAhead.close();
         Bytes position = entriesRead < entries.size() ? positionOf(entriesRead) : next;
-        answer.accept(new Found(new Result.Matches(matches, position, examined), expired));
+        callback.accept(new Found(new Result.Matches(matches, position, examined), expired));
       }
     }
 
     private void readEntries(Bytes from) {
       int count = STRETCH_COUNT.cap(countMax);
       readAhead.close();
-      asked = true;
+      isReadPending = true;
       entriesLeft -= count;
       store.scan(
           indexes.entries(query.index(), from, query.to(), count),
           caller,
           page -> {
-            asked = false;
+            isReadPending = false;
             entries = page.entries();
             entriesRead = 0;
             readAhead = new ReadAhead(store, entries.size(), this::itemKey);
-            Bytes behind = page.next();
-            next = behind == null ? null : StoreKeys.positionOf(behind);
+            Bytes nextKey = page.next();
+            next = nextKey == null ? null : StoreKeys.positionOf(nextKey);
             run();
           });
     }
@@ -197,29 +197,29 @@ final class IndexReader {
       Bytes position = positionOf(number);
       Bytes encodedKey = StoreKeys.encodedKeyOf(key);
       Bytes entry = position.slice(0, position.length() - encodedKey.length());
-      asked = true;
+      isReadPending = true;
       store.get(
           key,
           caller,
           item -> {
-            asked = false;
+            isReadPending = false;
             examined++;
-            room -= position.length();
+            bytesLeft -= position.length();
             if (item != null) {
-              room -= item.length();
+              bytesLeft -= item.length();
               take(entry, encodedKey, ItemWriter.decode(item));
             }
             run();
           });
-      if (asked) {
+      if (isReadPending) {
         readAhead.waitingFor(number);
       }
     }
 
-    private void take(Bytes entry, Bytes encodedKey, Item held) {
-      Item item = shown.apply(held.at(expiry.now()));
+    private void take(Bytes entry, Bytes encodedKey, Item stored) {
+      Item item = shown.apply(stored.at(expiry.now()));
       if (item.siblings().isEmpty()) {
-        expired = later(expired, new Result.EncodedItem(encodedKey, held));
+        expired = later(expired, new Result.EncodedItem(encodedKey, stored));
       } else if (isFirst(entry, index.spec().entriesOf(item))) {
         matches.add(new Result.Match(entry, encodedKey, item));
       }

@@ -35,10 +35,10 @@ public final class ItemMaintenance {
   private final Expired expired;
 
   /// Where the scan of expiry records resumes; null at the start of a pass.
-  private @Nullable Bytes notesFrom;
+  private @Nullable Bytes expiryScanFrom;
 
   /// The applier that has an unfinished page of work, if any. A snapshot replaces the applier.
-  private @Nullable Applier working;
+  private @Nullable Applier busyApplier;
 
   /// Deletes expired items.
   public interface Expired {
@@ -69,10 +69,10 @@ public final class ItemMaintenance {
   public void run() {
     Applier applier = appliers.get();
     boolean isDue = indexes.nextExpiryMillis() <= now.getAsLong();
-    if (applier.isClosed() || applier == working || !(isDue || indexes.hasWork())) {
+    if (applier.isClosed() || applier == busyApplier || !(isDue || indexes.hasWork())) {
       return;
     }
-    working = applier;
+    busyApplier = applier;
     applier.exclusively(
         done -> {
           if (indexes.hasWork()) {
@@ -90,7 +90,7 @@ public final class ItemMaintenance {
     private final Store.Batch batch = new Store.Batch();
     private final List<EncodedItem> due = new ArrayList<>();
     private int left;
-    private boolean isMore;
+    private boolean hasMore;
 
     Page(Applier applier, Runnable done) {
       this.applier = applier;
@@ -118,7 +118,7 @@ public final class ItemMaintenance {
     /// Deletes the items that are due, and the expiry records of rewritten or deleted items.
     void expire() {
       long millis = now.getAsLong();
-      Bytes from = notesFrom;
+      Bytes from = expiryScanFrom;
       host.store()
           .scan(
               indexes.expiryNotes(from, pageCount),
@@ -126,20 +126,20 @@ public final class ItemMaintenance {
                 if (applier.isClosed()) {
                   return;
                 }
-                List<Store.Entry> notes = indexes.notesUntil(millis, page);
-                isMore = notes.size() == pageCount;
-                notesFrom = isMore ? notes.getLast().key().successor() : null;
+                List<Store.Entry> expiryRecords = indexes.notesUntil(millis, page);
+                hasMore = expiryRecords.size() == pageCount;
+                expiryScanFrom = hasMore ? expiryRecords.getLast().key().successor() : null;
                 if (from != null) {
                   indexes.lookAgain();
                 }
-                left = notes.size() + 1;
-                notes.forEach(note -> read(note.key(), millis));
+                left = expiryRecords.size() + 1;
+                expiryRecords.forEach(expiryRecord -> read(expiryRecord.key(), millis));
                 readOne();
               });
     }
 
-    private void read(Bytes note, long millis) {
-      Bytes encodedKey = LocalIndexes.encodedKeyOfNote(note);
+    private void read(Bytes expiryRecord, long millis) {
+      Bytes encodedKey = LocalIndexes.encodedKeyOfNote(expiryRecord);
       host.store()
           .get(
               StoreKeys.item(partition.table(), encodedKey),
@@ -148,7 +148,7 @@ public final class ItemMaintenance {
                 if (item != null && !item.at(millis).equals(item)) {
                   due.add(new EncodedItem(encodedKey, item));
                 } else {
-                  indexes.dismissNote(note, item, millis, batch);
+                  indexes.dismissNote(expiryRecord, item, millis, batch);
                 }
                 readOne();
               });
@@ -157,7 +157,7 @@ public final class ItemMaintenance {
     private void readOne() {
       left--;
       if (left == 0 && !applier.isClosed()) {
-        Runnable more = isMore ? this::runNext : () -> {};
+        Runnable more = hasMore ? this::runNext : () -> {};
         write(due.isEmpty() ? more : () -> expired.delete(due, more));
       }
     }
@@ -177,7 +177,7 @@ public final class ItemMaintenance {
         return;
       }
       indexes.pageWritten();
-      working = null;
+      busyApplier = null;
       done.run();
       then.run();
     }

@@ -22,8 +22,8 @@ public final class LogReader {
     this.sink = sink;
   }
 
-  /// @param lost called instead of `done` if entries are missing
-  public void read(long from, Runnable done, Runnable lost) {
+  /// @param onMissing called instead of `done` if entries are missing
+  public void read(long from, Runnable done, Runnable onMissing) {
     if (from > last) {
       done.run();
       return;
@@ -34,14 +34,14 @@ public final class LogReader {
         LOAD_SIZE.getInt(),
         records -> {
           if (records.isEmpty()) {
-            lost.run();
+            onMissing.run();
             return;
           }
           long index = from;
           for (Bytes record : records) {
             sink.accept(decode(index++, record));
           }
-          read(index, done, lost);
+          read(index, done, onMissing);
         });
   }
 

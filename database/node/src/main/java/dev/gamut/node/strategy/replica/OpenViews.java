@@ -170,8 +170,8 @@ public final class OpenViews {
   public void handle(NodeCall call, PartitionId partition) {
     Map<Long, OpenView> views = open.getOrDefault(partition, Map.of());
     switch (call.request().operation()) {
-      case Operation.ReadView of -> read(call, of, use(partition, of.view()));
-      case ReadViewChanges of -> readChanges(call, of, use(partition, of.view()));
+      case Operation.ReadView request -> read(call, request, use(partition, request.view()));
+      case ReadViewChanges request -> readChanges(call, request, use(partition, request.view()));
       case Operation.CloseView(_, long id) -> {
         if (views.containsKey(id)) {
           views.remove(id).close();
@@ -184,20 +184,20 @@ public final class OpenViews {
     }
   }
 
-  private void read(NodeCall call, Operation.ReadView of, @Nullable OpenView view) {
+  private void read(NodeCall call, Operation.ReadView request, @Nullable OpenView view) {
     if (view == null) {
       call.answer(GONE, null);
       return;
     }
     view.reading.add(call);
     PartitionDescriptor partition = view.partition;
-    Bytes from = of.from().compareTo(partition.from()) < 0 ? partition.from() : of.from();
+    Bytes from = request.from().compareTo(partition.from()) < 0 ? partition.from() : request.from();
     view.items.scan(
         new Store.Range(
             StoreKeys.item(partition.table(), from),
             StoreKeys.itemsTo(partition),
-            Math.min(of.countMax(), Limits.PAGE_COUNT_MAX),
-            SHORT_PAGE.isTaken() ? 1 : Math.min(of.sizeMax(), Limits.PAGE_SIZE_MAX)),
+            Math.min(request.countMax(), Limits.PAGE_COUNT_MAX),
+            SHORT_PAGE.isTaken() ? 1 : Math.min(request.sizeMax(), Limits.PAGE_SIZE_MAX)),
         page -> {
           if (view.reading.remove(call)) {
             call.answer(page(page, view.millis), null);
@@ -205,7 +205,7 @@ public final class OpenViews {
         });
   }
 
-  private void readChanges(NodeCall call, ReadViewChanges of, @Nullable OpenView view) {
+  private void readChanges(NodeCall call, ReadViewChanges request, @Nullable OpenView view) {
     if (view == null || view.changes == null) {
       call.answer(
           view == null ? GONE : TrackedChanges.of(TrackedChanges.State.UNTRACKED, Bytes.EMPTY),
@@ -220,13 +220,13 @@ public final class OpenViews {
           }
         };
     view.changes.ofView(
-        of.after(),
-        of.countMax(),
+        request.after(),
+        request.countMax(),
         result -> {
           if (result instanceof TrackedChanges keys
               && !keys.page().items().isEmpty()
               && view.reading.contains(call)) {
-            readItems(view, of, keys, answer);
+            readItems(view, request, keys, answer);
           } else {
             answer.accept(result);
           }
@@ -235,17 +235,17 @@ public final class OpenViews {
 
   /// Adds the items of the view to a page of changed keys.
   private static void readItems(
-      OpenView view, ReadViewChanges of, TrackedChanges changed, Consumer<Result> answer) {
+      OpenView view, ReadViewChanges request, TrackedChanges changed, Consumer<Result> answer) {
     List<Bytes> keys =
         changed.page().items().stream()
             .map(Result.EncodedItem::encodedKey)
-            .filter(key -> key.compareTo(of.from()) >= 0)
+            .filter(key -> key.compareTo(request.from()) >= 0)
             .toList();
     view.items.getAll(
         keys.stream().map(key -> StoreKeys.item(view.partition.table(), key)).toList(),
-        SHORT_PAGE.isTaken() ? 1 : of.size(),
+        SHORT_PAGE.isTaken() ? 1 : request.size(),
         stored -> {
-          Result.Page live = page(withoutOversizedItem(stored, of), view.millis);
+          Result.Page live = page(withoutOversizedItem(stored, request), view.millis);
           Map<Bytes, Item> found = new HashMap<>();
           live.items().forEach(each -> found.put(each.encodedKey(), each.item()));
           List<Result.EncodedItem> items =
@@ -261,11 +261,11 @@ public final class OpenViews {
 
   /// Leaves an item that exceeds the size of a first page to the next page. An archiver requests
   /// the first pages of many partitions at once.
-  private static Store.Page withoutOversizedItem(Store.Page page, ReadViewChanges of) {
+  private static Store.Page withoutOversizedItem(Store.Page page, ReadViewChanges request) {
     List<Store.Entry> entries = page.entries();
-    if (!of.from().isEmpty()
+    if (!request.from().isEmpty()
         || entries.isEmpty()
-        || (entries.getLast().value().length() <= of.size() && !OVERSIZED_ITEM.isTaken())) {
+        || (entries.getLast().value().length() <= request.size() && !OVERSIZED_ITEM.isTaken())) {
       return page;
     }
     return new Store.Page(entries.subList(0, entries.size() - 1), entries.getLast().key());

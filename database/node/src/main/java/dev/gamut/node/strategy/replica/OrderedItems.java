@@ -20,7 +20,7 @@ public final class OrderedItems {
   private final AppliedStateReader reader;
   private final @Nullable ItemMaintenance maintenance;
   private final @Nullable ChangeRetention retention;
-  private final @Nullable MigrationSteps copying;
+  private final @Nullable MigrationSteps migration;
   private final Runnable reportState;
 
   /// @param appliers returns the current applier
@@ -34,8 +34,8 @@ public final class OrderedItems {
       Consumer<NodeCall> writes,
       BooleanSupplier isLeader) {
     ChangeFeed changes = machine.changes();
-    MigrationSteps copying = machine.copying();
-    this.copying = copying;
+    MigrationSteps migration = machine.copying();
+    this.migration = migration;
     this.reportState = () -> reportState(host, descriptor, machine, appliers.get());
     this.retention =
         changes == null
@@ -75,7 +75,7 @@ public final class OrderedItems {
                 ItemMaintenance.throughLog(
                     expiry,
                     () ->
-                        isLeader.getAsBoolean() && (copying == null || !copying.isBeingFilled())));
+                        isLeader.getAsBoolean() && (migration == null || !migration.isBeingFilled())));
   }
 
   /// Unless the applier is idle, the state machine may be ahead of the applied position.
@@ -114,18 +114,18 @@ public final class OrderedItems {
 
   /// See [MigrationSteps#answers].
   public boolean isWholeFor(Operation.Read read) {
-    return copying == null || copying.answers(read);
+    return migration == null || migration.answers(read);
   }
 
   /// Adds the progress of an online migration to the metrics.
-  public void addFigures(Map<String, Long> figures) {
-    if (copying != null) {
-      copying.addFigures(figures);
+  public void addFigures(Map<String, Long> metrics) {
+    if (migration != null) {
+      migration.addFigures(metrics);
     }
   }
 
   public boolean hasDroppedItems() {
-    return copying != null && copying.hasDroppedItems();
+    return migration != null && migration.hasDroppedItems();
   }
 
   /// Applies changed table settings.
@@ -133,8 +133,8 @@ public final class OrderedItems {
     if (retention != null) {
       retention.want(table.changesMillis());
     }
-    if (copying != null) {
-      copying.follow(table);
+    if (migration != null) {
+      migration.follow(table);
     }
   }
 

@@ -107,14 +107,14 @@ final class OverflowReader {
 
   private void evaluate(Store.Entry stored) {
     Bytes encodedKey = StoreKeys.encodedKeyOf(stored.key());
-    Item held = ItemWriter.decode(stored.value());
-    Item item = visible.apply(held);
+    Item storedItem = ItemWriter.decode(stored.value());
+    Item item = visible.apply(storedItem);
     IndexRange range = new IndexRange(index.spec().name(), 0, query.from(), query.to());
     Bytes entry = IndexOverflow.firstOmitted(index.spec(), item, range);
     if (entry != null) {
       add(new Result.Match(entry, encodedKey, item));
     } else if (item.siblings().isEmpty()) {
-      expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, held));
+      expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, storedItem));
     }
   }
 

@@ -47,9 +47,9 @@ public record OwnCall(
   /// Returns a call for the same operation at another consistency level.
   public static OwnCall at(
       Level level, boolean withReceipt, NodeCall call, BiConsumer<Result, @Nullable Receipt> done) {
-    Request asked = call.request();
+    Request original = call.request();
     return new OwnCall(
-        new Request(asked.envelope().at(level, withReceipt), asked.operation()),
+        new Request(original.envelope().at(level, withReceipt), original.operation()),
         call.deadlineNanos(),
         done);
   }

@@ -17,12 +17,12 @@ public final class QuarantinedReplica extends SilentReplica {
           + " docs/how-to/operate/recover.md)";
 
   private final NodeId node;
-  private final String why;
+  private final String reason;
 
-  public QuarantinedReplica(ReplicaHost host, PartitionDescriptor descriptor, String why) {
+  public QuarantinedReplica(ReplicaHost host, PartitionDescriptor descriptor, String reason) {
     super(descriptor);
     this.node = host.self();
-    this.why = why;
+    this.reason = reason;
     host.event(
         LogLine.of(
             "replica-quarantined",
@@ -31,15 +31,15 @@ public final class QuarantinedReplica extends SilentReplica {
             "table",
             descriptor.table(),
             "reason",
-            why,
+            reason,
             "help",
             HELP));
   }
 
   @Override
   public void handle(NodeCall call) {
-    String what = Text.format("%s is lost on %s: %s; %s", descriptor().id(), node, why, HELP);
-    call.answer(Result.Refused.lasting(Result.Reason.RECOVERING, what), null);
+    String message = Text.format("%s is lost on %s: %s; %s", descriptor().id(), node, reason, HELP);
+    call.answer(Result.Refused.lasting(Result.Reason.RECOVERING, message), null);
   }
 
   @Override

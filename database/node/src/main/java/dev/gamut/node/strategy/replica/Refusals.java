@@ -50,15 +50,15 @@ public final class Refusals {
       return null;
     }
     OperationId id = write.request().envelope().operation();
-    MigrationSteps copying = machine.copying();
-    if (copying != null
+    MigrationSteps migration = machine.copying();
+    if (migration != null
         && write.request().operation() instanceof Operation.Write
         && WriteName.of(id).isOfCaller()
         && (isUndated(write) || write.request().envelope().attempts().ageNanos() > 0)) {
-      if (copying.mayBeEvicted(id)) {
+      if (migration.mayBeEvicted(id)) {
         return new Result.Written(new Outcome.Unknown(Outcome.Cause.EXPIRED));
       }
-      if (inheritedCount > 0 && !copying.isWhole() && isUndated(write)) {
+      if (inheritedCount > 0 && !migration.isWhole() && isUndated(write)) {
         return APPLYING_INHERITED;
       }
     }

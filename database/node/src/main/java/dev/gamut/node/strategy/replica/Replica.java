@@ -79,11 +79,11 @@ public interface Replica {
   NodeStatus.ReplicaStatus status();
 
   /// Adds the replica's metrics to the node's status.
-  default void addFigures(Map<String, Long> figures) {}
+  default void addFigures(Map<String, Long> metrics) {}
 
-  /// Records the leader's confirmation that every write acknowledged before `askedNanos` is in the
+  /// Records the leader's confirmation that every write acknowledged before `requestedNanos` is in the
   /// log at or before `position`.
-  default void confirmed(long position, long askedNanos) {}
+  default void confirmed(long position, long requestedNanos) {}
 
   /// Returns what the partition provides to reads at a consistency level, or why it cannot serve
   /// them.

@@ -40,8 +40,8 @@ public final class ReplicaDataRemoval {
     boolean isRetained = retainsConflicts && store.isWhole(protocol, StoreKeys.behind(protocol));
     Store.Batch batch = new Store.Batch();
     addTo(batch, partition, isRetained ? ConflictLedger.ranges(partition).reversed() : List.of());
-    boolean isWhole = batch.changes().stream().allMatch(change -> isWhole(store, change));
-    write(store, batch, isWanted, isWhole ? done : () -> store.flush(done));
+    boolean isIntact = batch.changes().stream().allMatch(change -> isWhole(store, change));
+    write(store, batch, isWanted, isIntact ? done : () -> store.flush(done));
   }
 
   private static boolean isWhole(Store store, Store.Batch.Change change) {

@@ -88,11 +88,11 @@ public interface ReplicaHost {
   void beforeNextSync(Runnable task);
 
   /// Reads log entries. The result is empty if the first one no longer exists.
-  void readLog(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> answer);
+  void readLog(long from, long toExclusive, int bytesMax, Consumer<List<Bytes>> callback);
 
   /// Reports that entries are missing from the journal. The replica is closed and rebuilt from its
   /// peers.
-  void logLost(String what);
+  void logLost(String message);
 
   /// Returns the index up to which the replica should truncate its log because the journal needs
   /// the space, even if a slow follower then needs a snapshot; 0 if there is no pressure.
@@ -193,7 +193,7 @@ public interface ReplicaHost {
   void count(ReplicaEvent event);
 
   /// Writes a significant event to the node's log, formatted by [dev.gamut.base.LogLine].
-  void event(String what);
+  void event(String message);
 
   /// Converts a timestamp, which is an upper bound on the time, to the clock reading at that
   /// moment.

@@ -116,7 +116,7 @@ public interface ReplicaObserver {
   void lost(PartitionId partition, Version version, boolean wasExpected);
 
   /// A leaderless replica has found that another replica is inconsistent with it.
-  void differs(PartitionId partition, String what);
+  void differs(PartitionId partition, String description);
 
   /// Returns the observer of the irreversible steps that no replicated log records.
   StepObserver steps();

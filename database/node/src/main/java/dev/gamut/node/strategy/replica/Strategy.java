@@ -41,7 +41,7 @@ public interface Strategy {
   void start(Recovered replica, Consumer<@Nullable Replica> done);
 
   /// Starts a replica that has lost some of its data.
-  void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done);
+  void startDamaged(Recovered replica, String reason, Consumer<@Nullable Replica> done);
 
   /// The recovered state with which a replica starts.
   ///

@@ -96,13 +96,13 @@ public final class TransferProgress {
   }
 
   /// Adds this transfer to the metrics in a node's status.
-  public void addFigures(Map<String, Long> figures) {
+  public void addFigures(Map<String, Long> metrics) {
     if (waiting) {
-      figures.merge(NodeStatus.TRANSFERS_WAITING, 1L, Long::sum);
+      metrics.merge(NodeStatus.TRANSFERS_WAITING, 1L, Long::sum);
     }
     if (source != null) {
-      figures.merge(NodeStatus.TRANSFERS_RUNNING, 1L, Long::sum);
-      figures.merge(NodeStatus.TRANSFERS_RUNNING_BYTES, bytes, Long::sum);
+      metrics.merge(NodeStatus.TRANSFERS_RUNNING, 1L, Long::sum);
+      metrics.merge(NodeStatus.TRANSFERS_RUNNING_BYTES, bytes, Long::sum);
     }
   }
 

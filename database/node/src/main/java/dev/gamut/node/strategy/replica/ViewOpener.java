@@ -48,9 +48,9 @@ public final class ViewOpener {
 
   private @Nullable Consumer<NodeCall> log;
   private BooleanSupplier needsFullDisk = () -> false;
-  private Cuts cuts =
-      (call, of, view) -> {
-        if (of.step().opensView()) {
+  private Cuts barrier =
+      (call, snapshot, view) -> {
+        if (snapshot.step().opensView()) {
           view.accept(List.of());
         } else {
           call.answer(new Result.Missing(), null);
@@ -62,7 +62,7 @@ public final class ViewOpener {
     /// Executes a snapshot step, after the replica has applied all acknowledged writes.
     ///
     /// @param view opens a view and responds, given [Result.ViewDetails#homes]
-    void serve(NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view);
+    void serve(NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view);
   }
 
   /// @param position returns the last log entry that is in the store
@@ -80,35 +80,35 @@ public final class ViewOpener {
   ///
   /// @param newLog proposes an entry
   /// @param isLogBlocked whether committing an entry needs a replica whose disk is full
-  public void heldBy(Cuts newCuts, Consumer<NodeCall> newLog, BooleanSupplier isLogBlocked) {
-    cuts = newCuts;
+  public void heldBy(Cuts newBarrier, Consumer<NodeCall> newLog, BooleanSupplier isLogBlocked) {
+    barrier = newBarrier;
     log = newLog;
     needsFullDisk = isLogBlocked;
   }
 
-  void serve(NodeCall call, Operation.SnapshotOperation of, PartitionDescriptor partition) {
-    cuts.serve(call, of, homes -> open(call, of, partition, homes));
+  void serve(NodeCall call, Operation.SnapshotOperation snapshot, PartitionDescriptor partition) {
+    barrier.serve(call, snapshot, coordinators -> open(call, snapshot, partition, coordinators));
   }
 
   /// Opens a standby view if the last entry in the store requests one.
   public void applied(LogEntry entry, PartitionDescriptor partition) {
     if (Command.opensView(entry)
-        && Command.of(entry).operation() instanceof Operation.SnapshotOperation of) {
+        && Command.of(entry).operation() instanceof Operation.SnapshotOperation snapshot) {
       viewEntries++;
       long millis = entry.time().millis();
-      if (host.views().mayBeInUse(of.cut(), host.wallMillis() - millis)) {
-        host.views().addStandby(of.cut(), newView(partition, millis));
+      if (host.views().mayBeInUse(snapshot.cut(), host.wallMillis() - millis)) {
+        host.views().addStandby(snapshot.cut(), newView(partition, millis));
       }
     }
   }
 
   private void open(
       NodeCall call,
-      Operation.SnapshotOperation of,
+      Operation.SnapshotOperation snapshot,
       PartitionDescriptor partition,
-      List<PartitionId> homes) {
+      List<PartitionId> coordinators) {
     String backupUser =
-        of.step() == SnapshotStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
+        snapshot.step() == SnapshotStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
     if (!host.views().hasRoomFor(partition.id(), backupUser)) {
       call.answer(OpenViews.TOO_MANY, null);
       return;
@@ -118,17 +118,17 @@ public final class ViewOpener {
       OpenView view = newView(partition, expiry.now());
       view.backupUser = backupUser;
       host.views().add(id, view);
-      respond(call, of, id, view, homes);
+      respond(call, snapshot, id, view, coordinators);
       return;
     }
     Consumer<Result> logged =
         _ -> {
-          boolean hasRoom = host.views().hasRoomFor(partition.id(), null);
-          OpenView view = hasRoom ? host.views().use(partition.id(), id) : null;
+          boolean hasCapacity = host.views().hasRoomFor(partition.id(), null);
+          OpenView view = hasCapacity ? host.views().use(partition.id(), id) : null;
           if (view == null) {
-            call.answer(hasRoom ? NOT_LOGGED : OpenViews.TOO_MANY, null);
+            call.answer(hasCapacity ? NOT_LOGGED : OpenViews.TOO_MANY, null);
           } else {
-            respond(call, of, id, view, homes);
+            respond(call, snapshot, id, view, coordinators);
           }
         };
     log.accept(
@@ -173,11 +173,11 @@ public final class ViewOpener {
 
   private void respond(
       NodeCall call,
-      Operation.SnapshotOperation of,
+      Operation.SnapshotOperation snapshot,
       long id,
       OpenView view,
-      List<PartitionId> homes) {
-    if (!of.isScoped()) {
+      List<PartitionId> coordinators) {
+    if (!snapshot.isScoped()) {
       // A client of release 0.4.0 does not expect details.
       call.answer(new Result.ViewResult(host.self(), id, view.millis, null), null);
       return;
@@ -188,7 +188,7 @@ public final class ViewOpener {
         .summarize(
             fences -> {
               if (view.reading.remove(call)) {
-                Result.ViewDetails details = new Result.ViewDetails(view.state, homes, fences);
+                Result.ViewDetails details = new Result.ViewDetails(view.state, coordinators, fences);
                 call.answer(new Result.ViewResult(host.self(), id, view.millis, details), null);
               }
             });

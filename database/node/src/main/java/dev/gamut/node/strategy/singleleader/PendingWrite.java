@@ -47,10 +47,10 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
   }
 
   @Override
-  public void appended(long at, long ofTerm, HybridTime stamp) {
-    index = at;
-    term = ofTerm;
-    time = stamp;
+  public void appended(long entryIndex, long entryTerm, HybridTime timestamp) {
+    index = entryIndex;
+    term = entryTerm;
+    time = timestamp;
     listener.appended(this);
   }
 
@@ -68,29 +68,29 @@ final class PendingWrite implements LoggedCall, DelegatingCall {
   }
 
   @Override
-  public void answer(Result given, @Nullable Receipt with) {
+  public void answer(Result response, @Nullable Receipt responseReceipt) {
     if (isAnswered) {
       return;
     }
     boolean isApplied =
-        given instanceof Result.Written(Outcome outcome) && outcome.written() != null;
+        response instanceof Result.Written(Outcome outcome) && outcome.written() != null;
     if (isApplied && index != 0 && result == null && listener.holdsBack(this)) {
-      result = given;
-      receipt = with;
+      result = response;
+      receipt = responseReceipt;
       return;
     }
-    answerNow(given, with);
+    answerNow(response, responseReceipt);
   }
 
-  void answerNow(Result given, @Nullable Receipt with) {
+  void answerNow(Result response, @Nullable Receipt responseReceipt) {
     isAnswered = true;
-    call.answer(given, with);
+    call.answer(response, responseReceipt);
   }
 
   /// Sends the delayed response, with a receipt that lists the replicas that have the write.
-  void release(List<NodeId> having) {
+  void release(List<NodeId> replicas) {
     if (result != null && !isAnswered) {
-      answerNow(result, receipt == null ? null : receipt.answeredBy(having));
+      answerNow(result, receipt == null ? null : receipt.answeredBy(replicas));
     }
   }
 }

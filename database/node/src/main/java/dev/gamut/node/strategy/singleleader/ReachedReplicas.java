@@ -21,21 +21,21 @@ final class ReachedReplicas {
   private final Acknowledgement acknowledgement;
 
   /// The number of replicas that must have a write before it is acknowledged.
-  private final int wanted;
+  private final int required;
 
-  private boolean isShort;
+  private boolean hasTooFew;
 
   ReachedReplicas(
       ReplicaHost host,
       PartitionId partition,
       SingleLeaderReplica.LogView view,
       Acknowledgement acknowledgement,
-      int wanted) {
+      int required) {
     this.host = host;
     this.partition = partition;
     this.view = view;
     this.acknowledgement = acknowledgement;
-    this.wanted = wanted;
+    this.required = required;
   }
 
   /// Returns the number of voters that have responded recently, including the leader.
@@ -64,48 +64,48 @@ final class ReachedReplicas {
       return false;
     }
     long full = view.followers().stream().filter(this::isReached).filter(this::isReadOnly).count();
-    return count() >= wanted && count() - full < wanted;
+    return count() >= required && count() - full < required;
   }
 
   /// Returns the error message for a write that is rejected because too few replicas are reachable.
   String shortage() {
-    List<String> silent =
+    List<String> unresponsive =
         view.followers().stream()
             .filter(follower -> follower.voter() && !isReached(follower))
             .map(follower -> follower.node().toString())
             .toList();
     return Text.format(
         "%s not respond, and the table requires %d replicas to acknowledge a write",
-        String.join(" and ", silent) + (silent.size() == 1 ? " does" : " do"), wanted);
+        String.join(" and ", unresponsive) + (unresponsive.size() == 1 ? " does" : " do"), required);
   }
 
   /// Logs an event when the number of reachable replicas becomes insufficient, or sufficient again.
   void look() {
     if (view.leadingTerm() == 0) {
-      isShort = false;
+      hasTooFew = false;
       return;
     }
-    if (isShort == count() < wanted) {
+    if (hasTooFew == count() < required) {
       return;
     }
-    isShort = !isShort;
-    String what =
+    hasTooFew = !hasTooFew;
+    String consequence =
         acknowledgement.goesOn() ? "writes continue with fewer replicas" : "writes are rejected";
     host.event(
         LogLine.of(
-            isShort ? "too-few-replicas" : "enough-replicas",
+            hasTooFew ? "too-few-replicas" : "enough-replicas",
             "partition",
             partition,
             "wanted",
-            wanted,
+            required,
             "reason",
-            isShort ? what : "enough replicas acknowledge writes again"));
+            hasTooFew ? consequence : "enough replicas acknowledge writes again"));
   }
 
-  void addFigures(Map<String, Long> figures) {
-    int count = view.leadingTerm() == 0 ? wanted : count();
-    if (count < wanted) {
-      figures.put(NodeStatus.tooFewFigure(partition), (long) count);
+  void addFigures(Map<String, Long> metrics) {
+    int count = view.leadingTerm() == 0 ? required : count();
+    if (count < required) {
+      metrics.put(NodeStatus.tooFewFigure(partition), (long) count);
     }
   }
 }

@@ -73,7 +73,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   private long acknowledgedTerm;
 
   /// The last write for which a durability callback is registered.
-  private @Nullable PendingWrite awaited;
+  private @Nullable PendingWrite lastSyncAwaited;
 
   private final UnappliedWrites unapplied;
 
@@ -83,7 +83,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   private int locking;
 
   /// The number of lost writes since the last log event.
-  private int untoldLosses;
+  private int unreportedLosses;
 
   private record WaitingRead(long index, NodeCall call, Runnable serve) {}
 
@@ -128,7 +128,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Returns a table's acknowledgment rule. A majority refers to the actual number of replicas,
+  /// Returns a table's acknowledgment rule. "Half of the replicas" follows their actual number,
   /// even while that number is changing.
   public static Acknowledgement acknowledgement(TableSpec table) {
     return table.acknowledgement().resized(table.replicaCount());
@@ -166,8 +166,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       case Operation.OfTransaction(TransactionRequest request)
           when view.leadingTerm() != 0 && acknowledgement.canLose() && isTwoPhase(request) ->
           write(countLocking(call));
-      case Operation.OfTransaction of
-          when view.leadingTerm() != 0 && of.kind() == OperationKind.TRANSACT ->
+      case Operation.OfTransaction transaction
+          when view.leadingTerm() != 0 && transaction.kind() == OperationKind.TRANSACT ->
           // Only this kind waits for more replicas. Ending a transaction must not, as it blocks
           // others.
           write(call);
@@ -273,8 +273,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       endLeading();
     }
     PendingWrite last = undurable.peekLast();
-    if (last != null && last != awaited) {
-      awaited = last;
+    if (last != null && last != lastSyncAwaited) {
+      lastSyncAwaited = last;
       host.onceDurable(() -> durable(last));
     }
   }
@@ -338,9 +338,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   }
 
   private boolean hasEnough(PendingWrite write) {
-    int having = holding(write).size();
-    return having >= copies
-        || (acknowledgement.goesOn() && having >= Math.min(copies, reached.count()));
+    int replicaCount = holding(write).size();
+    return replicaCount >= copies
+        || (acknowledgement.goesOn() && replicaCount >= Math.min(copies, reached.count()));
   }
 
   /// Returns the replicas that have a write durably. Learners do not count, because they may leave.
@@ -368,7 +368,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   /// Ends all waits, because a deposed leader no longer learns the progress of the followers.
   private void endLeading() {
-    awaited = null;
+    lastSyncAwaited = null;
     undurable.clear();
     while (!heldBack.isEmpty()) {
       heldBack
@@ -406,12 +406,12 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   }
 
   @Override
-  public void addFigures(Map<String, Long> figures) {
-    super.addFigures(figures);
-    reached.addFigures(figures);
+  public void addFigures(Map<String, Long> metrics) {
+    super.addFigures(metrics);
+    reached.addFigures(metrics);
     machine
         .lossRanges(host.wallMillis())
-        .forEach(range -> range.by(host::timeOfDay).putInto(figures));
+        .forEach(range -> range.by(host::timeOfDay).putInto(metrics));
   }
 
   /// Counts a lost write on the leader that recorded it. Losses are logged in batches.
@@ -422,14 +422,14 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
     if (view.leadingTerm() == term) {
       host.count(ReplicaEvent.WRITE_LOST);
-      untoldLosses++;
+      unreportedLosses++;
     }
   }
 
   private void tellLosses() {
-    if (untoldLosses > 0) {
-      host.event(LogLine.of("writes-lost", "partition", descriptor().id(), "count", untoldLosses));
-      untoldLosses = 0;
+    if (unreportedLosses > 0) {
+      host.event(LogLine.of("writes-lost", "partition", descriptor().id(), "count", unreportedLosses));
+      unreportedLosses = 0;
     }
   }
 

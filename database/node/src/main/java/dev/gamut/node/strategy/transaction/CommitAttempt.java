@@ -30,7 +30,7 @@ final class CommitAttempt {
       new Limit("transaction.release-retry", ofMillis(200), ofMillis(100), ofSeconds(1));
   private static final int RETRY_COUNT_MAX = 50;
 
-  private final TransactionCoordinator home;
+  private final TransactionCoordinator coordinator;
   private final TransactionId id;
 
   /// A random number that identifies the attempt; 0 while a node may not support `Release`
@@ -47,10 +47,10 @@ final class CommitAttempt {
   private boolean isConfirmed;
   private boolean isReleased;
 
-  CommitAttempt(TransactionCoordinator home, TransactionId id) {
-    this.home = home;
+  CommitAttempt(TransactionCoordinator coordinator, TransactionId id) {
+    this.coordinator = coordinator;
     this.id = id;
-    number = home.host.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? home.host.seed() : 0;
+    number = coordinator.host.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? coordinator.host.seed() : 0;
     isConfirmed = number == 0;
   }
 
@@ -58,12 +58,12 @@ final class CommitAttempt {
   TransactionRequest.Prepare prepare(
       PartitionId participant, List<Step> steps, List<Integer> fingerprints) {
     if (participants.isEmpty() && !isConfirmed) {
-      home.confirmLeadership.accept(this::confirmed);
+      coordinator.confirmLeadership.accept(this::confirmed);
     }
     participants.add(participant);
     holders.add(participant);
     return new TransactionRequest.Prepare(
-        home.partition(), id.request(), steps, fingerprints, number);
+        coordinator.partition(), id.request(), steps, fingerprints, number);
   }
 
   TransactionRequest.AwaitTurn awaitTurn(PartitionId participant, List<Step> steps) {
@@ -72,8 +72,8 @@ final class CommitAttempt {
   }
 
   /// Returns whether a restart would leave no locks, except in dropped or replaced partitions.
-  boolean canRestart(Predicate<PartitionId> isGone) {
-    return number != 0 || holders.stream().allMatch(isGone);
+  boolean canRestart(Predicate<PartitionId> isRemoved) {
+    return number != 0 || holders.stream().allMatch(isRemoved);
   }
 
   /// Releases the participants of an attempt that cannot commit, and waits for them for a limited
@@ -85,7 +85,7 @@ final class CommitAttempt {
       done.run();
     } else {
       onReleased = done;
-      home.host.loop().schedule(home.host.monotonicNanos() + home.log.answerNanos(), done);
+      coordinator.host.loop().schedule(coordinator.host.monotonicNanos() + coordinator.log.answerNanos(), done);
     }
     proposal = null;
     release();
@@ -126,11 +126,11 @@ final class CommitAttempt {
   }
 
   private void send(PartitionId participant, int retries) {
-    home.others.ask(
+    coordinator.others.ask(
         participant,
         OperationId.NONE,
         new TransactionRequest.Release(id, number),
-        home.log.answerNanos(),
+        coordinator.log.answerNanos(),
         result -> {
           boolean isDone =
               result instanceof Result.Missing
@@ -139,8 +139,8 @@ final class CommitAttempt {
           if (isDone && holders.remove(participant) && holders.isEmpty()) {
             onReleased.run();
           } else if (!isDone && retries > 0) {
-            long next = home.host.monotonicNanos() + RETRY_NANOS.get();
-            home.host.loop().schedule(next, () -> send(participant, retries - 1));
+            long next = coordinator.host.monotonicNanos() + RETRY_NANOS.get();
+            coordinator.host.loop().schedule(next, () -> send(participant, retries - 1));
           }
         });
   }

@@ -89,16 +89,16 @@ final class DecisionHold implements ViewOpener.Cuts {
   /// time left, and the client may have waited for other homes. Only a client that is more distant
   /// than the nodes extends it beyond their [PauseLimit].
   private final class Expiry {
-    private final long cut;
+    private final long snapshotId;
     private final long startNanos = host.monotonicNanos();
     private final long firstNanos;
     private Loop.Timer timer;
     private boolean isExtended;
 
-    Expiry(long cut, long atNanos) {
-      this.cut = cut;
+    Expiry(long snapshotId, long atNanos) {
+      this.snapshotId = snapshotId;
       firstNanos = atNanos;
-      timer = host.loop().schedule(atNanos, () -> release(cut));
+      timer = host.loop().schedule(atNanos, () -> release(snapshotId));
     }
 
     void extendOnce(long holdNanos) {
@@ -108,7 +108,7 @@ final class DecisionHold implements ViewOpener.Cuts {
       if (!isExtended && atNanos > firstNanos) {
         isExtended = true;
         timer.cancel();
-        timer = host.loop().schedule(atNanos, () -> release(cut));
+        timer = host.loop().schedule(atNanos, () -> release(snapshotId));
       }
     }
   }
@@ -128,27 +128,27 @@ final class DecisionHold implements ViewOpener.Cuts {
 
   /// Called when a snapshot step reaches the leader, before leadership is confirmed. A hold starts
   /// here, so that all decisions that it does not delay precede the state that the step sees.
-  void arrived(NodeCall call, Operation.SnapshotOperation of) {
+  void arrived(NodeCall call, Operation.SnapshotOperation snapshot) {
     long now = host.monotonicNanos();
     long timeoutNanos = call.deadlineNanos() - call.arrivedNanos();
     long holdNanos = Math.clamp(timeoutNanos / 3 * 5, HOLD_NANOS_MIN, HOLD_NANOS_MAX);
-    Hold hold = holds.get(of.cut());
-    if (hold != null && of.step().opensView()) {
+    Hold hold = holds.get(snapshot.cut());
+    if (hold != null && snapshot.step().opensView()) {
       hold.expiry().extendOnce(holdNanos);
     }
-    if (hold != null || of.step() != SnapshotStep.HOLD) {
+    if (hold != null || snapshot.step() != SnapshotStep.HOLD) {
       return;
     }
     if (heldBack.isEmpty()) {
       joinUntilNanos = now + holdNanos / 2;
     }
     if (now < joinUntilNanos) {
-      Expiry expiry = new Expiry(of.cut(), now + holdNanos);
-      Set<PartitionId> scope = new TreeSet<>(of.scope());
+      Expiry expiry = new Expiry(snapshot.cut(), now + holdNanos);
+      Set<PartitionId> scope = new TreeSet<>(snapshot.scope());
       // The view of a single partition shows one moment in any case.
       boolean pauses = scope.size() > 1 && scope.contains(call.request().envelope().partition());
-      long mark = pauses ? writes.start(of.cut()) : Long.MAX_VALUE;
-      holds.put(of.cut(), new Hold(scope, expiry, new TreeSet<>(), new ArrayList<>(), mark));
+      long mark = pauses ? writes.start(snapshot.cut()) : Long.MAX_VALUE;
+      holds.put(snapshot.cut(), new Hold(scope, expiry, new TreeSet<>(), new ArrayList<>(), mark));
       noteHomes();
     }
   }
@@ -172,19 +172,19 @@ final class DecisionHold implements ViewOpener.Cuts {
 
   @Override
   public void serve(
-      NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
-    Hold hold = holds.get(of.cut());
+      NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view) {
+    Hold hold = holds.get(snapshot.cut());
     if (hold == null) {
-      if (of.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
-        call.answer(of.step() == SnapshotStep.HOLD ? LATER : ENDED, null);
-      } else if (of.step().opensView()) {
+      if (snapshot.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
+        call.answer(snapshot.step() == SnapshotStep.HOLD ? LATER : ENDED, null);
+      } else if (snapshot.step().opensView()) {
         view.accept(List.of());
       } else {
         call.answer(new Result.Missing(), null);
       }
       return;
     }
-    switch (of.step()) {
+    switch (snapshot.step()) {
       case HOLD -> {
         hold.waiting().add(call);
         look();
@@ -195,11 +195,11 @@ final class DecisionHold implements ViewOpener.Cuts {
           call.answer(ENDED, null);
         } else {
           view.accept(List.copyOf(hold.homes()));
-          writes.end(of.cut());
+          writes.end(snapshot.cut());
         }
       }
       case RELEASE -> {
-        release(of.cut());
+        release(snapshot.cut());
         call.answer(new Result.Missing(), null);
       }
     }
@@ -252,14 +252,14 @@ final class DecisionHold implements ViewOpener.Cuts {
     calls.forEach(call -> call.answer(result, null));
   }
 
-  private void release(long cut) {
-    Hold hold = holds.remove(cut);
+  private void release(long snapshotId) {
+    Hold hold = holds.remove(snapshotId);
     if (hold == null) {
       return;
     }
     hold.expiry().timer.cancel();
     answer(hold, ENDED);
-    writes.end(cut);
+    writes.end(snapshotId);
     List<Decision> decisions = heldBack;
     heldBack = new ArrayList<>();
     decisions.forEach(each -> decide(each.partitions(), each.propose()));

@@ -32,7 +32,7 @@ final class LeaderLog {
   private final Consumer<NodeCall> log;
 
   /// The entries that were submitted but are not yet applied.
-  private final Set<Entry> underWay = new HashSet<>();
+  private final Set<Entry> inFlight = new HashSet<>();
 
   private record Entry(OperationId operation, Operation request) {}
 
@@ -69,7 +69,7 @@ final class LeaderLog {
   /// Submits an entry that ends a transaction, unless an identical one is in flight.
   void end(NodeCall call) {
     Entry entry = new Entry(call.request().envelope().operation(), call.request().operation());
-    if (!underWay.add(entry)) {
+    if (!inFlight.add(entry)) {
       call.answer(UNDER_WAY, null);
       return;
     }
@@ -77,7 +77,7 @@ final class LeaderLog {
         OwnCall.of(
             call,
             (result, receipt) -> {
-              underWay.remove(entry);
+              inFlight.remove(entry);
               call.answer(result, receipt);
             }));
   }

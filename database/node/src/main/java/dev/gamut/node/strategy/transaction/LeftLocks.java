@@ -45,9 +45,9 @@ final class LeftLocks {
   }
 
   void look(long nowNanos) {
-    Set<TransactionId> there = new HashSet<>();
+    Set<TransactionId> stillPrepared = new HashSet<>();
     for (Prepared each : List.copyOf(state.prepared())) {
-      there.add(each.id());
+      stillPrepared.add(each.id());
       Long since = seenNanos.putIfAbsent(each.id(), nowNanos);
       if (since != null && ASK_AFTER_NANOS.isReachedBy(nowNanos - since)) {
         seenNanos.put(each.id(), nowNanos);
@@ -55,25 +55,25 @@ final class LeftLocks {
         askHome(each);
       }
     }
-    seenNanos.keySet().retainAll(there);
+    seenNanos.keySet().retainAll(stillPrepared);
   }
 
-  private void askHome(Prepared of) {
+  private void askHome(Prepared prepared) {
     if (Defect.UNLOCK_UNDECIDED.isPlanted()) {
-      finish(of.id(), false);
+      finish(prepared.id(), false);
       return;
     }
     others.ask(
-        of.home(),
-        of.operation(),
+        prepared.home(),
+        prepared.operation(),
         new TransactionRequest.Abort(
-            of.request(), Outcome.Aborted.COLLISION, state.retries().fingerprintsOf(of)),
+            prepared.request(), Outcome.Aborted.COLLISION, state.retries().fingerprintsOf(prepared)),
         log.answerNanos(),
         result -> {
           switch (result) {
             case Result.Written(Outcome.Unknown(Outcome.Cause cause)) when !cause.isFinal() -> {}
-            case Result.Written(Outcome outcome) -> finish(of.id(), outcome.written() != null);
-            case Result.Refused refused when isFinal(refused) -> finish(of.id(), false);
+            case Result.Written(Outcome outcome) -> finish(prepared.id(), outcome.written() != null);
+            case Result.Refused refused when isFinal(refused) -> finish(prepared.id(), false);
             default -> {}
           }
         });

@@ -81,7 +81,7 @@ public final class LockQueue {
   private boolean isReplaced;
 
   private record WaitingWrite(
-      NodeCall call, Set<TransactionId> inTheWay, long untilNanos, Runnable then) {}
+      NodeCall call, Set<TransactionId> blockers, long untilNanos, Runnable then) {}
 
   private static final class Turn {
     final List<KeyUse> keys;
@@ -135,7 +135,7 @@ public final class LockQueue {
     if (isUnlocked()) {
       return false;
     }
-    Set<TransactionId> inTheWay =
+    Set<TransactionId> blockers =
         switch (call.request().operation()) {
           case Operation.Write write ->
               holders(List.of(new KeyUse(write.encodedKey(), false, true)));
@@ -146,12 +146,12 @@ public final class LockQueue {
           case Operation.KeepChanges keep when locks != null -> locks.inTheWayOf(keep);
           default -> Set.of();
         };
-    if (inTheWay.isEmpty() || LOCK_MISSED.isTaken()) {
+    if (blockers.isEmpty() || LOCK_MISSED.isTaken()) {
       return false;
     }
     long now = nowNanos.getAsLong();
     call.waitsFor(Wait.LOCK, now);
-    writes.add(new WaitingWrite(call, inTheWay, now + (call.deadlineNanos() - now) / 2, then));
+    writes.add(new WaitingWrite(call, blockers, now + (call.deadlineNanos() - now) / 2, then));
     return true;
   }
 
@@ -321,7 +321,7 @@ public final class LockQueue {
     }
     List<WaitingWrite> left = new ArrayList<>();
     for (WaitingWrite write : writes) {
-      if (write.inTheWay().stream().anyMatch(this::isHolding)) {
+      if (write.blockers().stream().anyMatch(this::isHolding)) {
         left.add(write);
       } else {
         next.add(write.then());
@@ -398,18 +398,18 @@ public final class LockQueue {
   }
 
   /// Rejects all waiting requests, including reads.
-  public void endAll(Result.Refused why) {
-    reads.endAll(why);
-    leadershipLost(why);
+  public void endAll(Result.Refused error) {
+    reads.endAll(error);
+    leadershipLost(error);
   }
 
   /// Rejects the waiting writes and transactions, which only a leader can serve.
-  void leadershipLost(Result.Refused why) {
+  void leadershipLost(Result.Refused error) {
     List<Runnable> refused = new ArrayList<>();
-    writes.forEach(write -> refused.add(() -> write.call().answer(why, null)));
+    writes.forEach(write -> refused.add(() -> write.call().answer(error, null)));
     turns.values().stream()
         .filter(turn -> !turn.isHeld)
-        .forEach(turn -> refused.add(() -> turn.answer.accept(why)));
+        .forEach(turn -> refused.add(() -> turn.answer.accept(error)));
     writes = new ArrayList<>();
     turns.clear();
     refused.forEach(Runnable::run);

@@ -18,10 +18,10 @@ public final class LockWaits {
   private final @Nullable TransactionLocks locks;
   private List<Waiting> waiting = new ArrayList<>();
 
-  /// @param inTheWay the lock holders when the read arrived; later ones do not block it
+  /// @param blockers the lock holders when the read arrived; later ones do not block it
   /// @param untilNanos when to reject the read, so that the client learns of it before its deadline
   private record Waiting(
-      NodeCall call, Set<TransactionId> inTheWay, long untilNanos, Runnable then) {}
+      NodeCall call, Set<TransactionId> blockers, long untilNanos, Runnable then) {}
 
   /// @param locks null if the partition does not support transactions
   public LockWaits(@Nullable TransactionLocks locks) {
@@ -33,13 +33,13 @@ public final class LockWaits {
     if (locks == null || locks.isEmpty() || Defect.READ_LOCKED_KEYS.isPlanted()) {
       return false;
     }
-    Set<TransactionId> inTheWay = locks.inTheWayOf(read);
-    if (inTheWay.isEmpty()) {
+    Set<TransactionId> blockers = locks.inTheWayOf(read);
+    if (blockers.isEmpty()) {
       return false;
     }
     long untilNanos = nowNanos + (call.deadlineNanos() - nowNanos) / 2;
     call.waitsFor(Wait.LOCK, nowNanos);
-    waiting.add(new Waiting(call, inTheWay, untilNanos, then));
+    waiting.add(new Waiting(call, blockers, untilNanos, then));
     return true;
   }
 
@@ -60,7 +60,7 @@ public final class LockWaits {
     List<Waiting> all = waiting;
     waiting = new ArrayList<>();
     for (Waiting each : all) {
-      if (locks.isAnyHolding(each.inTheWay())) {
+      if (locks.isAnyHolding(each.blockers())) {
         waiting.add(each);
       } else {
         each.then().run();
@@ -85,9 +85,9 @@ public final class LockWaits {
   }
 
   /// Rejects all waiting reads.
-  public void endAll(Result.Refused why) {
+  public void endAll(Result.Refused error) {
     List<Waiting> all = waiting;
     waiting = new ArrayList<>();
-    all.forEach(each -> each.call().answer(why, null));
+    all.forEach(each -> each.call().answer(error, null));
   }
 }

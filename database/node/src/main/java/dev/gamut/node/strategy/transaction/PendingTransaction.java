@@ -65,14 +65,14 @@ final class PendingTransaction {
   private static final Limit RETRY_NANOS =
       new Limit("transaction.retry-delay", ofMillis(20), ofMillis(5), ofMillis(200));
 
-  private final TransactionCoordinator home;
+  private final TransactionCoordinator coordinator;
   private final List<NodeCall> callers = new ArrayList<>();
   private final NodeCall first;
   private final TransactionId id;
   private final CommitAttempt attempt;
   private SortedMap<PartitionId, List<Step>> parts = new TreeMap<>();
   private List<Integer> fingerprints = List.of();
-  private Outcome.@Nullable Aborted fault;
+  private Outcome.@Nullable Aborted abortReason;
 
   /// The deadline of the current phase, early enough to report an abort before the client times
   /// out.
@@ -82,7 +82,7 @@ final class PendingTransaction {
   private final Set<PartitionId> awaited = new TreeSet<>();
 
   /// The latest error from each partition.
-  private final Map<PartitionId, Result.Refused> troubles = new HashMap<>();
+  private final Map<PartitionId, Result.Refused> lastErrors = new HashMap<>();
 
   /// The log positions of the participants' locks, for the client's session. A replica that has
   /// applied its position cannot return a value from before the transaction.
@@ -93,16 +93,16 @@ final class PendingTransaction {
 
   private boolean isOutdated;
   private boolean isAwaitingTurns;
-  private boolean hasMetCutover;
+  private boolean isBlockedByCutover;
   private boolean isAbandoned;
-  private Loop.@Nullable Timer timeUp;
+  private Loop.@Nullable Timer prepareTimer;
   private @Nullable TransactionEntry decision;
 
-  PendingTransaction(TransactionCoordinator home, NodeCall call, TransactionId id) {
-    this.home = home;
+  PendingTransaction(TransactionCoordinator coordinator, NodeCall call, TransactionId id) {
+    this.coordinator = coordinator;
     this.first = call;
     this.id = id;
-    this.attempt = new CommitAttempt(home, id);
+    this.attempt = new CommitAttempt(coordinator, id);
     callers.add(call);
   }
 
@@ -111,7 +111,7 @@ final class PendingTransaction {
   }
 
   private long halfOfTheTimeLeft() {
-    long now = home.host.monotonicNanos();
+    long now = coordinator.host.monotonicNanos();
     return now + (first.deadlineNanos() - now) / 2;
   }
 
@@ -128,27 +128,27 @@ final class PendingTransaction {
       return;
     }
     isOutdated = located.isOutdated();
-    if (isOutdated && home.markOutdated(id)) {
+    if (isOutdated && coordinator.markOutdated(id)) {
       // The client fetches the catalog from this node, and starts again with the same id.
       end(Result.Refused.ALTERED, null);
       return;
     }
     parts = located.steps();
     fingerprints = located.fingerprints();
-    if (home.state
+    if (coordinator.state
         .retries()
         .isReused(operation(), new Operation.OfTransaction(abortFor(Outcome.Aborted.REUSED)))) {
       // Participants would store an outcome under the id. The log confirms the refusal.
       abort(Outcome.Aborted.REUSED);
       return;
     }
-    List<KeyUse> own = LockQueue.keys(parts.getOrDefault(home.partition(), List.of()));
-    boolean isContended = home.contended.containsAny(parts.values(), home.host.monotonicNanos());
-    isContended = isContended || home.queue.isBusy(id, own);
+    List<KeyUse> own = LockQueue.keys(parts.getOrDefault(coordinator.partition(), List.of()));
+    boolean isContended = coordinator.contended.containsAny(parts.values(), coordinator.host.monotonicNanos());
+    isContended = isContended || coordinator.queue.isBusy(id, own);
     if (isContended || !located.inCutover().isEmpty()) {
       untilNanos = halfOfTheTimeLeft();
       isAwaitingTurns = true;
-      hasMetCutover = !located.inCutover().isEmpty() || home.state.locks().isAllLocked();
+      isBlockedByCutover = !located.inCutover().isEmpty() || coordinator.state.locks().isAllLocked();
       awaitTurns(List.copyOf(isContended ? parts.keySet() : located.inCutover()));
     } else {
       prepareAll();
@@ -157,7 +157,7 @@ final class PendingTransaction {
 
   private void noteConflict() {
     // The retry of a distant client arrives later.
-    home.contended.add(parts.values(), home.host.withRoundTrips(home.host.monotonicNanos(), 4));
+    coordinator.contended.add(parts.values(), coordinator.host.withRoundTrips(coordinator.host.monotonicNanos(), 4));
   }
 
   // Queue phase.
@@ -172,17 +172,17 @@ final class PendingTransaction {
       return;
     }
     PartitionId next = left.getFirst();
-    long now = home.host.monotonicNanos();
+    long now = coordinator.host.monotonicNanos();
     if (now >= untilNanos) {
       stopWaiting(missing(next));
       return;
     }
     List<Step> steps = parts.getOrDefault(next, List.of());
-    if (next.equals(home.partition())) {
-      home.queue.await(id, LockQueue.keys(steps), untilNanos, result -> tookTurn(left, result));
-      home.schedule();
+    if (next.equals(coordinator.partition())) {
+      coordinator.queue.await(id, LockQueue.keys(steps), untilNanos, result -> tookTurn(left, result));
+      coordinator.schedule();
     } else {
-      home.others.ask(
+      coordinator.others.ask(
           next,
           operation(),
           attempt.awaitTurn(next, steps),
@@ -214,29 +214,29 @@ final class PendingTransaction {
       abort(missing(left.getFirst()));
     } else {
       note(left.getFirst(), result);
-      home.host
+      coordinator.host
           .loop()
-          .schedule(home.host.monotonicNanos() + RETRY_NANOS.get(), () -> awaitTurns(left));
+          .schedule(coordinator.host.monotonicNanos() + RETRY_NANOS.get(), () -> awaitTurns(left));
     }
   }
 
-  private boolean mayRestart(PartitionId gone) {
+  private boolean mayRestart(PartitionId removed) {
     return !isOutdated
         && !hasOutcome()
-        && attempt.canRestart(holder -> tableOf(holder).equals(tableOf(gone)));
+        && attempt.canRestart(holder -> tableOf(holder).equals(tableOf(removed)));
   }
 
   private boolean hasOutcome() {
     return Stream.concat(Stream.of(id.request()), fingerprints.stream())
-        .anyMatch(each -> home.state.retries().hasFingerprint(operation(), each));
+        .anyMatch(each -> coordinator.state.retries().hasFingerprint(operation(), each));
   }
 
   /// Rejects this attempt without storing an abort, so that a retry with its ID can commit.
-  private void restart(Result.Refused why) {
+  private void restart(Result.Refused abortCause) {
     isAwaitingTurns = false;
     decision = null;
-    home.queue.leave(id);
-    attempt.restart(() -> end(why, null));
+    coordinator.queue.leave(id);
+    attempt.restart(() -> end(abortCause, null));
   }
 
   private TableId tableOf(PartitionId partition) {
@@ -244,11 +244,11 @@ final class PendingTransaction {
   }
 
   /// Stores no abort because of a cutover, so that a retry can commit if the cutover fails.
-  private void stopWaiting(Outcome.Aborted why) {
-    if ((hasMetCutover || home.state.locks().isAllLocked()) && !hasOutcome()) {
+  private void stopWaiting(Outcome.Aborted abortCause) {
+    if ((isBlockedByCutover || coordinator.state.locks().isAllLocked()) && !hasOutcome()) {
       restart(IN_CUTOVER);
     } else {
-      abort(why);
+      abort(abortCause);
     }
   }
 
@@ -256,20 +256,20 @@ final class PendingTransaction {
 
   private void prepareAll() {
     // Keys in the other partitions stay locked while waiting, so a lasting outage gets one attempt.
-    boolean isOutage = !Collections.disjoint(home.unavailable, parts.keySet());
+    boolean isOutage = !Collections.disjoint(coordinator.unavailable, parts.keySet());
     long budgetNanos = isOutage ? PREPARE_NANOS : FAILOVER_NANOS;
     untilNanos =
         Math.min(
-            home.host.monotonicNanos() + home.host.withRoundTrips(budgetNanos, isOutage ? 6 : 12),
+            coordinator.host.monotonicNanos() + coordinator.host.withRoundTrips(budgetNanos, isOutage ? 6 : 12),
             Math.max(
                 halfOfTheTimeLeft(),
-                first.deadlineNanos() - home.host.withRoundTrips(DECISION_NANOS, 4)));
+                first.deadlineNanos() - coordinator.host.withRoundTrips(DECISION_NANOS, 4)));
     awaited.addAll(parts.keySet());
     // A participant on this node can exceed its timeout while it waits for all required replicas.
-    timeUp = home.host.loop().schedule(untilNanos, this::timeIsUp);
+    prepareTimer = coordinator.host.loop().schedule(untilNanos, this::timeIsUp);
     parts.forEach(
         (partition, steps) -> {
-          if (partition.equals(home.partition())) {
+          if (partition.equals(coordinator.partition())) {
             answered(partition, null);
           } else {
             prepare(partition, attempt.prepare(partition, steps, fingerprints));
@@ -279,18 +279,18 @@ final class PendingTransaction {
 
   private void timeIsUp() {
     DefensiveBranch.PREPARE_TIMED_OUT.taken();
-    home.unavailable.addAll(awaited);
+    coordinator.unavailable.addAll(awaited);
     List.copyOf(awaited).forEach(each -> answered(each, missing(each)));
   }
 
   private void prepare(PartitionId partition, TransactionRequest.Prepare request) {
-    long left = untilNanos - home.host.monotonicNanos();
+    long left = untilNanos - coordinator.host.monotonicNanos();
     if (left <= 0 || isAbandoned) {
       answered(partition, missing(partition));
       return;
     }
-    long timeout = Math.min(left, home.host.withRoundTrips(PREPARE_NANOS, 6));
-    home.others.ask(
+    long timeout = Math.min(left, coordinator.host.withRoundTrips(PREPARE_NANOS, 6));
+    coordinator.others.ask(
         partition, operation(), request, timeout, result -> prepared(partition, request, result));
   }
 
@@ -304,7 +304,7 @@ final class PendingTransaction {
       return;
     }
     switch (result) {
-      case Result.Written(Outcome.Aborted why) -> answered(partition, why);
+      case Result.Written(Outcome.Aborted abortCause) -> answered(partition, abortCause);
       case Result.Written(Outcome.Applied(Version version)) -> {
         locked = locked.and(version.dot());
         answered(partition, null);
@@ -319,50 +319,50 @@ final class PendingTransaction {
           answered(partition, Outcome.Aborted.COLLISION);
       default -> {
         note(partition, result);
-        home.host
+        coordinator.host
             .loop()
             .schedule(
-                home.host.monotonicNanos() + RETRY_NANOS.get(), () -> prepare(partition, request));
+                coordinator.host.monotonicNanos() + RETRY_NANOS.get(), () -> prepare(partition, request));
       }
     }
   }
 
   /// Prevents deadlocks: a large Redis command that holds locks waits only for later partitions.
   private boolean yieldsTo(PartitionId participant) {
-    return participant.compareTo(home.partition()) < 0
-        && RedisItems.advancesCommit(parts.getOrDefault(home.partition(), List.of()));
+    return participant.compareTo(coordinator.partition()) < 0
+        && RedisItems.advancesCommit(parts.getOrDefault(coordinator.partition(), List.of()));
   }
 
   private void note(PartitionId partition, Result result) {
     if (result instanceof Result.Refused refused && refused.reason() != Result.Reason.TOO_LATE) {
-      troubles.put(partition, refused);
+      lastErrors.put(partition, refused);
     }
   }
 
   private Outcome.Aborted missing(PartitionId partition) {
     return TransactionResults.missing(
-        partition, parts.getOrDefault(partition, List.of()), troubles.get(partition));
+        partition, parts.getOrDefault(partition, List.of()), lastErrors.get(partition));
   }
 
-  /// @param why the participant aborts the transaction; null if it does not
-  private void answered(PartitionId partition, Outcome.@Nullable Aborted why) {
+  /// @param abortCause the participant aborts the transaction; null if it does not
+  private void answered(PartitionId partition, Outcome.@Nullable Aborted abortCause) {
     if (!awaited.remove(partition)) {
       return;
     }
-    if (why == null) {
-      home.unavailable.remove(partition);
-    } else if (why.isCollision()) {
+    if (abortCause == null) {
+      coordinator.unavailable.remove(partition);
+    } else if (abortCause.isCollision()) {
       noteConflict();
     }
-    if (fault == null || (why != null && why.isCollision())) {
-      fault = why == null ? fault : why;
+    if (abortReason == null || (abortCause != null && abortCause.isCollision())) {
+      abortReason = abortCause == null ? abortReason : abortCause;
     }
     if (awaited.isEmpty()) {
-      if (timeUp != null) {
-        timeUp.cancel();
+      if (prepareTimer != null) {
+        prepareTimer.cancel();
       }
-      if (fault != null) {
-        abort(fault);
+      if (abortReason != null) {
+        abort(abortReason);
       } else if (restartReason != null) {
         restart(restartReason);
       } else {
@@ -375,25 +375,25 @@ final class PendingTransaction {
 
   private void decide() {
     List<PartitionId> participants = new ArrayList<>(parts.keySet());
-    participants.remove(home.partition());
-    List<Step> own = parts.getOrDefault(home.partition(), List.of());
+    participants.remove(coordinator.partition());
+    List<Step> own = parts.getOrDefault(coordinator.partition(), List.of());
     TransactionEntry next =
         new TransactionEntry(
             first,
             new TransactionRequest.Decide(own, participants, id.request(), fingerprints),
             this::decided);
     decision = next;
-    home.hold.decide(
+    coordinator.hold.decide(
         parts.keySet(),
         () -> {
-          home.log.begin(next);
+          coordinator.log.begin(next);
           // Anything proposed from here on is applied after the decision.
-          home.queue.leave(id);
+          coordinator.queue.leave(id);
         });
   }
 
   private void decided(Result result, @Nullable Receipt receipt) {
-    home.hold.decided(parts.keySet());
+    coordinator.hold.decided(parts.keySet());
     Result.Refused reason = restartAfter(result);
     if (reason != null && attempt.canRestart(_ -> false)) {
       restart(reason);
@@ -413,27 +413,27 @@ final class PendingTransaction {
   }
 
   /// Logs an abort. Only the log determines the outcome, because another leader may have committed.
-  private void abort(Outcome.Aborted why) {
+  private void abort(Outcome.Aborted abortCause) {
     isAwaitingTurns = false;
-    home.queue.leave(id);
-    home.log.end(
+    coordinator.queue.leave(id);
+    coordinator.log.end(
         operation(),
-        abortFor(why),
+        abortFor(abortCause),
         result -> {
           if (result instanceof Result.Refused
               ? !isReused(result)
               : result.equals(TransactionCoordinator.LEADER_CHANGED)) {
             // This attempt cannot commit, but a retry can, so the participants must not abort.
             attempt.release();
-            end(home.isClosed() ? TransactionCoordinator.CLOSED : UNDECIDED, null);
+            end(coordinator.isClosed() ? TransactionCoordinator.CLOSED : UNDECIDED, null);
           } else {
             settled(result, null);
           }
         });
   }
 
-  private TransactionRequest abortFor(Outcome.Aborted why) {
-    return new TransactionRequest.Abort(id.request(), why, fingerprints);
+  private TransactionRequest abortFor(Outcome.Aborted abortCause) {
+    return new TransactionRequest.Abort(id.request(), abortCause, fingerprints);
   }
 
   private void settled(Result result, @Nullable Receipt receipt) {
@@ -445,14 +445,14 @@ final class PendingTransaction {
       return;
     }
     TreeSet<PartitionId> participants = new TreeSet<>(parts.keySet());
-    participants.remove(home.partition());
+    participants.remove(coordinator.partition());
     // A stored outcome may be that of an earlier attempt, with other participants.
-    home.settled(id, participants, isCommitted(result) && home.state.mayAwaitCommit(id));
+    coordinator.settled(id, participants, isCommitted(result) && coordinator.state.mayAwaitCommit(id));
   }
 
   /// Replaces a result that is not final for the operation ID with one that causes a retry.
   private Result forCallers(Result result) {
-    if (isReused(result) && isDecidedInOtherFormat(first.request(), id, home.state.retries())) {
+    if (isReused(result) && isDecidedInOtherFormat(first.request(), id, coordinator.state.retries())) {
       // The next retry adopts the id of the stored outcome, and receives that outcome.
       return TransactionCoordinator.LEADER_CHANGED;
     }
@@ -461,15 +461,15 @@ final class PendingTransaction {
     }
     // The migration's target may have copied the outcomes before this abort, and may commit another
     // attempt, or have done so. If the cutover is canceled, the retry receives the stored abort.
-    if (home.queue.isReplaced()) {
+    if (coordinator.queue.isReplaced()) {
       return Refusals.REPLACED;
     }
-    return home.state.locks().isAllLocked() ? IN_CUTOVER : result;
+    return coordinator.state.locks().isAllLocked() ? IN_CUTOVER : result;
   }
 
   /// Rejects this attempt because its replica no longer leads, unless it has passed a decision to
   /// the log, which then responds. A rejected attempt never continues, even in a later term.
-  void abandon(Result.Refused why) {
+  void abandon(Result.Refused abortCause) {
     if (decision != null) {
       return;
     }
@@ -477,14 +477,14 @@ final class PendingTransaction {
     attempt.release();
     isAwaitingTurns = false;
     awaited.clear();
-    if (timeUp != null) {
-      timeUp.cancel();
+    if (prepareTimer != null) {
+      prepareTimer.cancel();
     }
-    end(why, null);
+    end(abortCause, null);
   }
 
   void end(Result result, @Nullable Receipt receipt) {
-    if (home.isOver(id, this)) {
+    if (coordinator.isOver(id, this)) {
       if (decision != null) {
         callers.subList(1, callers.size()).forEach(decision::tellPlace);
       }

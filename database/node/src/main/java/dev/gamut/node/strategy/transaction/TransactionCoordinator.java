@@ -439,9 +439,9 @@ public final class TransactionCoordinator {
 
   /// Discards the in-memory state of the previous term if the term has changed.
   private void followLeadership() {
-    long leads = log.leadingTerm();
-    if (leads != term) {
-      term = leads;
+    long currentTerm = log.leadingTerm();
+    if (currentTerm != term) {
+      term = currentTerm;
       termStartNanos = host.monotonicNanos();
       finishing.clear();
       finished.clear();
@@ -451,10 +451,10 @@ public final class TransactionCoordinator {
   }
 
   /// Rejects the requests that wait for a lock, a snapshot or a participant.
-  public void leadershipLost(Result.Refused why) {
-    queue.leadershipLost(why);
+  public void leadershipLost(Result.Refused error) {
+    queue.leadershipLost(error);
     followLeadership();
-    List.copyOf(deciding.values()).forEach(each -> each.abandon(why));
+    List.copyOf(deciding.values()).forEach(each -> each.abandon(error));
   }
 
   /// Performs periodic work.
@@ -468,13 +468,13 @@ public final class TransactionCoordinator {
   }
 
   /// Adds the long-held locks and their coordinators to the metrics.
-  public void addFigures(Map<String, Long> figures) {
+  public void addFigures(Map<String, Long> metrics) {
     if (log.leadingTerm() == 0) {
       return;
     }
     for (Prepared each : state.prepared()) {
       long millis = host.wallMillis() - each.time().millis();
-      new LongLock(descriptor.id(), each.home(), millis).putInto(figures);
+      new LongLock(descriptor.id(), each.home(), millis).putInto(metrics);
     }
   }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// A call that logs a transaction's prepare or decision. It uses the envelope and deadline of the
 /// original request, and is acknowledged according to the table's settings.
 final class TransactionEntry implements LoggedCall {
-  private final NodeCall asked;
+  private final NodeCall original;
   private final Request request;
   private final BiConsumer<Result, @Nullable Receipt> done;
   private long index;
@@ -23,9 +23,9 @@ final class TransactionEntry implements LoggedCall {
   private HybridTime time = HybridTime.ZERO;
 
   TransactionEntry(
-      NodeCall asked, TransactionRequest entry, BiConsumer<Result, @Nullable Receipt> done) {
-    this.asked = asked;
-    this.request = new Request(asked.request().envelope(), new Operation.OfTransaction(entry));
+      NodeCall original, TransactionRequest entry, BiConsumer<Result, @Nullable Receipt> done) {
+    this.original = original;
+    this.request = new Request(original.request().envelope(), new Operation.OfTransaction(entry));
     this.done = done;
   }
 
@@ -36,20 +36,20 @@ final class TransactionEntry implements LoggedCall {
 
   @Override
   public long deadlineNanos() {
-    return asked.deadlineNanos();
+    return original.deadlineNanos();
   }
 
   @Override
   public void waitsFor(Wait next, long nowNanos) {
-    asked.waitsFor(next, nowNanos);
+    original.waitsFor(next, nowNanos);
   }
 
   @Override
-  public void appended(long at, long ofTerm, HybridTime stamp) {
-    index = at;
-    term = ofTerm;
-    time = stamp;
-    tellPlace(asked);
+  public void appended(long entryIndex, long entryTerm, HybridTime timestamp) {
+    index = entryIndex;
+    term = entryTerm;
+    time = timestamp;
+    tellPlace(original);
   }
 
   /// Reports this entry's log position to a call whose response may have to wait for more replicas.

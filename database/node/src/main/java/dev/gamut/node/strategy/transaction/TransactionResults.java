@@ -42,10 +42,10 @@ final class TransactionResults {
                 : "a partition no longer accepts its operation id");
   }
 
-  static Outcome.Aborted rejected(Result.Refused why) {
-    return why.equals(OtherPartitions.DROPPED)
+  static Outcome.Aborted rejected(Result.Refused error) {
+    return error.equals(OtherPartitions.DROPPED)
         ? Outcome.Aborted.DROPPED
-        : new Outcome.Aborted(-1, why.message());
+        : new Outcome.Aborted(-1, error.message());
   }
 
   /// Returns the response that makes a client send its transaction again, if a partition's table is
@@ -54,11 +54,11 @@ final class TransactionResults {
     if (result.equals(TransactionLocks.IN_CUTOVER)) {
       return TransactionLocks.IN_CUTOVER;
     }
-    boolean isGone =
+    boolean isRemoved =
         result.equals(Refusals.REPLACED)
             || result.equals(OtherPartitions.DROPPED)
             || result.equals(Result.Refused.ALTERED);
-    return isGone ? Result.Refused.ALTERED : null;
+    return isRemoved ? Result.Refused.ALTERED : null;
   }
 
   /// Whether the stored outcome belongs to this transaction, under its checksum in the other
@@ -86,15 +86,15 @@ final class TransactionResults {
 
   /// Returns the abort for a partition that was not ready in time, attributed to its first step.
   static Outcome.Aborted missing(
-      PartitionId partition, List<Step> steps, Result.@Nullable Refused trouble) {
-    if (OtherPartitions.DROPPED.equals(trouble)) {
+      PartitionId partition, List<Step> steps, Result.@Nullable Refused lastError) {
+    if (OtherPartitions.DROPPED.equals(lastError)) {
       return Outcome.Aborted.DROPPED;
     }
     return Outcome.Aborted.unavailable(
         steps.isEmpty() ? -1 : steps.getFirst().number(),
         // A redirect means that the request could not be forwarded to the leader.
-        trouble == null || trouble.leader() != null
+        lastError == null || lastError.leader() != null
             ? Text.format("its partition %s did not respond in time", partition)
-            : trouble.message());
+            : lastError.message());
   }
 }

@@ -19,8 +19,8 @@ final class WritePause {
   private long arrived;
 
   /// Starts a pause, and returns its mark for [#hasAdmittedSince].
-  long start(long cut) {
-    pauses.put(cut, arrived);
+  long start(long snapshotId) {
+    pauses.put(snapshotId, arrived);
     return arrived;
   }
 
@@ -43,8 +43,8 @@ final class WritePause {
     return arrived - waiting.size();
   }
 
-  void end(long cut) {
-    pauses.remove(cut);
+  void end(long snapshotId) {
+    pauses.remove(snapshotId);
     while (!waiting.isEmpty() && pauses.values().stream().allMatch(first -> admitted() < first)) {
       waiting.remove().run();
     }
