@@ -57,13 +57,13 @@ public final class ReplicaStarter {
   /// @param done receives the replica, or null if this node cannot serve it
   public void start(StrategyKind kind, Consumer<@Nullable Replica> done) {
     Strategy strategy = StrategyRegistry.of(kind);
-    if (kind == StrategyKind.LOCAL && isOfEarlierStay() && !descriptor.hasJoined(host.self())) {
+    if (kind == StrategyKind.LOCAL && hasLeftoverData() && !descriptor.hasJoined(host.self())) {
       // An online migration has replaced the table, but this node's catalog does not show it yet.
       done.accept(null);
-    } else if (isOfEarlierStay()) {
+    } else if (hasLeftoverData()) {
       ReplicaDataRemoval.remove(host.store(), descriptor, () -> true, () -> load(strategy, done));
-    } else if (isStoreWhole()) {
-      mendDerived(() -> load(strategy, done));
+    } else if (isStoreIntact()) {
+      repairIndexes(() -> load(strategy, done));
     } else if (group == null) {
       // The replica is new on this node, so the lost keys belonged to an earlier replica.
       ReplicaDataRemoval.remove(host.store(), descriptor, () -> true, () -> load(strategy, done));
@@ -75,7 +75,7 @@ public final class ReplicaStarter {
 
   /// Returns whether the store may contain leftovers of a Raft replica that has left this node.
   /// They must be deleted before the next replica starts.
-  private boolean isOfEarlierStay() {
+  private boolean hasLeftoverData() {
     return !descriptor.isLeaderless()
         && (group == null
             ? descriptor.hasJoined(host.self())
@@ -86,14 +86,14 @@ public final class ReplicaStarter {
   ///
   /// Checks only keys that a rebuild writes or deletes. The unused keys between them remain marked
   /// as lost, and would cause a rebuilt replica to be discarded at every start.
-  private boolean isStoreWhole() {
+  private boolean isStoreIntact() {
     PartitionId id = descriptor.id();
-    return isDataWhole()
+    return isDataIntact()
         && Stream.of(StoreKeys.position(id), StoreKeys.installing(id), StoreKeys.behind(id))
             .allMatch(key -> host.store().isWhole(key, key.successor()));
   }
 
-  private boolean isDataWhole() {
+  private boolean isDataIntact() {
     Store store = host.store();
     if (descriptor.isLeaderless()) {
       Bytes protocol = StoreKeys.protocol(descriptor);
@@ -105,7 +105,7 @@ public final class ReplicaStarter {
   }
 
   /// Deletes the local indexes if any part of them was lost, so that they are rebuilt.
-  private void mendDerived(Runnable next) {
+  private void repairIndexes(Runnable next) {
     Bytes derived = StoreKeys.derived(descriptor);
     if (host.store().isWhole(derived, StoreKeys.behind(derived))) {
       next.run();

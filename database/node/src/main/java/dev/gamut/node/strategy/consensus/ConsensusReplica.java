@@ -89,8 +89,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   record Origin(
       InitialState start,
       AppliedPosition applied,
-      LogCompaction.Kept kept,
-      StrategySettings tuning) {}
+      LogCompaction.GroupState groupState,
+      StrategySettings settings) {}
 
   ConsensusReplica(
       ReplicaHost host, PartitionDescriptor descriptor, StateMachine machine, Origin origin) {
@@ -115,18 +115,18 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
     if (transactions != null) {
       transactions.confirmLeadershipWith(reads::confirmLeadership);
-      reader.views().heldBy(transactions::serve, this::writeToLog, this::needsFullDisk);
+      reader.views().coordinateWith(transactions::serve, this::writeToLog, this::needsFullDisk);
     }
     this.replicaReads = new ReplicaReads(descriptor);
-    this.compaction = new LogCompaction(host, origin.kept(), origin.tuning().entriesKept());
+    this.compaction = new LogCompaction(host, origin.groupState(), origin.settings().entriesKept());
     this.rebalancing = new LeaderRebalancing(host, descriptor);
     this.leaderChanges = new LeaderChangeReporter(host, descriptor.id());
     this.members =
-        new GroupMembers(host, descriptor, origin.tuning(), this::step, () -> resignLeadership());
+        new GroupMembers(host, descriptor, origin.settings(), this::step, () -> resignLeadership());
     this.reporter = RaftEventReporter.of(host.probe(), descriptor.id());
     this.logWriter = new RaftLogWriter(host, compaction, reporter);
-    this.snapshots = new Snapshots(host, descriptor, machine, origin.tuning(), this::step);
-    int pageBytes = origin.tuning().raft().appendBytesMax();
+    this.snapshots = new Snapshots(host, descriptor, machine, origin.settings(), this::step);
+    int pageBytes = origin.settings().raft().appendBytesMax();
     this.trimmer = new LogTrimmer(host, descriptor, compaction, pageBytes, this::step);
     this.nonVotingMarker = new NonVotingMarker(host, descriptor.id());
     this.timers =
@@ -137,14 +137,14 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     List<RaftEffect> effects = new ArrayList<>();
     this.raft = new Raft(origin.start(), host.now(), effects, host::clusterVersion);
     this.status = new RaftStatus(descriptor, raft);
-    this.strangers = new StrangerFilter(host, descriptor.id(), origin.tuning().raft());
+    this.strangers = new StrangerFilter(host, descriptor.id(), origin.settings().raft());
     this.relay = new CommitRelay(host, raft, this::sendIfOpen);
-    this.appends = new AppendCoalescer(host, origin.tuning().raft(), this::deliver);
+    this.appends = new AppendCoalescer(host, origin.settings().raft(), this::deliver);
     feedAfter(() -> effects.forEach(this::execute));
   }
 
-  void begin() {
-    members.proceed(raft);
+  void start() {
+    members.reconcile(raft);
     new FirstCampaign(host, () -> !closed && raft.leader() == null, this::step).begin(descriptor);
   }
 
@@ -182,8 +182,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   public void handle(NodeCall call) {
     Operation operation = call.request().operation();
     if (operation instanceof Operation.Read read
-        && ReplicaReads.mayAnyAnswer(call)
-        && isServedHere(call, read)) {
+        && ReplicaReads.allowsAnyReplica(call)
+        && tryServeLocally(call, read)) {
       return;
     }
     if (raft.role() != Role.LEADER) {
@@ -226,14 +226,14 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   private void writeToLog(NodeCall call) {
     if (raft.role() == Role.LEADER && !closed) {
-      items.keepChanges();
+      items.syncRetention();
       writes.arrive(call);
     } else {
       call.answer(Refusals.notLeader(raft.responsiveLeader(host.monotonicNanos())), null);
     }
   }
 
-  private boolean isServedHere(NodeCall call, Operation.Read read) {
+  private boolean tryServeLocally(NodeCall call, Operation.Read read) {
     if (raft.isRecovering()) {
       // The store may contain a partial snapshot, or may have lost data.
       return false;
@@ -241,14 +241,14 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     if (raft.isGathering()) {
       step(new RaftEvent.ApplyGathered());
     }
-    if (!items.isWholeFor(read)
+    if (!items.isCompleteFor(read)
         || (!ReplicaReads.isEventual(call) && locks.reads().isLocked(read))) {
       // The leader serves the read once its result is determined.
       return false;
     }
     long applied = applier.position().index();
     long now = host.monotonicNanos();
-    Level.Kind level = replicaReads.given(call, applied, now);
+    Level.Kind level = replicaReads.satisfiedLevel(call, applied, now);
     if (level != null) {
       call.waitsFor(Wait.STORE, now);
       reads.serveNow(call, read, level, applied);
@@ -299,7 +299,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       long unappliedEntries = raft.lastIndex() - applier.position().index();
       writes.propose(host.monotonicNanos(), unappliedEntries, this::step);
     }
-    reads.ask(this::step);
+    reads.requestConfirmation(this::step);
   }
 
   /// Passes an event to Raft. Events that its effects cause are queued and processed afterward.
@@ -385,7 +385,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       trimmer.discardArchive();
       writes.leadershipLost();
       locks.endAll(Refusals.notLeader(null));
-      replicaReads.forget();
+      replicaReads.reset();
     }
     snapshots.install(
         chunk,
@@ -403,7 +403,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     trimmer.runMaintenance(raft, applier);
     snapshots.runMaintenance(raft);
     rebalancing.runMaintenance(raft, host.monotonicNanos(), this::step);
-    members.proceed(raft);
+    members.reconcile(raft);
     strangers.runMaintenance(raft);
     relay.runMaintenance(descriptor.id());
     items.runMaintenance();

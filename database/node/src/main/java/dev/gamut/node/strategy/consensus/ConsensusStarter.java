@@ -60,7 +60,7 @@ public final class ConsensusStarter {
   /// again, it does not vote until it has recovered, because it has lost its votes and the entries
   /// that it acknowledged.
   public static Bytes markOfLeft() {
-    return new LogCompaction.Kept(HardState.INITIAL, SnapshotPoint.ZERO, LogCompaction.LEFT)
+    return new LogCompaction.GroupState(HardState.INITIAL, SnapshotPoint.ZERO, LogCompaction.LEFT)
         .encode();
   }
 
@@ -77,7 +77,7 @@ public final class ConsensusStarter {
       @Nullable Bytes installing, AppliedPosition applied, Consumer<@Nullable Replica> done) {
     nonVotingMarker.find(
         loss -> {
-          behind = loss > kept().recovered();
+          behind = loss > groupState().recovered();
           startMarked(installing, applied, done);
         });
   }
@@ -88,7 +88,8 @@ public final class ConsensusStarter {
   public void startFromLocal(AppliedPosition applied) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
     var groupState =
-        new LogCompaction.Kept(new HardState(applied.term(), null, applied.index(), null), point);
+        new LogCompaction.GroupState(
+            new HardState(applied.term(), null, applied.index(), null), point);
     restartLog(
         groupState,
         new TermReader(host::readLog),
@@ -102,10 +103,11 @@ public final class ConsensusStarter {
       startBlank(done);
       return;
     }
-    LogCompaction.Kept groupState = kept();
+    LogCompaction.GroupState groupState = groupState();
     if (group != null && group.damaged()) {
       // A blank replica has no records until its first snapshot is installed.
-      rebuild(group.isLost() && behind ? "was being rebuilt" : "has damaged records", groupState, done);
+      rebuild(
+          group.isLost() && behind ? "was being rebuilt" : "has damaged records", groupState, done);
       return;
     }
     if (installing != null) {
@@ -121,9 +123,9 @@ public final class ConsensusStarter {
               installed -> {
                 Runnable restart = () -> restartLog(groupState, reader, applied, done);
                 if (isWiped(groupState) && applied.encode().equals(installed)) {
-                  doubt(restart);
+                  markBehindIfSuspect(restart);
                 } else {
-                  fallBehind("has applied more than its log holds", restart);
+                  markBehind("has applied more than its log holds", restart);
                 }
               });
       return;
@@ -131,18 +133,21 @@ public final class ConsensusStarter {
     reader.read(
         group,
         () ->
-            mendMembers(
+            repairMembership(
                 groupState,
                 reader,
-                repaired -> doubt(() -> finishUnlessForgetful(repaired, reader, applied, done))),
+                repaired ->
+                    markBehindIfSuspect(() -> finishCheckingTerm(repaired, reader, applied, done))),
         () -> rebuild("has records that cannot be read", groupState, done));
   }
 
   /// Repairs the membership after a crash. A pending membership is persisted before its log entry.
   /// If that entry was lost, the log may still contain an earlier pending membership that it was to
   /// overwrite, and that one is in effect.
-  private static void mendMembers(
-      LogCompaction.Kept groupState, TermReader reader, Consumer<LogCompaction.Kept> next) {
+  private static void repairMembership(
+      LogCompaction.GroupState groupState,
+      TermReader reader,
+      Consumer<LogCompaction.GroupState> next) {
     MemberLists lists = groupState.state().members();
     MemberLists.Listed pending = lists == null ? null : lists.pending();
     if (lists == null || pending == null || reader.has(pending.index(), pending.term())) {
@@ -154,13 +159,15 @@ public final class ConsensusStarter {
         Math.max(committed.index(), groupState.point().index()) + 1,
         null,
         found ->
-            next.accept(groupState.with(groupState.state().withMembers(new MemberLists(committed, found)))));
+            next.accept(
+                groupState.with(
+                    groupState.state().withMembers(new MemberLists(committed, found)))));
   }
 
   /// Returns whether the log was discarded for a snapshot and has not been restarted. The node then
   /// stopped right after the installation, and has acknowledged nothing since. In contrast, a log
   /// that lost its tail may have extended beyond the applied position.
-  private boolean isWiped(LogCompaction.Kept groupState) {
+  private boolean isWiped(LogCompaction.GroupState groupState) {
     return groupState.point().index() == 0 && (group == null || group.lastIndex() == 0);
   }
 
@@ -178,7 +185,7 @@ public final class ConsensusStarter {
   }
 
   /// Returns whether the replica is moving to this node, in which case an empty state is expected.
-  private boolean isOnItsWay() {
+  private boolean isMovingHere() {
     Move move = descriptor.peers().move();
     return move != null && move.brings(host.self());
   }
@@ -189,9 +196,9 @@ public final class ConsensusStarter {
   /// A replica that had left its group waits for a snapshot. It must not assume that the group is
   /// new: an outdated catalog may list only this replica, or others that have also left.
   private void startBlank(Consumer<@Nullable Replica> done) {
-    LogCompaction.Kept groupState = kept();
+    LogCompaction.GroupState groupState = groupState();
     boolean hadLeft = groupState.recovered() == LogCompaction.LEFT;
-    if (group != null && !hadLeft && !isOnItsWay()) {
+    if (group != null && !hadLeft && !isMovingHere()) {
       host.event(
           LogLine.of(
               "replica-lost",
@@ -203,7 +210,8 @@ public final class ConsensusStarter {
     }
     InitialState.Standing standing =
         hadLeft ? InitialState.Standing.INSTALLING : InitialState.Standing.BLANK;
-    Runnable startReplica = () -> finish(start(groupState, standing, null), AppliedPosition.START, groupState, done);
+    Runnable startReplica =
+        () -> finish(start(groupState, standing, null), AppliedPosition.START, groupState, done);
     if (behind) {
       startReplica.run();
     } else {
@@ -215,17 +223,22 @@ public final class ConsensusStarter {
   /// Starts a replica whose snapshot installation was interrupted. It waits for another snapshot.
   /// If its voting record is intact, it votes according to the log that it discarded.
   private void resumeInstalling(
-      @Nullable SnapshotPoint discardedLogEnd, LogCompaction.Kept groupState, Consumer<@Nullable Replica> done) {
-    if (discardedLogEnd == null || behind || isSuspect() || discardedLogEnd.term() > groupState.state().term()) {
+      @Nullable SnapshotPoint discardedLogEnd,
+      LogCompaction.GroupState groupState,
+      Consumer<@Nullable Replica> done) {
+    if (discardedLogEnd == null
+        || behind
+        || isSuspect()
+        || discardedLogEnd.term() > groupState.state().term()) {
       rebuild("was being rebuilt", groupState, done);
     } else {
       finish(rebuilding(groupState, discardedLogEnd), AppliedPosition.START, groupState, done);
     }
   }
 
-  private void doubt(Runnable next) {
+  private void markBehindIfSuspect(Runnable next) {
     if (isSuspect() && !behind) {
-      fallBehind("is in a journal that lost records, possibly including its latest", next);
+      markBehind("is in a journal that lost records, possibly including its latest", next);
     } else {
       next.run();
     }
@@ -240,73 +253,79 @@ public final class ConsensusStarter {
 
   /// Restarts the log after the applied position. The journal needs this before the next append.
   private void restartLog(
-      LogCompaction.Kept groupState,
+      LogCompaction.GroupState groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
     new LogCompaction(host, groupState, settings.entriesKept()).restart(point);
-    finishUnlessForgetful(groupState.with(point), reader, applied, done);
+    finishCheckingTerm(groupState.with(point), reader, applied, done);
   }
 
   /// Finishes the start, as a non-voter if the record of term and vote was lost. A term is always
   /// durable before its entries, so a log with a later term than the hard state shows that loss.
   /// The replica must not vote again in the terms that it has forgotten.
-  private void finishUnlessForgetful(
-      LogCompaction.Kept groupState,
+  private void finishCheckingTerm(
+      LogCompaction.GroupState groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     long term = Math.max(applied.term(), reader.lastTerm());
     if (term > groupState.state().term()) {
-      HardState state = new HardState(term, null, groupState.state().commit(), groupState.state().members());
-      LogCompaction.Kept raised = groupState.with(state);
-      fallBehind("has lost its term and vote", () -> finishWhole(raised, reader, applied, done));
+      HardState state =
+          new HardState(term, null, groupState.state().commit(), groupState.state().members());
+      LogCompaction.GroupState raised = groupState.with(state);
+      markBehind("has lost its term and vote", () -> finishWithLog(raised, reader, applied, done));
     } else {
-      finishWhole(groupState, reader, applied, done);
+      finishWithLog(groupState, reader, applied, done);
     }
   }
 
-  private void finishWhole(
-      LogCompaction.Kept groupState,
+  private void finishWithLog(
+      LogCompaction.GroupState groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
-    finish(whole(groupState, groupState.point(), reader, applied), applied, groupState, done);
+    finish(
+        stateWithLog(groupState, groupState.point(), reader, applied), applied, groupState, done);
   }
 
   /// Starts a replica that neither votes nor counts toward a quorum until a leader has rebuilt it.
-  private void rebuild(String reason, LogCompaction.Kept groupState, Consumer<@Nullable Replica> done) {
-    fallBehind(
+  private void rebuild(
+      String reason, LogCompaction.GroupState groupState, Consumer<@Nullable Replica> done) {
+    markBehind(
         reason + ": waits for a snapshot",
         () -> finish(rebuilding(groupState, null), AppliedPosition.START, groupState, done));
   }
 
-  private void fallBehind(String reason, Runnable next) {
+  private void markBehind(String reason, Runnable next) {
     host.event(LogLine.of("replica-behind", "partition", descriptor.id(), "reason", reason));
     behind = true;
-    nonVotingMarker.set(descriptor.id(), kept().recovered() + 1, next);
+    nonVotingMarker.set(descriptor.id(), groupState().recovered() + 1, next);
   }
 
-  private LogCompaction.Kept kept() {
-    return kept(descriptor, group);
+  private LogCompaction.GroupState groupState() {
+    return groupState(descriptor, group);
   }
 
-  private static LogCompaction.Kept kept(
+  private static LogCompaction.GroupState groupState(
       PartitionDescriptor descriptor, @Nullable RecoveredGroup group) {
     Bytes state = group == null ? Bytes.EMPTY : group.state();
     if (state.isEmpty()) {
-      return new LogCompaction.Kept(HardState.INITIAL, SnapshotPoint.ZERO);
+      return new LogCompaction.GroupState(HardState.INITIAL, SnapshotPoint.ZERO);
     }
     try {
-      return LogCompaction.Kept.decode(state);
+      return LogCompaction.GroupState.decode(state);
     } catch (MalformedException e) {
       throw new IllegalStateException("the state of " + descriptor.id() + " is unreadable", e);
     }
   }
 
-  private InitialState whole(
-      LogCompaction.Kept groupState, SnapshotPoint point, TermReader reader, AppliedPosition applied) {
+  private InitialState stateWithLog(
+      LogCompaction.GroupState groupState,
+      SnapshotPoint point,
+      TermReader reader,
+      AppliedPosition applied) {
     boolean empty = reader.runs().isEmpty();
     return new InitialState(
         host.self(),
@@ -323,17 +342,21 @@ public final class ConsensusStarter {
         host.seed());
   }
 
-  private InitialState rebuilding(LogCompaction.Kept groupState, @Nullable SnapshotPoint discardedLogEnd) {
+  private InitialState rebuilding(
+      LogCompaction.GroupState groupState, @Nullable SnapshotPoint discardedLogEnd) {
     return start(groupState, InitialState.Standing.INSTALLING, discardedLogEnd);
   }
 
   /// Returns an initial state with an empty log.
   private InitialState start(
-      LogCompaction.Kept groupState, InitialState.Standing standing, @Nullable SnapshotPoint discardedLogEnd) {
+      LogCompaction.GroupState groupState,
+      InitialState.Standing standing,
+      @Nullable SnapshotPoint discardedLogEnd) {
     return new InitialState(
         host.self(),
         membership(),
-        new HardState(groupState.state().term(), groupState.state().vote(), 0, groupState.state().members()),
+        new HardState(
+            groupState.state().term(), groupState.state().vote(), 0, groupState.state().members()),
         SnapshotPoint.ZERO,
         List.of(),
         0,
@@ -362,7 +385,7 @@ public final class ConsensusStarter {
   /// replicas in the catalog, plus the one that a move has yet to remove from the group.
   private static Membership membership(
       PartitionDescriptor descriptor, @Nullable RecoveredGroup group, int votersMax) {
-    MemberLists known = kept(descriptor, group).state().members();
+    MemberLists known = groupState(descriptor, group).state().members();
     if (known != null) {
       return known.latest().members();
     }
@@ -377,12 +400,15 @@ public final class ConsensusStarter {
   private void finish(
       InitialState start,
       AppliedPosition applied,
-      LogCompaction.Kept groupState,
+      LogCompaction.GroupState groupState,
       Consumer<@Nullable Replica> done) {
     ConsensusReplica replica =
         new ConsensusReplica(
-            host, descriptor, machine, new ConsensusReplica.Origin(start, applied, groupState, settings));
+            host,
+            descriptor,
+            machine,
+            new ConsensusReplica.Origin(start, applied, groupState, settings));
     done.accept(replica);
-    replica.begin();
+    replica.start();
   }
 }

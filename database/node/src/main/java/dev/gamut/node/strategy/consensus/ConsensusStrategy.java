@@ -40,15 +40,16 @@ public final class ConsensusStrategy implements Strategy {
   }
 
   /// Returns a callback that wraps the Raft replica of a lock or single-leader partition.
-  private static Consumer<@Nullable Replica> serving(
+  private static Consumer<@Nullable Replica> wrapping(
       Recovered recovered, Consumer<@Nullable Replica> done) {
     return replica ->
-        done.accept(replica instanceof ConsensusReplica log ? around(log, recovered) : replica);
+        done.accept(replica instanceof ConsensusReplica log ? wrap(log, recovered) : replica);
   }
 
-  private static Replica around(ConsensusReplica log, Recovered recovered) {
+  private static Replica wrap(ConsensusReplica log, Recovered recovered) {
     return switch (recovered.machine()) {
-      case LockStateMachine locks -> new LockReplica(recovered.host(), log, log::leadingTerm, locks);
+      case LockStateMachine locks ->
+          new LockReplica(recovered.host(), log, log::leadingTerm, locks);
       case SingleLeaderStateMachine machine ->
           new SingleLeaderReplica(
               recovered.host(),
@@ -85,7 +86,7 @@ public final class ConsensusStrategy implements Strategy {
       startDamaged(replica, SilentReplica.BEHIND, done);
     } else {
       starter(replica, replica.group())
-          .start(replica.installing(), replica.applied(), serving(replica, done));
+          .start(replica.installing(), replica.applied(), wrapping(replica, done));
     }
   }
 
@@ -93,8 +94,10 @@ public final class ConsensusStrategy implements Strategy {
     boolean canLose =
         recovered.machine() instanceof SingleLeaderStateMachine machine
             && machine.acknowledgement().canLose();
-    StrategySettings settings = canLose ? recovered.settings().reportingTails() : recovered.settings();
-    return new ConsensusStarter(recovered.host(), recovered.descriptor(), recovered.machine(), group, settings);
+    StrategySettings settings =
+        canLose ? recovered.settings().reportingTails() : recovered.settings();
+    return new ConsensusStarter(
+        recovered.host(), recovered.descriptor(), recovered.machine(), group, settings);
   }
 
   /// Discards the replica's state and waits for a snapshot, or quarantines an only replica.
@@ -107,6 +110,6 @@ public final class ConsensusStrategy implements Strategy {
     RecoveredGroup group = replica.group();
     Bytes state = group == null ? Bytes.EMPTY : group.state();
     starter(replica, RecoveredGroup.damaged(replica.descriptor().id(), state))
-        .start(null, AppliedPosition.START, serving(replica, done));
+        .start(null, AppliedPosition.START, wrapping(replica, done));
   }
 }

@@ -11,7 +11,7 @@ final class EntryLoader {
   private EntryLoader() {}
 
   /// @param isInLog tests whether the log still contains an index when the read completes. The log
-  ///     may have been truncated or replaced by a snapshot, or the replica may have been closed
+  ///   may have been truncated or replaced by a snapshot, or the replica may have been closed
   static void load(
       ReplicaHost host,
       RaftEffect.LoadEntries load,

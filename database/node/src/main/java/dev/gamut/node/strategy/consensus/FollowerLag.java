@@ -23,8 +23,8 @@ final class FollowerLag {
   private static final Limit SILENCE_NANOS =
       new Limit("consensus.leader-silence", ofSeconds(10), ofSeconds(1), ofSeconds(3));
 
-  private boolean hasHeardLeader;
-  private long heardNanos;
+  private boolean hasLeaderContact;
+  private long lastContactNanos;
   private boolean isInRound;
   private long target;
   private long roundStartNanos;
@@ -33,9 +33,9 @@ final class FollowerLag {
   private boolean hasCaughtUp;
 
   /// Records a message of the current leader, after the follower has processed it.
-  void heard(RaftMessage message, long ownCommit, long nowNanos) {
-    hasHeardLeader = true;
-    heardNanos = nowNanos;
+  void received(RaftMessage message, long ownCommit, long nowNanos) {
+    hasLeaderContact = true;
+    lastContactNanos = nowNanos;
     if (message instanceof RaftMessage.AppendEntries append) {
       advance(append.commit(), ownCommit, nowNanos);
     } else if (message instanceof RaftMessage.Heartbeat heartbeat) {
@@ -71,10 +71,10 @@ final class FollowerLag {
   boolean isBehind(long nowNanos) {
     return isInRound
         && hasLeader(nowNanos)
-        && (wasRoundLong || SHORT_ROUND_NANOS.isExceededBy(heardNanos - roundStartNanos));
+        && (wasRoundLong || SHORT_ROUND_NANOS.isExceededBy(lastContactNanos - roundStartNanos));
   }
 
   private boolean hasLeader(long nowNanos) {
-    return hasHeardLeader && !SILENCE_NANOS.isReachedBy(nowNanos - heardNanos);
+    return hasLeaderContact && !SILENCE_NANOS.isReachedBy(nowNanos - lastContactNanos);
   }
 }

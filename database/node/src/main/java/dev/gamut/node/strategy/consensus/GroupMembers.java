@@ -40,20 +40,20 @@ import org.jspecify.annotations.Nullable;
 /// Each step compares the target membership with the log from scratch, so leader changes and
 /// canceled moves need no special handling.
 final class GroupMembers {
-  private static final Limit LOOK_NANOS =
+  private static final Limit CHECK_INTERVAL_NANOS =
       new Limit("consensus.membership-interval", ofMillis(50), ofMillis(10), ofMillis(300));
 
   /// A request to advance a move may be lost, so it is resent until the catalog changes.
-  private static final Limit SUGGEST_NANOS =
+  private static final Limit RESEND_NANOS =
       new Limit("consensus.move-resend", ofMillis(500), ofMillis(50), ofMillis(200));
 
   /// How long a departing node stays in the catalog's group, so that it learns of its removal.
-  private static final long FAREWELL_NANOS = 500_000_000L;
+  private static final long DEPARTURE_GRACE_NANOS = 500_000_000L;
 
   /// How long a node that is about to leave the cluster is prevented from voting.
   private static final long RELEASED_NANOS = 10_000_000_000L;
 
-  private static final String HOLDS_MORE =
+  private static final String UNREPORTED_WRITES =
       "it may have acknowledged writes that no other replica has: start it, or declare it lost";
 
   private final ReplicaHost host;
@@ -102,7 +102,7 @@ final class GroupMembers {
     return new Membership(replicas.subList(0, voters), replicas.subList(voters, replicas.size()));
   }
 
-  private Membership wanted(Membership now) {
+  private Membership targetMembership(Membership now) {
     List<NodeId> replicas = new ArrayList<>(descriptor.replicas());
     Move move = descriptor.peers().move();
     if (move != null && (move.stage() == Move.Stage.JOINING || isTooLateToWithdraw(now))) {
@@ -156,7 +156,7 @@ final class GroupMembers {
     if (!votes || lists.latest().members().size() == 1) {
       return true;
     }
-    proceed(raft);
+    reconcile(raft);
     return false;
   }
 
@@ -164,42 +164,42 @@ final class GroupMembers {
   void reconfigure(PartitionDescriptor next, Raft raft) {
     descriptor = next;
     if (next.id().equals(PartitionId.CATALOG)) {
-      notBeforeNanos = host.monotonicNanos() + FAREWELL_NANOS;
+      notBeforeNanos = host.monotonicNanos() + DEPARTURE_GRACE_NANOS;
     }
     suggestedNanos = Long.MIN_VALUE;
     reportedReason = null;
-    proceed(raft);
+    reconcile(raft);
   }
 
   /// Makes the next membership change, if any, and schedules another check. Followers schedule it
   /// too, because they may become the leader.
-  void proceed(Raft raft) {
+  void reconcile(Raft raft) {
     if (closed || (descriptor.peers().move() == null && isSettled(raft))) {
       return;
     }
     if (raft.role() == Role.LEADER) {
-      host.ifCatalogIsNewest(() -> lead(raft));
+      host.ifCatalogIsNewest(() -> reconcileAsLeader(raft));
     }
     if (timer == null) {
       timer =
           host.loop()
               .schedule(
-                  host.monotonicNanos() + LOOK_NANOS.get(),
+                  host.monotonicNanos() + CHECK_INTERVAL_NANOS.get(),
                   () -> {
                     timer = null;
-                    proceed(raft);
+                    reconcile(raft);
                   });
     }
   }
 
   private boolean isSettled(Raft raft) {
     MemberLists lists = raft.members();
-    return lists.pending() == null && next(lists.latest().members()) == null;
+    return lists.pending() == null && nextChange(lists.latest().members()) == null;
   }
 
   /// Takes the leader's next step. Requires the latest catalog: with a stale one, the leader would
   /// revert changes that others have made since.
-  private void lead(Raft raft) {
+  private void reconcileAsLeader(Raft raft) {
     MemberLists lists = raft.members();
     boolean leads = !closed && raft.role() == Role.LEADER;
     boolean isPending = lists.pending() != null && !Defect.COMPLETE_MOVE_BEFORE_COMMIT.isPlanted();
@@ -207,13 +207,13 @@ final class GroupMembers {
       return;
     }
     Membership now = lists.latest().members();
-    RaftEvent.ChangeMember next = next(now);
+    RaftEvent.ChangeMember next = nextChange(now);
     if (next == null) {
-      suggest(isTooLateToWithdraw(now));
+      advanceMove(isTooLateToWithdraw(now));
     } else if (next.node().equals(host.self())) {
       resign.run();
-    } else if (next.role() != MemberRole.VOTER && mayHoldMore(next.node(), raft)) {
-      tell(next.node(), HOLDS_MORE);
+    } else if (next.role() != MemberRole.VOTER && mayHaveUnreportedWrites(next.node(), raft)) {
+      reportBlocked(next.node(), UNREPORTED_WRITES);
     } else if (!wouldRemainCrowded(now, next)) {
       step.accept(next);
     }
@@ -225,7 +225,7 @@ final class GroupMembers {
     if (!descriptor.id().equals(PartitionId.CATALOG) || next.role() != MemberRole.VOTER) {
       return false;
     }
-    List<NodeId> target = wanted(now).voters();
+    List<NodeId> target = targetMembership(now).voters();
     return target.containsAll(now.voters())
         && SiteTolerance.crowded(host.catalog(), now.voters()).isEmpty()
         && target.stream().anyMatch(node -> !now.isVoter(node) && host.isUnreachable(node));
@@ -233,7 +233,7 @@ final class GroupMembers {
 
   /// Returns whether a voter may have acknowledged writes that it has not reported. A node to which
   /// the catalog no longer assigns a replica cannot report any.
-  private boolean mayHoldMore(NodeId node, Raft raft) {
+  private boolean mayHaveUnreportedWrites(NodeId node, Raft raft) {
     Move move = descriptor.peers().move();
     return canLose
         && descriptor.participants().contains(node)
@@ -243,8 +243,8 @@ final class GroupMembers {
   }
 
   /// Returns the next membership change, or null if the membership matches the target.
-  private RaftEvent.@Nullable ChangeMember next(Membership now) {
-    Membership target = wanted(now);
+  private RaftEvent.@Nullable ChangeMember nextChange(Membership now) {
+    Membership target = targetMembership(now);
     List<NodeId> all = new ArrayList<>(target.voters());
     all.addAll(target.learners());
     for (NodeId node : all) {
@@ -282,10 +282,10 @@ final class GroupMembers {
         : null;
   }
 
-  private void suggest(boolean revert) {
+  private void advanceMove(boolean revert) {
     long now = host.monotonicNanos();
     boolean isDue =
-        suggestedNanos == Long.MIN_VALUE || SUGGEST_NANOS.isReachedBy(now - suggestedNanos);
+        suggestedNanos == Long.MIN_VALUE || RESEND_NANOS.isReachedBy(now - suggestedNanos);
     if (descriptor.peers().move() != null && isDue) {
       suggestedNanos = now;
       host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.stage(), revert));
@@ -297,11 +297,11 @@ final class GroupMembers {
     boolean needsOperator =
         reason == ChangeRefusal.NO_LIVE_MAJORITY || reason == ChangeRefusal.TOO_MANY;
     if (needsOperator) {
-      tell(node, reason.text());
+      reportBlocked(node, reason.text());
     }
   }
 
-  private void tell(NodeId node, String reason) {
+  private void reportBlocked(NodeId node, String reason) {
     if (!reason.equals(reportedReason)) {
       reportedReason = reason;
       host.event(

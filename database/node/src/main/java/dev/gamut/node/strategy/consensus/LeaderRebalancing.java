@@ -30,18 +30,18 @@ final class LeaderRebalancing {
   private static final long SILENCE_NANOS = 2_000_000_000L;
 
   private static final Limit LAG_MAX = new Limit("consensus.transfer-lag", 1_000, 10, 30);
-  private static final long PAUSE_NANOS_MIN = 1_000_000_000L;
+  private static final long BACKOFF_NANOS_MIN = 1_000_000_000L;
 
   /// A node whose leader has resigned stops within this time, and must not regain leadership first.
   private static final long RESIGNING_NANOS = 2_000_000_000L;
 
   /// The initial backoff before a resigning leader tries another successor.
-  private static final long RESIGN_PAUSE_NANOS_MIN = 250_000_000L;
+  private static final long RESIGN_BACKOFF_NANOS_MIN = 250_000_000L;
 
   /// How long an operator's choice of leader remains valid if it does not take effect.
   private static final long CHOICE_NANOS = 10_000_000_000L;
 
-  private static final long PAUSE_NANOS_MAX = 64 * PAUSE_NANOS_MIN;
+  private static final long BACKOFF_NANOS_MAX = 64 * BACKOFF_NANOS_MIN;
 
   private final ReplicaHost host;
   private final NodeId self;
@@ -49,7 +49,7 @@ final class LeaderRebalancing {
   private NodeId preferred;
   private @Nullable NodeId chosen;
   private long chosenNanos;
-  private long backoffNanos = PAUSE_NANOS_MIN;
+  private long backoffNanos = BACKOFF_NANOS_MIN;
   private long notBeforeNanos = Long.MIN_VALUE;
   private @Nullable NodeId lastLeader;
 
@@ -57,7 +57,7 @@ final class LeaderRebalancing {
   private @Nullable NodeId successor;
 
   private long successorTerm;
-  private long resignBackoffNanos = RESIGN_PAUSE_NANOS_MIN;
+  private long resignBackoffNanos = RESIGN_BACKOFF_NANOS_MIN;
   private long resignNotBeforeNanos = Long.MIN_VALUE;
 
   LeaderRebalancing(ReplicaHost host, PartitionDescriptor descriptor) {
@@ -76,7 +76,7 @@ final class LeaderRebalancing {
   /// another, because nodes forget it on restart and must not disagree about it.
   void choose(NodeId leader, long nowNanos) {
     if (!leader.equals(chosen)) {
-      backoffNanos = PAUSE_NANOS_MIN;
+      backoffNanos = BACKOFF_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }
     chosen = leader;
@@ -91,7 +91,10 @@ final class LeaderRebalancing {
 
   /// Records a leader change; `leader` is null if no leader is known.
   void leaderChanged(@Nullable NodeId leader, long nowNanos) {
-    if (leader != null && !leader.equals(chosen) && lastLeader != null && lastLeader.equals(chosen)) {
+    if (leader != null
+        && !leader.equals(chosen)
+        && lastLeader != null
+        && lastLeader.equals(chosen)) {
       chosen = null;
     }
     if (self.equals(leader) && preferred.equals(lastLeader)) {
@@ -100,12 +103,12 @@ final class LeaderRebalancing {
     }
     lastLeader = leader == null ? lastLeader : leader;
     if (leader != null && !self.equals(leader)) {
-      resignBackoffNanos = RESIGN_PAUSE_NANOS_MIN;
+      resignBackoffNanos = RESIGN_BACKOFF_NANOS_MIN;
       resignNotBeforeNanos = Long.MIN_VALUE;
     }
     // Electing the preferred replica after a failed transfer to the chosen one keeps the backoff.
     if (preferred.equals(leader) && preferred.equals(preferred(nowNanos))) {
-      backoffNanos = PAUSE_NANOS_MIN;
+      backoffNanos = BACKOFF_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }
   }
@@ -116,7 +119,7 @@ final class LeaderRebalancing {
       resign(raft, nowNanos, pressure::isKeepingUp, step);
       return;
     }
-    NodeId target = due(raft, nowNanos);
+    NodeId target = dueTarget(raft, nowNanos);
     if (target != null) {
       step.accept(new RaftEvent.TransferLeadership(target));
     }
@@ -173,13 +176,13 @@ final class LeaderRebalancing {
       successor = ready.get(successorIndex);
       successorTerm = raft.term();
       resignNotBeforeNanos = nowNanos + resignBackoffNanos;
-      resignBackoffNanos = Math.min(2 * resignBackoffNanos, PAUSE_NANOS_MAX);
+      resignBackoffNanos = Math.min(2 * resignBackoffNanos, BACKOFF_NANOS_MAX);
     }
     step.accept(new RaftEvent.TransferLeadership(ready.get(successorIndex)));
     return raft.role() == Role.LEADER;
   }
 
-  private @Nullable NodeId due(Raft raft, long nowNanos) {
+  private @Nullable NodeId dueTarget(Raft raft, long nowNanos) {
     NodeId wanted = preferred(nowNanos);
     if (raft.role() != Role.LEADER
         || wanted.equals(self)
@@ -193,7 +196,7 @@ final class LeaderRebalancing {
     for (FollowerStatus follower : raft.followers()) {
       if (follower.node().equals(wanted) && isReady(raft, follower, nowNanos)) {
         notBeforeNanos = nowNanos + backoffNanos;
-        backoffNanos = Math.min(2 * backoffNanos, PAUSE_NANOS_MAX);
+        backoffNanos = Math.min(2 * backoffNanos, BACKOFF_NANOS_MAX);
         return wanted;
       }
     }

@@ -52,7 +52,7 @@ final class LinearizableReads {
   private long lastRoundNanos;
 
   /// Reads that are confirmed together.
-  private record Round(List<NodeCall> calls, long askedNanos) {}
+  private record Round(List<NodeCall> calls, long requestedNanos) {}
 
   private record Confirmed(long index, Round round) {}
 
@@ -87,8 +87,8 @@ final class LinearizableReads {
     host.touch();
   }
 
-  void ask(Consumer<RaftEvent> step) {
-    askForReads(step);
+  void requestConfirmation(Consumer<RaftEvent> step) {
+    requestReadIndex(step);
     if (!arrivedTasks.isEmpty()) {
       unconfirmedTasks.put(++lastId, List.copyOf(arrivedTasks));
       arrivedTasks.clear();
@@ -96,7 +96,7 @@ final class LinearizableReads {
     }
   }
 
-  private void askForReads(Consumer<RaftEvent> step) {
+  private void requestReadIndex(Consumer<RaftEvent> step) {
     if (arrived.isEmpty()) {
       return;
     }
@@ -104,7 +104,7 @@ final class LinearizableReads {
     arrived.forEach(call -> call.waitsFor(Wait.REPLICAS, now));
     Round round = new Round(arrived, now);
     arrived = new ArrayList<>();
-    begin(round, step);
+    startRound(round, step);
   }
 
   /// Notifies the followers that clients are reading, unless a recent round has done so already.
@@ -112,7 +112,7 @@ final class LinearizableReads {
   void announce(Consumer<RaftEvent> step) {
     if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS.get() / 2) {
       // Acknowledged writes are not committed yet, so this round must not bound staleness.
-      begin(new Round(List.of(), Long.MIN_VALUE), step);
+      startRound(new Round(List.of(), Long.MIN_VALUE), step);
     }
   }
 
@@ -121,7 +121,7 @@ final class LinearizableReads {
     return arrived.isEmpty() && unconfirmed.isEmpty() && confirmed.isEmpty() && locks.isEmpty();
   }
 
-  private void begin(Round round, Consumer<RaftEvent> step) {
+  private void startRound(Round round, Consumer<RaftEvent> step) {
     lastRoundNanos = host.monotonicNanos();
     unconfirmed.put(++lastId, round);
     ReplicaObserver probe = host.probe();
@@ -134,7 +134,7 @@ final class LinearizableReads {
   /// Handles a confirmed read index.
   ///
   /// @return when the confirmation was requested, or [Long#MIN_VALUE] if it does not bound
-  ///     staleness
+  ///   staleness
   long ready(long id, long index, long appliedIndex) {
     List<Runnable> tasks = unconfirmedTasks.remove(id);
     if (tasks != null) {
@@ -155,7 +155,7 @@ final class LinearizableReads {
       DefensiveBranch.READ_AWAITS_APPLY.taken();
       confirmed.add(new Confirmed(index, round));
     }
-    return round.askedNanos();
+    return round.requestedNanos();
   }
 
   void applied(long appliedIndex) {
@@ -166,7 +166,8 @@ final class LinearizableReads {
 
   private void serve(Round round, long position) {
     AppliedStateReader.Given guarantee =
-        reader.given(Level.Kind.LINEARIZABLE, () -> answeredBy.since(round.askedNanos()), position);
+        reader.given(
+            Level.Kind.LINEARIZABLE, () -> answeredBy.since(round.requestedNanos()), position);
     long now = host.monotonicNanos();
     for (NodeCall call : round.calls()) {
       if (now >= call.deadlineNanos()) {
@@ -201,16 +202,18 @@ final class LinearizableReads {
   }
 
   void close() {
-    arrived.forEach(LinearizableReads::refuseStopping);
-    unconfirmed.values().forEach(round -> round.calls().forEach(LinearizableReads::refuseStopping));
+    arrived.forEach(LinearizableReads::rejectAsStopping);
+    unconfirmed
+        .values()
+        .forEach(round -> round.calls().forEach(LinearizableReads::rejectAsStopping));
     confirmed.forEach(
-        waiting -> waiting.round().calls().forEach(LinearizableReads::refuseStopping));
+        waiting -> waiting.round().calls().forEach(LinearizableReads::rejectAsStopping));
     arrived.clear();
     unconfirmed.clear();
     confirmed.clear();
   }
 
-  private static void refuseStopping(NodeCall call) {
+  private static void rejectAsStopping(NodeCall call) {
     call.refuse(Result.Reason.DRAINING, "the replica is stopping");
   }
 
@@ -218,15 +221,15 @@ final class LinearizableReads {
   record AnsweredBy(NodeId self, Supplier<List<FollowerStatus>> followers) {
     /// Returns the replicas that have responded since the given time.
     List<NodeId> since(long nanos) {
-      return those(follower -> follower.lastContactNanos() >= nanos);
+      return matching(follower -> follower.lastContactNanos() >= nanos);
     }
 
     /// Returns the replicas that have stored an entry durably.
     List<NodeId> holding(long index) {
-      return those(follower -> follower.matchIndex() >= index);
+      return matching(follower -> follower.matchIndex() >= index);
     }
 
-    private List<NodeId> those(Predicate<FollowerStatus> answered) {
+    private List<NodeId> matching(Predicate<FollowerStatus> answered) {
       List<NodeId> nodes = new ArrayList<>();
       nodes.add(self);
       for (FollowerStatus follower : followers.get()) {

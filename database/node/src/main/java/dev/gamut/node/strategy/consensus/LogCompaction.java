@@ -21,15 +21,15 @@ import dev.gamut.replication.raft.message.Role;
 final class LogCompaction {
   private static final RarePath FOLLOWERS_IGNORED = new RarePath("consensus.early-compaction");
 
-  /// The value of [Kept#recovered] for a replica that has left its group. Such a replica counts as
-  /// having lost all its data, whatever the store contains.
+  /// The value of [GroupState#recovered] for a replica that has left its group. Such a replica
+  /// counts as having lost all its data, whatever the store contains.
   static final long LEFT = -1;
 
   /// How many applied entries are retained, so that a short outage does not require a snapshot.
   private final long retainedEntries;
 
   private final ReplicaHost host;
-  private Kept groupState;
+  private GroupState groupState;
 
   /// The state record that the journal stores with a group's log.
   ///
@@ -39,22 +39,22 @@ final class LogCompaction {
   /// has changed, appends the [MemberLists] to format 2.
   ///
   /// @param recovered the number of the last data loss that the replica recovered from (see
-  ///     [NonVotingMarker]); 0 for none, or [#LEFT]
-  record Kept(HardState state, SnapshotPoint point, long recovered) {
+  ///   [NonVotingMarker]); 0 for none, or [#LEFT]
+  record GroupState(HardState state, SnapshotPoint point, long recovered) {
     private static final int FORMAT = 1;
     private static final int FORMAT_RECOVERED = 2;
     private static final int FORMAT_MEMBERS = 3;
 
-    Kept(HardState state, SnapshotPoint point) {
+    GroupState(HardState state, SnapshotPoint point) {
       this(state, point, 0);
     }
 
-    Kept with(HardState next) {
-      return new Kept(next, point, recovered);
+    GroupState with(HardState next) {
+      return new GroupState(next, point, recovered);
     }
 
-    Kept with(SnapshotPoint next) {
-      return new Kept(state, next, recovered);
+    GroupState with(SnapshotPoint next) {
+      return new GroupState(state, next, recovered);
     }
 
     Bytes encode() {
@@ -72,7 +72,7 @@ final class LogCompaction {
       return out.take();
     }
 
-    static Kept decode(Bytes bytes) throws MalformedException {
+    static GroupState decode(Bytes bytes) throws MalformedException {
       ByteReader in = new ByteReader(bytes);
       int format = in.u8();
       if (format < FORMAT || format > FORMAT_MEMBERS) {
@@ -83,17 +83,17 @@ final class LogCompaction {
       long recovered = format == FORMAT ? 0 : in.varint();
       MemberLists members = format == FORMAT_MEMBERS ? MemberLists.read(in) : null;
       in.finish();
-      return new Kept(state.withMembers(members), point, recovered);
+      return new GroupState(state.withMembers(members), point, recovered);
     }
   }
 
-  LogCompaction(ReplicaHost host, Kept groupState, long retainedEntries) {
+  LogCompaction(ReplicaHost host, GroupState groupState, long retainedEntries) {
     this.host = host;
     this.groupState = groupState;
     this.retainedEntries = retainedEntries;
   }
 
-  void keep(HardState state) {
+  void persist(HardState state) {
     groupState = groupState.with(state);
     host.logState(groupState.encode());
   }
@@ -110,7 +110,7 @@ final class LogCompaction {
     if (isNewGroup) {
       host.groupIsNew();
     }
-    groupState = new Kept(groupState.state(), groupState.point(), nextLoss());
+    groupState = new GroupState(groupState.state(), groupState.point(), nextLoss());
     host.logState(groupState.encode());
   }
 
@@ -127,23 +127,23 @@ final class LogCompaction {
 
   /// Drops the log up to a position.
   void truncate(AppliedPosition at) {
-    point(new SnapshotPoint(at.index(), at.term(), at.time()));
+    persistPoint(new SnapshotPoint(at.index(), at.term(), at.time()));
     host.logStart(at.index() + 1);
   }
 
   /// Drops the entire log at the start of a snapshot installation.
   void wipe() {
     host.logReset();
-    point(SnapshotPoint.ZERO);
+    persistPoint(SnapshotPoint.ZERO);
   }
 
   /// Restarts the log after an installed snapshot.
   void restart(SnapshotPoint at) {
     host.logStart(at.index() + 1);
-    point(at);
+    persistPoint(at);
   }
 
-  private void point(SnapshotPoint at) {
+  private void persistPoint(SnapshotPoint at) {
     groupState = groupState.with(at);
     host.logState(groupState.encode());
   }

@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 /// `InitialState.Standing.BEHIND`).
 ///
 /// The marker is durable before the replica does anything else. It identifies the loss by a number,
-/// and the journal records the last recovered loss ([LogCompaction.Kept#recovered]). That record is
-/// durable immediately, whereas a deleted marker can reappear after a crash. If such a marker
-/// counted, a cluster-wide power failure could leave no replica that may vote.
+/// and the journal records the last recovered loss ([LogCompaction.GroupState#recovered]). That
+/// record is durable immediately, whereas a deleted marker can reappear after a crash. If such a
+/// marker counted, a cluster-wide power failure could leave no replica that may vote.
 final class NonVotingMarker {
   private final Store store;
   private final Bytes key;

@@ -41,7 +41,7 @@ final class RaftLogWriter {
     // A crash can separate the two writes. Recovery ignores a pending membership without its entry,
     // but could not detect the reverse.
     if (state != null && state.hasPendingMembers()) {
-      compaction.keep(state);
+      compaction.persist(state);
     }
     for (Entry entry : persist.entries()) {
       reporter.appended(entry);
@@ -51,7 +51,7 @@ final class RaftLogWriter {
       host.logEntry(entry.index(), entry::write);
     }
     if (state != null && !state.hasPendingMembers()) {
-      compaction.keep(state);
+      compaction.persist(state);
     }
     host.onceDurable(
         () -> {

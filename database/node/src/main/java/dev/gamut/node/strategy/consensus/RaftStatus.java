@@ -35,11 +35,11 @@ final class RaftStatus {
             raft.commitIndex(),
             raft.lastIndex(),
             FollowerStatus.lag(raft.followers(), raft.lastIndex()))
-        .with(behind(nowNanos));
+        .with(laggingFollowers(nowNanos));
   }
 
   /// Returns the lagging followers, except those whose position this leader does not know yet.
-  private List<NodeStatus.PeerStatus> behind(long nowNanos) {
+  private List<NodeStatus.PeerStatus> laggingFollowers(long nowNanos) {
     List<NodeStatus.PeerStatus> behind = new ArrayList<>();
     for (FollowerStatus follower : raft.followers()) {
       long missingEntries = raft.lastIndex() - follower.matchIndex();
@@ -60,7 +60,7 @@ final class RaftStatus {
   /// Records a message that the replica has processed.
   void received(RaftMessage message, long nowNanos) {
     if (message.isFromLeader() && message.term() == raft.term()) {
-      lag.heard(message, raft.commitIndex(), nowNanos);
+      lag.received(message, raft.commitIndex(), nowNanos);
     }
   }
 

@@ -33,7 +33,7 @@ final class ReplicaReads {
 
   /// Returns whether the read's consistency level allows a replica other than the leader to serve
   /// it.
-  static boolean mayAnyAnswer(NodeCall call) {
+  static boolean allowsAnyReplica(NodeCall call) {
     return switch (call.request().envelope().level().rungs().getFirst().kind()) {
       case EVENTUAL, SESSION, BOUNDED -> true;
       case LINEARIZABLE, CAUSAL, REGULAR, OF_TABLE, ATOMIC -> false;
@@ -58,7 +58,7 @@ final class ReplicaReads {
   }
 
   /// Resets the freshness, because a snapshot that may be older is replacing the applied state.
-  void forget() {
+  void reset() {
     freshAsOfNanos = Long.MIN_VALUE;
     nextPosition = 0;
     nextNanos = Long.MIN_VALUE;
@@ -71,7 +71,7 @@ final class ReplicaReads {
   }
 
   /// Returns the level at which this replica can serve a read, or null if it needs the leader.
-  Level.@Nullable Kind given(NodeCall call, long applied, long nowNanos) {
+  Level.@Nullable Kind satisfiedLevel(NodeCall call, long applied, long nowNanos) {
     Level.Rung requested = call.request().envelope().level().rungs().getFirst();
     boolean isSatisfied =
         switch (requested.kind()) {
@@ -80,7 +80,8 @@ final class ReplicaReads {
           case BOUNDED -> {
             advance(applied);
             boolean isFresh =
-                freshAsOfNanos != Long.MIN_VALUE && nowNanos - freshAsOfNanos <= requested.stalenessNanos();
+                freshAsOfNanos != Long.MIN_VALUE
+                    && nowNanos - freshAsOfNanos <= requested.stalenessNanos();
             yield (isFresh || Defect.TRUST_ANY_BOUND.isPlanted())
                 && hasSeen(call.sessionNeed(), applied);
           }

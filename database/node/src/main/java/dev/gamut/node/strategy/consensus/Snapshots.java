@@ -243,7 +243,7 @@ final class Snapshots {
   void install(RaftEffect.InstallChunk chunk, Steps steps) {
     if (chunk.chunk() == 0) {
       cancelInstalling();
-      installing = begin(chunk, steps);
+      installing = startInstalling(chunk, steps);
     }
     Installing current = installing;
     if (current != null && current.snapshotId() == chunk.snapshotId()) {
@@ -253,7 +253,7 @@ final class Snapshots {
     }
   }
 
-  private Installing begin(RaftEffect.InstallChunk chunk, Steps steps) {
+  private Installing startInstalling(RaftEffect.InstallChunk chunk, Steps steps) {
     host.count(ReplicaEvent.SNAPSHOT_INSTALLED);
     long index = chunk.point().index();
     host.event(LogLine.of("snapshot-install", "partition", descriptor.id(), "index", index));
@@ -290,7 +290,7 @@ final class Snapshots {
   }
 
   private void written(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
-    if (!isUnderWay(current.installer())) {
+    if (!isCurrent(current.installer())) {
       return;
     }
     if (chunk.last()) {
@@ -317,7 +317,7 @@ final class Snapshots {
             () ->
                 reload(
                     () -> {
-                      if (isUnderWay(current.installer())) {
+                      if (isCurrent(current.installer())) {
                         installing = null;
                         host.transfer().complete();
                         admission.release();
@@ -326,7 +326,7 @@ final class Snapshots {
                     }));
   }
 
-  private boolean isUnderWay(SnapshotInstaller installer) {
+  private boolean isCurrent(SnapshotInstaller installer) {
     return installing != null && installing.installer() == installer;
   }
 
@@ -341,7 +341,9 @@ final class Snapshots {
     static Bytes encode(@Nullable SnapshotPoint discardedLogEnd) {
       return discardedLogEnd == null
           ? UNKNOWN
-          : new AppliedPosition(discardedLogEnd.index(), discardedLogEnd.term(), discardedLogEnd.time()).encode();
+          : new AppliedPosition(
+                  discardedLogEnd.index(), discardedLogEnd.term(), discardedLogEnd.time())
+              .encode();
     }
 
     static @Nullable SnapshotPoint decode(Bytes mark) {

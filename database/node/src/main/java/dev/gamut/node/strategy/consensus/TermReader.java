@@ -81,13 +81,13 @@ public final class TermReader {
           if (records.isEmpty()) {
             onUnreadable.run();
           } else {
-            take(group, decode(last, records).getFirst());
+            loadTerms(group, decode(last, records).getFirst());
             done.run();
           }
         });
   }
 
-  private void take(RecoveredGroup group, Entry last) {
+  private void loadTerms(RecoveredGroup group, Entry last) {
     for (EpochRun run : group.epochs()) {
       Invariant.check(
           lastTerm() < run.epoch(),

@@ -95,7 +95,7 @@ public final class LocalReplica implements Replica {
     recoveredIndex = lastIndex;
     firstIndex = applied.index() + 1;
     applier.add(recovered);
-    items.keepChanges();
+    items.syncRetention();
   }
 
   @Override

@@ -57,7 +57,8 @@ public final class LocalStrategy implements Strategy {
         recovered.applied(),
         unapplied,
         (moving, applied) ->
-            new ConsensusStarter(recovered.host(), moving, recovered.machine(), null, recovered.settings())
+            new ConsensusStarter(
+                    recovered.host(), moving, recovered.machine(), null, recovered.settings())
                 .startFromLocal(applied));
   }
 

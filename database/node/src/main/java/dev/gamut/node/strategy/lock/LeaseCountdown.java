@@ -26,10 +26,10 @@ final class LeaseCountdown {
 
   private final Map<ClaimId, Lease> leases = new HashMap<>();
 
-  /// @param endsNanos the expiration time on the monotonic clock
-  /// @param notedMillis the least remaining time in the log, including unapplied entries
+  /// @param expiresNanos the expiration time on the monotonic clock
+  /// @param loggedMillis the least remaining time in the log, including unapplied entries
   /// @param isEnding whether the expiration has been proposed
-  private record Lease(long endsNanos, long notedMillis, boolean isEnding) {}
+  private record Lease(long expiresNanos, long loggedMillis, boolean isEnding) {}
 
   void clear() {
     leases.clear();
@@ -47,12 +47,12 @@ final class LeaseCountdown {
       leases.put(claim.claim.id(), new Lease(ends, claim.leftMillis, false));
     } else if (!old.isEnding) {
       // An earlier leader's entry may record less time than this leader has counted.
-      long logged = Math.min(old.notedMillis, claim.leftMillis);
-      leases.put(claim.claim.id(), new Lease(Math.max(ends, old.endsNanos), logged, false));
+      long logged = Math.min(old.loggedMillis, claim.leftMillis);
+      leases.put(claim.claim.id(), new Lease(Math.max(ends, old.expiresNanos), logged, false));
     }
   }
 
-  private Lease of(ClaimState claim, long nowNanos) {
+  private Lease leaseOf(ClaimState claim, long nowNanos) {
     return leases.computeIfAbsent(
         claim.claim.id(),
         _ -> {
@@ -63,12 +63,12 @@ final class LeaseCountdown {
 
   /// Returns whether the claim's expiration has been proposed, so that it must not be confirmed.
   boolean isEnding(ClaimState claim, long nowNanos) {
-    return of(claim, nowNanos).isEnding;
+    return leaseOf(claim, nowNanos).isEnding;
   }
 
   /// Returns whether the log records less than a full lease.
   boolean isShortened(ClaimState claim, long nowNanos) {
-    return of(claim, nowNanos).notedMillis < claim.claim.leaseMillis();
+    return leaseOf(claim, nowNanos).loggedMillis < claim.claim.leaseMillis();
   }
 
   /// Restarts the lease. The log must record the full lease time.
@@ -80,23 +80,24 @@ final class LeaseCountdown {
   /// Returns the time that the claim is guaranteed without a renewal. It is capped by the logged
   /// time, which is all that the next leader knows.
   long leftMillis(ClaimState claim, long nowNanos) {
-    Lease lease = of(claim, nowNanos);
-    return Math.clamp((lease.endsNanos - nowNanos) / MILLI, 0, lease.notedMillis);
+    Lease lease = leaseOf(claim, nowNanos);
+    return Math.clamp((lease.expiresNanos - nowNanos) / MILLI, 0, lease.loggedMillis);
   }
 
   /// Returns the remaining time that the log records, including entries in flight.
-  long notedMillis(ClaimState claim, long nowNanos) {
-    return of(claim, nowNanos).notedMillis;
+  long loggedMillis(ClaimState claim, long nowNanos) {
+    return leaseOf(claim, nowNanos).loggedMillis;
   }
 
-  /// Returns the lease updates that are due. Call [#forget] for any that fails to reach the log.
+  /// Returns the lease updates that are due. Call [#updateFailed] for any that fails to reach the
+  /// log.
   List<LockRequest.NoteLease> due(Collection<ClaimState> claims, long nowNanos) {
     List<LockRequest.NoteLease> updates = new ArrayList<>();
     for (ClaimState claim : claims) {
-      Lease lease = of(claim, nowNanos);
+      Lease lease = leaseOf(claim, nowNanos);
       if (!lease.isEnding && nowNanos >= nextNanos(claim, lease)) {
-        long left = Math.max(0, (lease.endsNanos - nowNanos + MILLI - 1) / MILLI);
-        leases.put(claim.claim.id(), new Lease(lease.endsNanos, left, left == 0));
+        long left = Math.max(0, (lease.expiresNanos - nowNanos + MILLI - 1) / MILLI);
+        leases.put(claim.claim.id(), new Lease(lease.expiresNanos, left, left == 0));
         updates.add(new LockRequest.NoteLease(claim.claim.id(), left));
       }
     }
@@ -104,11 +105,11 @@ final class LeaseCountdown {
   }
 
   /// Records that a lease update may not have reached the log, so that it is proposed again.
-  void forget(ClaimState claim) {
+  void updateFailed(ClaimState claim) {
     Lease lease = leases.get(claim.claim.id());
     if (lease != null) {
       leases.put(
-          claim.claim.id(), new Lease(lease.endsNanos, claim.claim.leaseMillis() - 1, false));
+          claim.claim.id(), new Lease(lease.expiresNanos, claim.claim.leaseMillis() - 1, false));
     }
   }
 
@@ -116,7 +117,7 @@ final class LeaseCountdown {
   long nextNanos(Collection<ClaimState> claims, long nowNanos) {
     long next = Long.MAX_VALUE;
     for (ClaimState claim : claims) {
-      Lease lease = of(claim, nowNanos);
+      Lease lease = leaseOf(claim, nowNanos);
       if (!lease.isEnding) {
         next = Math.min(next, nextNanos(claim, lease));
       }
@@ -125,9 +126,9 @@ final class LeaseCountdown {
   }
 
   private static long nextNanos(ClaimState claim, Lease lease) {
-    long half = lease.endsNanos - lease.notedMillis * MILLI / 2;
-    return lease.notedMillis > claim.claim.leaseMillis() / PARTS_MAX.getInt()
+    long half = lease.expiresNanos - lease.loggedMillis * MILLI / 2;
+    return lease.loggedMillis > claim.claim.leaseMillis() / PARTS_MAX.getInt()
         ? half
-        : lease.endsNanos;
+        : lease.expiresNanos;
   }
 }

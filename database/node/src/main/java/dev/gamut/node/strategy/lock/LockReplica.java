@@ -103,9 +103,10 @@ public final class LockReplica extends WrappedReplica {
       case LockRequest.Acquire(var claim, _) -> acquire(call, claim);
       case LockRequest.Release(ClaimId claim) -> release(call, claim);
       case LockRequest.Renew renew when Defect.RENEW_UNCONFIRMED.isPlanted() -> renew(call, renew);
-      case LockRequest.Renew renew -> confirmed(call, () -> renew(call, renew));
+      case LockRequest.Renew renew -> afterConfirmation(call, () -> renew(call, renew));
       case LockRequest.List list ->
-          confirmed(call, () -> call.answer(new Result.LocksResult(views.page(list, now())), null));
+          afterConfirmation(
+              call, () -> call.answer(new Result.LocksResult(views.page(list, now())), null));
     }
   }
 
@@ -118,7 +119,7 @@ public final class LockReplica extends WrappedReplica {
       call.refuseForNow(Result.Reason.RECOVERING, "the claim ended after this request was sent");
     } else if (transitNanos > 0 && term != 0 && !isReady) {
       // The release may be among the entries that this new leader has yet to apply.
-      confirmed(call, () -> acquire(call, claim));
+      afterConfirmation(call, () -> acquire(call, claim));
     } else {
       log.handle(
           OwnCall.of(call, (result, _) -> call.answer(views.explain(result, claim, now()), null)));
@@ -141,7 +142,7 @@ public final class LockReplica extends WrappedReplica {
   }
 
   /// Runs `next` once leadership is confirmed and all earlier entries are applied.
-  private void confirmed(NodeCall call, Runnable next) {
+  private void afterConfirmation(NodeCall call, Runnable next) {
     long requestTerm = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
     log.handle(
@@ -170,7 +171,7 @@ public final class LockReplica extends WrappedReplica {
       call.answer(LockViews.ENDING, null);
     } else if (leases.isShortened(claim, now)) {
       DefensiveBranch.RENEWAL_AWAITS_LOG.taken();
-      restore(call, renew, claim);
+      logFullLease(call, renew, claim);
     } else {
       keepAlive(call, renew, claim);
     }
@@ -179,10 +180,10 @@ public final class LockReplica extends WrappedReplica {
 
   /// Logs the full lease time, and then renews the claim. Before that entry is applied, the claim
   /// may end, its expiration or a shorter time may be proposed, or the leader may change.
-  private void restore(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
+  private void logFullLease(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
     long requestTerm = term;
-    long loggedMillis = leases.notedMillis(claim, now());
-    note(
+    long loggedMillis = leases.loggedMillis(claim, now());
+    logLease(
         new LockRequest.NoteLease(renew.claim(), claim.claim.leaseMillis()),
         result -> {
           long now = now();
@@ -190,7 +191,8 @@ public final class LockReplica extends WrappedReplica {
             call.answer(Refusals.notLeader(null), null);
           } else if (locks.find(renew.claim()) != claim) {
             call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
-          } else if (leases.isEnding(claim, now) || leases.notedMillis(claim, now) < loggedMillis) {
+          } else if (leases.isEnding(claim, now)
+              || leases.loggedMillis(claim, now) < loggedMillis) {
             call.answer(LockViews.ENDING, null);
           } else {
             keepAlive(call, renew, claim);
@@ -220,7 +222,7 @@ public final class LockReplica extends WrappedReplica {
     }
   }
 
-  private void note(LockRequest.NoteLease update, Consumer<Result> done) {
+  private void logLease(LockRequest.NoteLease update, Consumer<Result> done) {
     log.handle(OwnCall.of(host, log.descriptor(), new Operation.OfLocks(update), done));
   }
 
@@ -300,15 +302,15 @@ public final class LockReplica extends WrappedReplica {
     long now = now();
     parked.tick(now);
     for (LockRequest.NoteLease update : leases.due(locks.claims(), now)) {
-      note(update, result -> noted(update, result));
+      logLease(update, result -> leaseLogged(update, result));
     }
     schedule();
   }
 
-  private void noted(LockRequest.NoteLease update, Result result) {
+  private void leaseLogged(LockRequest.NoteLease update, Result result) {
     ClaimState claim = locks.find(update.claim());
     if (claim != null && !(result instanceof Result.LockResult)) {
-      leases.forget(claim);
+      leases.updateFailed(claim);
       schedule();
     }
   }

@@ -71,7 +71,7 @@ final class LockTable {
           acquire(new ClaimState(claim, index, nowMillis), waits);
       case LockRequest.Release(ClaimId id) -> end(id, index, nowMillis);
       case LockRequest.NoteLease(ClaimId id, long leftMillis) ->
-          leftMillis == 0 ? end(id, index, nowMillis) : note(id, leftMillis);
+          leftMillis == 0 ? end(id, index, nowMillis) : setRemainingLease(id, leftMillis);
     };
   }
 
@@ -81,7 +81,7 @@ final class LockTable {
       DefensiveBranch.DUPLICATE_CLAIM_RECOGNIZED.taken();
       return claim.claim.repeats(known.claim)
           ? new Result.LockResult(known.answer())
-          : otherClaim(known.claim);
+          : parameterMismatch(known.claim);
     }
     ClaimQueue lock = locks.get(claim.claim.lock());
     if (lock != null && lock.permits != claim.claim.permits()) {
@@ -111,7 +111,7 @@ final class LockTable {
     return new Result.LockResult(claim.answer());
   }
 
-  private static Result otherClaim(Claim known) {
+  private static Result parameterMismatch(Claim known) {
     return Result.Refused.of(
         Result.Reason.BAD_REQUEST,
         Text.format(
@@ -144,7 +144,7 @@ final class LockTable {
     return new Result.LockResult(LockAnswer.of(LockAnswer.State.RELEASED));
   }
 
-  private Result note(ClaimId id, long leftMillis) {
+  private Result setRemainingLease(ClaimId id, long leftMillis) {
     ClaimState claim = claims.get(id);
     if (claim == null) {
       return new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE));

@@ -42,7 +42,7 @@ public final class AppliedStateReader {
   /// A scan that finds only tombstones and expired items reads again, this many times as far.
   private static final int WIDENING = 16;
 
-  private static final Result GONE =
+  private static final Result DATA_DISCARDED =
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the replica discarded its data during the read");
 
@@ -50,7 +50,7 @@ public final class AppliedStateReader {
   private PartitionDescriptor descriptor;
   private final Expiry expiry;
   private final @Nullable IndexReader indexes;
-  private final @Nullable ChangeFeedReader changes;
+  private final @Nullable ChangeFeedReader readChanges;
   private final Applied applied;
   private final ViewOpener views;
   private @Nullable RecentRemovals removals;
@@ -89,7 +89,7 @@ public final class AppliedStateReader {
         indexes == null
             ? null
             : new IndexReader(host.store(), descriptor, indexes, expiry, applied.shown());
-    this.changes =
+    this.readChanges =
         feed == null
             ? null
             : new ChangeFeedReader(host, feed, FeedProgress.ofLog(applied.position()));
@@ -114,9 +114,9 @@ public final class AppliedStateReader {
   /// @param answered the replicas that have responded; evaluated only for a receipt
   /// @param seen what the read adds to a session; evaluated only for a session
   /// @param isGone whether the state has since been discarded, for a snapshot or because the
-  ///     replica was closed. The store may then be missing items
+  ///   replica was closed. The store may then be missing items
   /// @param known if writes can be concurrent, what the replica had seen when the read started,
-  ///     which becomes the causal context of the items; otherwise empty
+  ///   which becomes the causal context of the items; otherwise empty
   public record Given(
       Level.Kind level,
       Supplier<List<NodeId>> answered,
@@ -153,11 +153,11 @@ public final class AppliedStateReader {
     switch (read) {
       case Operation.Get(Bytes encodedKey) -> get(call, encodedKey, guarantee);
       case Operation.Scan scan -> scan(call, scan, guarantee);
-      case Operation.ScanStored scan -> stored(call, scan, guarantee);
-      case Operation.ScanReplica scan -> replica(call, scan, guarantee);
+      case Operation.ScanStored scan -> scanStored(call, scan, guarantee);
+      case Operation.ScanReplica scan -> scanReplica(call, scan, guarantee);
       case ReadChangedKeys request -> allKeys(call, request, guarantee);
       case Operation.Query query -> query(call, query, guarantee);
-      case Operation.ReadChanges request -> changes(call, request, guarantee);
+      case Operation.ReadChanges request -> readChanges(call, request, guarantee);
       case Operation.SnapshotOperation snapshot -> views.serve(call, snapshot, descriptor);
     }
   }
@@ -166,7 +166,7 @@ public final class AppliedStateReader {
   private void answer(
       NodeCall call, Given guarantee, Result result, Result.@Nullable EncodedItem expired) {
     if (guarantee.isGone().getAsBoolean()) {
-      call.answer(GONE, null);
+      call.answer(DATA_DISCARDED, null);
       return;
     }
     if (expired == null || guarantee.level() != Level.Kind.LINEARIZABLE) {
@@ -207,20 +207,22 @@ public final class AppliedStateReader {
       reader.read(
           query,
           new ReadDeadline(host, call),
-          found -> answer(call, guarantee, filled(found.matches(), guarantee.known()), found.expired()));
+          found ->
+              answer(call, guarantee, filled(found.matches(), guarantee.known()), found.expired()));
     }
   }
 
-  private void changes(NodeCall call, Operation.ReadChanges request, Given guarantee) {
-    if (changes == null) {
+  private void readChanges(NodeCall call, Operation.ReadChanges request, Given guarantee) {
+    if (readChanges == null) {
       call.refuse(Result.Reason.BAD_REQUEST, "this partition has no change feed");
     } else {
-      changes.read(request, call.deadlineNanos(), result -> answer(call, guarantee, result, null));
+      readChanges.read(
+          request, call.deadlineNanos(), result -> answer(call, guarantee, result, null));
     }
   }
 
   boolean isAwaited() {
-    return changes != null && changes.isAwaited();
+    return readChanges != null && readChanges.isAwaited();
   }
 
   /// Notifies this reader that more entries have been applied.
@@ -228,14 +230,14 @@ public final class AppliedStateReader {
     if (removals != null && !applied.present().get().getAsBoolean()) {
       removals.reached(applied.position().getAsLong());
     }
-    if (changes != null) {
-      changes.applied();
+    if (readChanges != null) {
+      readChanges.applied();
     }
   }
 
   void close() {
-    if (changes != null) {
-      changes.close();
+    if (readChanges != null) {
+      readChanges.close();
     }
   }
 
@@ -262,7 +264,11 @@ public final class AppliedStateReader {
               if (storedItem == null) {
                 answer(call, guarantee, new Result.Missing(), null);
               } else if (storedItem.deadlineMillis() <= expiry.now()) {
-                answer(call, guarantee, new Result.Missing(), new Result.EncodedItem(encodedKey, storedItem));
+                answer(
+                    call,
+                    guarantee,
+                    new Result.Missing(),
+                    new Result.EncodedItem(encodedKey, storedItem));
               } else {
                 answer(call, guarantee, new Result.Found(storedItem), null);
               }
@@ -290,10 +296,11 @@ public final class AppliedStateReader {
 
   private void scan(NodeCall call, Operation.Scan scan, Given guarantee, Store.Range range) {
     host.store()
-        .scan(range, new ReadDeadline(host, call), page -> page(call, scan, guarantee, range, page));
+        .scan(
+            range, new ReadDeadline(host, call), page -> page(call, scan, guarantee, range, page));
   }
 
-  private void stored(NodeCall call, Operation.ScanStored scan, Given guarantee) {
+  private void scanStored(NodeCall call, Operation.ScanStored scan, Given guarantee) {
     host.store()
         .scan(
             range(scan.from(), scan.countMax(), scan.sizeMax()),
@@ -306,7 +313,7 @@ public final class AppliedStateReader {
     return shown.siblings().isEmpty() ? Item.NOTHING : shown;
   }
 
-  private void replica(NodeCall call, Operation.ScanReplica scan, Given guarantee) {
+  private void scanReplica(NodeCall call, Operation.ScanReplica scan, Given guarantee) {
     long now = expiry.now();
     Consumer<Store.Page> respond =
         page -> {
@@ -448,7 +455,9 @@ public final class AppliedStateReader {
             guarantee.answered().get(),
             List.of(),
             guarantee.position(),
-            result instanceof Result.Missing && removals != null && !guarantee.isGone().getAsBoolean()
+            result instanceof Result.Missing
+                    && removals != null
+                    && !guarantee.isGone().getAsBoolean()
                 ? ReceiptVersions.ofMissing(
                     call.request(), expired, removals, applied.position().getAsLong())
                 : ReceiptVersions.of(result))
@@ -463,7 +472,8 @@ public final class AppliedStateReader {
     SessionNeed need = call.sessionNeed();
     boolean mayBeStale =
         descriptor.peers().origins().isEmpty()
-            && (guarantee.level() == Level.Kind.EVENTUAL || guarantee.level() == Level.Kind.BOUNDED);
+            && (guarantee.level() == Level.Kind.EVENTUAL
+                || guarantee.level() == Level.Kind.BOUNDED);
     return need == null || (need.mark() == null && mayBeStale)
         ? SessionMark.NONE
         : guarantee.seen().get();

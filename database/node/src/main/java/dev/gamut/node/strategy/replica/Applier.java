@@ -171,7 +171,7 @@ public final class Applier {
     pumping = true;
     while (!machineBusy && !storeStalled && !closed && !(queue.isEmpty() && between.isEmpty())) {
       if (!between.isEmpty() && entriesBeforeTask == 0) {
-        beginTask();
+        startTask();
       } else if (isBatchFull()) {
         write();
       } else {
@@ -205,7 +205,7 @@ public final class Applier {
     machine.apply(entry, batch, result -> finished(entry, result));
   }
 
-  private void beginTask() {
+  private void startTask() {
     if (unannounced.isEmpty()) {
       machineBusy = true;
       between.remove().accept(this::taskDone);

@@ -31,7 +31,7 @@ public final class ChangeFeedReader {
   /// Only the old and new siblings of a key can exceed this together.
   private static final int RECORD_SIZE_MAX = (4 << 20) - (32 << 10);
 
-  private static final Result NOT_YET =
+  private static final Result FEED_STARTING =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the partition's change feed is starting");
 
   private static final RarePath SHORT_PAGE = new RarePath("replica.short-feed-page");
@@ -96,7 +96,7 @@ public final class ChangeFeedReader {
     // The state of the feed includes the batch that is being applied. No position may be past the
     // store, or a reader would find a write neither in the table nor in the changes after it.
     if (!feed.isKept() || feed.from() > progress.index()) {
-      callback.accept(NOT_YET);
+      callback.accept(FEED_STARTING);
     } else if (request.after().equals(ReadChanges.FROM_START)) {
       // If this replica's feed started late, the consumer must get older changes from another.
       answerWithStart(callback, feed.isYoung());
@@ -107,15 +107,15 @@ public final class ChangeFeedReader {
       Frontier seen = progress.seen();
       Bytes next =
           request.equals(FeedEnd.REQUEST) ? end.encode(seen) : FeedFloor.NONE.encode(end, seen);
-      callback.accept(nothingBehind(next, false));
+      callback.accept(emptyPage(next, false));
     } else if (request.after().equals(ReadChanges.FROM_FIRST) && feed.hasBackfill()) {
       answerWithStart(callback, true);
     } else {
-      readBehind(request, deadlineNanos, callback);
+      readAfter(request, deadlineNanos, callback);
     }
   }
 
-  private void readBehind(ReadChanges request, long deadlineNanos, Consumer<Result> callback) {
+  private void readAfter(ReadChanges request, long deadlineNanos, Consumer<Result> callback) {
     PartitionPosition position;
     FeedFloor floor;
     try {
@@ -140,7 +140,7 @@ public final class ChangeFeedReader {
     if (position.origin() == progress.origin() || Defect.TRUST_POSITION_OF_ANOTHER.isPlanted()) {
       read(reader);
     } else {
-      find(reader);
+      translateAndRead(reader);
     }
   }
 
@@ -158,21 +158,26 @@ public final class ChangeFeedReader {
   }
 
   /// Translates a position from another replica's feed, and reads from there.
-  private void find(Waiting reader) {
+  private void translateAndRead(Waiting reader) {
     PartitionPosition all = progress.position();
     PartitionPosition foreign = reader.position();
     Consumer<@Nullable Long> found =
         index -> {
           if (index == null) {
-            gone(reader);
+            answerChangesGone(reader);
           } else {
             PartitionPosition local = at(index, 0, foreign.seen());
             read(
                 new Waiting(
-                    reader.request(), local, reader.floor(), reader.untilNanos(), reader.callback()));
+                    reader.request(),
+                    local,
+                    reader.floor(),
+                    reader.untilNanos(),
+                    reader.callback()));
           }
         };
-    Frontier since = foreign.origin() == PartitionPosition.ANY_BACKFILL ? feed.backfillSince() : null;
+    Frontier since =
+        foreign.origin() == PartitionPosition.ANY_BACKFILL ? feed.backfillSince() : null;
     if (since != null && foreign.seen().reaches(since)) {
       found.accept(feed.hasBackfill() ? 0 : feed.from());
     } else if (foreign.seen().isEmpty() && feed.begin() >= feed.from()) {
@@ -189,23 +194,24 @@ public final class ChangeFeedReader {
     return new PartitionPosition(index, records, progress.origin(), seen);
   }
 
-  private static Result nothingBehind(Bytes position, boolean isTruncated) {
+  private static Result emptyPage(Bytes position, boolean isTruncated) {
     return new Result.ChangesResult(List.of(), position, isTruncated);
   }
 
-  private void gone(Waiting reader) {
+  private void answerChangesGone(Waiting reader) {
     answerWithStart(reader.callback(), true);
   }
 
   private void answerWithStart(Consumer<Result> callback, boolean isTruncated) {
     if (feed.start() > progress.index()) {
-      callback.accept(NOT_YET);
+      callback.accept(FEED_STARTING);
     } else {
       long from = feed.hasBackfill() ? 0 : feed.start();
       seenAfter(
           from,
           seen ->
-              callback.accept(nothingBehind(FeedFloor.NONE.encode(at(from, 0, seen), seen), isTruncated)));
+              callback.accept(
+                  emptyPage(FeedFloor.NONE.encode(at(from, 0, seen), seen), isTruncated)));
     }
   }
 
@@ -233,12 +239,12 @@ public final class ChangeFeedReader {
   private void read(Waiting reader) {
     long after = reader.after();
     if (isTrimmed(after)) {
-      gone(reader);
+      answerChangesGone(reader);
       return;
     }
     PartitionPosition reached = progress.position();
     if (Math.min(feed.last(), reached.index()) <= after) {
-      nothing(reader, reached);
+      awaitChanges(reader, reached);
       return;
     }
     ReadChanges request = reader.request();
@@ -271,7 +277,7 @@ public final class ChangeFeedReader {
           last,
           later -> {
             if (isTrimmed(last)) {
-              gone(reader);
+              answerChangesGone(reader);
             } else {
               reader.callback().accept(result(reader, entries, null, later));
             }
@@ -293,7 +299,7 @@ public final class ChangeFeedReader {
     for (Store.Entry entry : entries.reversed()) {
       Frontier before = PositionSearch.seen(entry);
       PartitionPosition resumeAt =
-          behind(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
+          positionAfter(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
       // Announcements and backfills record no frontier.
       Frontier highest = after.isEmpty() ? progress.seen() : after;
       records.addFirst(new Result.EncodedChange(floor.encode(resumeAt, highest), sendable(entry)));
@@ -314,18 +320,18 @@ public final class ChangeFeedReader {
     }
   }
 
-  private PartitionPosition behind(Store.Entry entry, Frontier seen) {
+  private PartitionPosition positionAfter(Store.Entry entry, Frontier seen) {
     long index = StoreKeys.changeIndex(entry.key());
     return ChangeRecord.hasMore(entry.value())
         ? at(index - 1, StoreKeys.changeNumber(entry.key()) + 1, seen)
         : at(index, 0, seen);
   }
 
-  private void nothing(Waiting reader, PartitionPosition reached) {
+  private void awaitChanges(Waiting reader, PartitionPosition reached) {
     if (host.monotonicNanos() >= reader.untilNanos() || EARLY_TIMEOUT.isTaken()) {
       boolean isBehind = reached.index() < reader.position().lastRead();
       Bytes next = reader.floor().encode(isBehind ? reader.position() : reached, progress.seen());
-      reader.callback().accept(nothingBehind(next, false));
+      reader.callback().accept(emptyPage(next, false));
       return;
     }
     waiting.add(reader);
@@ -339,12 +345,12 @@ public final class ChangeFeedReader {
       timer.cancel();
     }
     timerNanos = atNanos;
-    timer = host.loop().schedule(atNanos, this::timeIsUp);
+    timer = host.loop().schedule(atNanos, this::onTimeout);
   }
 
-  private void timeIsUp() {
+  private void onTimeout() {
     timer = null;
-    again();
+    retryWaiting();
   }
 
   boolean isAwaited() {
@@ -356,12 +362,12 @@ public final class ChangeFeedReader {
     if (!waiting.isEmpty()) {
       long last = feed.last();
       if (waiting.stream().anyMatch(reader -> reader.after() < last)) {
-        again();
+        retryWaiting();
       }
     }
   }
 
-  private void again() {
+  private void retryWaiting() {
     List<Waiting> all = waiting;
     waiting = new ArrayList<>();
     all.forEach(this::read);

@@ -6,7 +6,7 @@ import dev.gamut.node.statemachine.ChangeFeed;
 /// Copies the retention period of a change feed from the catalog into the partition's log.
 public final class ChangeRetention {
   /// The minimum interval between checks that this node's catalog is the latest.
-  private static final long PAUSE_NANOS = 1_000_000_000L;
+  private static final long CHECK_INTERVAL_NANOS = 1_000_000_000L;
 
   private final ReplicaHost host;
   private final ChangeFeed changes;
@@ -47,15 +47,15 @@ public final class ChangeRetention {
   public void check() {
     changes.track(host.trackingMillis(table));
     if (!changes.wantsLess()) {
-      ask();
+      proposeIfDue();
     } else if (host.monotonicNanos() >= notBeforeNanos) {
       // A node can start with a stale catalog, which must not shorten the retention period.
-      notBeforeNanos = host.monotonicNanos() + PAUSE_NANOS;
-      host.ifCatalogIsNewest(this::ask);
+      notBeforeNanos = host.monotonicNanos() + CHECK_INTERVAL_NANOS;
+      host.ifCatalogIsNewest(this::proposeIfDue);
     }
   }
 
-  private void ask() {
+  private void proposeIfDue() {
     changes.track(host.trackingMillis(table));
     if (!isProposing && log.isDue()) {
       isProposing = true;

@@ -51,7 +51,7 @@ public final class ChangedKeys {
   }
 
   /// Reads a page from a view of the feed, which retention does not affect.
-  void ofView(Bytes after, int countMax, Consumer<Result> callback) {
+  void readFromView(Bytes after, int countMax, Consumer<Result> callback) {
     start(after, callback, position -> read(position, countMax, Limits.PAGE_SIZE_MAX, callback));
   }
 
@@ -164,7 +164,8 @@ public final class ChangedKeys {
         feed.after(after, count, feed.isKept() ? sizeMax : KEY_RECORDS_BYTES_MAX.cap(sizeMax)),
         page -> {
           boolean isTrimmed = after.index() < from.getAsLong();
-          callback.accept(isTrimmed ? TrackedChanges.of(State.GONE, end.encode()) : keys(page, count));
+          callback.accept(
+              isTrimmed ? TrackedChanges.of(State.GONE, end.encode()) : keys(page, count));
         });
   }
 

@@ -23,17 +23,17 @@ public abstract class EventProcessor<E> {
     }
     running = true;
     take(event);
-    takeWaiting();
+    drainQueue();
   }
 
   /// Runs another action on the state machine, and then processes the events that it caused.
   public final void feedAfter(Runnable change) {
     running = true;
     change.run();
-    takeWaiting();
+    drainQueue();
   }
 
-  private void takeWaiting() {
+  private void drainQueue() {
     while (waitingCount > 0) {
       waitingCount--;
       take(waiting.remove());

@@ -105,7 +105,8 @@ public final class Expiry {
       probe.steps().expiring(descriptor.id(), encodedKey, expired.single().version());
     }
     writes.accept(
-        OwnCall.delete(host, descriptor, encodedKey, expired, result -> done.accept(refusal(result))));
+        OwnCall.delete(
+            host, descriptor, encodedKey, expired, result -> done.accept(refusal(result))));
   }
 
   private static Result.@Nullable Refused refusal(Result result) {

@@ -30,7 +30,7 @@ final class IndexReader {
   /// block the loop.
   private static final int ENTRIES_MAX = 10_000;
 
-  private static final Limit STRETCH_COUNT = new Limit("replica.index-read-entries", 1_000, 1, 4);
+  private static final Limit SCAN_COUNT = new Limit("replica.index-read-entries", 1_000, 1, 4);
 
   private static final long RETRY_MILLIS = 50;
 
@@ -90,7 +90,7 @@ final class IndexReader {
             callback.accept(found);
           }
         };
-    new Reading(query, index, caller, complete).run();
+    new PageRead(query, index, caller, complete).run();
   }
 
   /// A page of matches.
@@ -99,7 +99,7 @@ final class IndexReader {
   record Found(Result.Matches matches, Result.@Nullable EncodedItem expired) {}
 
   /// The state of reading one page.
-  private final class Reading {
+  private final class PageRead {
     private final Operation.Query query;
     private final DerivedEntries index;
     private final Store.Caller caller;
@@ -120,8 +120,11 @@ final class IndexReader {
     private boolean isReadPending;
     private boolean running;
 
-    Reading(
-        Operation.Query query, DerivedEntries index, Store.Caller caller, Consumer<Found> callback) {
+    PageRead(
+        Operation.Query query,
+        DerivedEntries index,
+        Store.Caller caller,
+        Consumer<Found> callback) {
       this.caller = caller.onDropped(() -> readAhead.close());
       this.query = query;
       this.index = index;
@@ -140,7 +143,7 @@ final class IndexReader {
       running = true;
       while (!isReadPending && bytesLeft > 0 && matches.size() < countMax) {
         if (entriesRead < entries.size()) {
-          look(entriesRead++);
+          examine(entriesRead++);
         } else if (next != null && entriesLeft > 0) {
           readEntries(next);
         } else {
@@ -156,7 +159,7 @@ final class IndexReader {
     }
 
     private void readEntries(Bytes from) {
-      int count = STRETCH_COUNT.cap(countMax);
+      int count = SCAN_COUNT.cap(countMax);
       readAhead.close();
       isReadPending = true;
       entriesLeft -= count;
@@ -189,7 +192,7 @@ final class IndexReader {
       return StoreKeys.item(partition.table(), position.slice(end, position.length()));
     }
 
-    private void look(int number) {
+    private void examine(int number) {
       Bytes key = itemKey(number);
       if (key == null) {
         return;
@@ -207,7 +210,7 @@ final class IndexReader {
             bytesLeft -= position.length();
             if (item != null) {
               bytesLeft -= item.length();
-              take(entry, encodedKey, ItemWriter.decode(item));
+              addIfMatching(entry, encodedKey, ItemWriter.decode(item));
             }
             run();
           });
@@ -216,7 +219,7 @@ final class IndexReader {
       }
     }
 
-    private void take(Bytes entry, Bytes encodedKey, Item stored) {
+    private void addIfMatching(Bytes entry, Bytes encodedKey, Item stored) {
       Item item = shown.apply(stored.at(expiry.now()));
       if (item.siblings().isEmpty()) {
         expired = later(expired, new Result.EncodedItem(encodedKey, stored));

@@ -47,7 +47,7 @@ public final class OpenViews {
       new Limit("replica.early-closed-views", 1_024, 0, 1);
   private static final long IDLE_NANOS = 300_000_000_000L;
 
-  private static final Result.Refused GONE =
+  private static final Result.Refused VIEW_CLOSED =
       Result.Refused.of(
           Result.Reason.BAD_REQUEST,
           "the read view no longer exists: it was closed, its node restarted, its"
@@ -102,7 +102,7 @@ public final class OpenViews {
       if (records != null) {
         records.close();
       }
-      List.copyOf(reading).forEach(call -> call.answer(GONE, null));
+      List.copyOf(reading).forEach(call -> call.answer(VIEW_CLOSED, null));
       reading.clear();
     }
   }
@@ -112,7 +112,7 @@ public final class OpenViews {
     this.nanos = nanos;
   }
 
-  boolean hasRoomFor(PartitionId partition, @Nullable String backupUser) {
+  boolean hasCapacityFor(PartitionId partition, @Nullable String backupUser) {
     Collection<OpenView> views = open.getOrDefault(partition, Map.of()).values();
     return views.stream().filter(view -> !view.isStandby).count() < COUNT_MAX
         || (backupUser != null
@@ -186,7 +186,7 @@ public final class OpenViews {
 
   private void read(NodeCall call, Operation.ReadView request, @Nullable OpenView view) {
     if (view == null) {
-      call.answer(GONE, null);
+      call.answer(VIEW_CLOSED, null);
       return;
     }
     view.reading.add(call);
@@ -208,7 +208,9 @@ public final class OpenViews {
   private void readChanges(NodeCall call, ReadViewChanges request, @Nullable OpenView view) {
     if (view == null || view.changes == null) {
       call.answer(
-          view == null ? GONE : TrackedChanges.of(TrackedChanges.State.UNTRACKED, Bytes.EMPTY),
+          view == null
+              ? VIEW_CLOSED
+              : TrackedChanges.of(TrackedChanges.State.UNTRACKED, Bytes.EMPTY),
           null);
       return;
     }
@@ -219,7 +221,7 @@ public final class OpenViews {
             call.answer(result, null);
           }
         };
-    view.changes.ofView(
+    view.changes.readFromView(
         request.after(),
         request.countMax(),
         result -> {

@@ -75,7 +75,8 @@ public final class OrderedItems {
                 ItemMaintenance.throughLog(
                     expiry,
                     () ->
-                        isLeader.getAsBoolean() && (migration == null || !migration.isBeingFilled())));
+                        isLeader.getAsBoolean()
+                            && (migration == null || !migration.isBeingFilled())));
   }
 
   /// Unless the applier is idle, the state machine may be ahead of the applied position.
@@ -113,7 +114,7 @@ public final class OrderedItems {
   }
 
   /// See [MigrationSteps#answers].
-  public boolean isWholeFor(Operation.Read read) {
+  public boolean isCompleteFor(Operation.Read read) {
     return migration == null || migration.answers(read);
   }
 
@@ -139,7 +140,7 @@ public final class OrderedItems {
   }
 
   /// Logs the change feed's retention period if necessary. The leader calls this before each write.
-  public void keepChanges() {
+  public void syncRetention() {
     if (retention != null) {
       retention.check();
     }
@@ -161,7 +162,7 @@ public final class OrderedItems {
   }
 
   public void runMaintenance() {
-    keepChanges();
+    syncRetention();
     if (maintenance != null) {
       maintenance.run();
     }

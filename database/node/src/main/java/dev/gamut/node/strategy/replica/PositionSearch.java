@@ -33,11 +33,11 @@ final class PositionSearch {
   /// @param from the index after which the feed is searched
   static void run(
       Store store, ChangeFeed feed, long from, Frontier known, Consumer<@Nullable Long> found) {
-    new PositionSearch(store, feed, known, found).look(from + 1, feed.last());
+    new PositionSearch(store, feed, known, found).search(from + 1, feed.last());
   }
 
   /// Runs a binary search, which is valid because the frontier only grows along the log.
-  private void look(long first, long last) {
+  private void search(long first, long last) {
     if (first > last) {
       found.accept(best);
       return;
@@ -49,14 +49,14 @@ final class PositionSearch {
           Store.Entry entry = page.entries().isEmpty() ? null : page.entries().getFirst();
           long index = entry == null ? Long.MAX_VALUE : StoreKeys.changeIndex(entry.key());
           if (entry == null || index > last) {
-            look(first, middle - 1);
+            search(first, middle - 1);
             return;
           }
           if (known.reaches(seen(entry))) {
             best = index - 1;
-            look(index + 1, last);
+            search(index + 1, last);
           } else {
-            look(first, middle - 1);
+            search(first, middle - 1);
           }
         });
   }

@@ -39,7 +39,7 @@ public final class Refusals {
   /// @param unappliedCount the size of `unapplied`
   /// @param unapplied the calls that are in the log but not applied
   /// @param inheritedCount further unapplied entries, from an earlier term or process. Any of them
-  ///     may be a write of the same client.
+  ///   may be a write of the same client.
   public static @Nullable Result beforeLog(
       StateMachine machine,
       NodeCall write,

@@ -81,8 +81,8 @@ public interface Replica {
   /// Adds the replica's metrics to the node's status.
   default void addFigures(Map<String, Long> metrics) {}
 
-  /// Records the leader's confirmation that every write acknowledged before `requestedNanos` is in the
-  /// log at or before `position`.
+  /// Records the leader's confirmation that every write acknowledged before `requestedNanos` is in
+  /// the log at or before `position`.
   default void confirmed(long position, long requestedNanos) {}
 
   /// Returns what the partition provides to reads at a consistency level, or why it cannot serve

@@ -40,11 +40,11 @@ public final class ReplicaDataRemoval {
     boolean isRetained = retainsConflicts && store.isWhole(protocol, StoreKeys.behind(protocol));
     Store.Batch batch = new Store.Batch();
     addTo(batch, partition, isRetained ? ConflictLedger.ranges(partition).reversed() : List.of());
-    boolean isIntact = batch.changes().stream().allMatch(change -> isWhole(store, change));
+    boolean isIntact = batch.changes().stream().allMatch(change -> isIntact(store, change));
     write(store, batch, isWanted, isIntact ? done : () -> store.flush(done));
   }
 
-  private static boolean isWhole(Store store, Store.Batch.Change change) {
+  private static boolean isIntact(Store store, Store.Batch.Change change) {
     Bytes end = change.end();
     return store.isWhole(change.key(), end == null ? change.key().successor() : end);
   }

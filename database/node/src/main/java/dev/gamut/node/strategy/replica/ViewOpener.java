@@ -48,7 +48,7 @@ public final class ViewOpener {
 
   private @Nullable Consumer<NodeCall> log;
   private BooleanSupplier needsFullDisk = () -> false;
-  private Cuts barrier =
+  private SnapshotBarrier barrier =
       (call, snapshot, view) -> {
         if (snapshot.step().opensView()) {
           view.accept(List.of());
@@ -58,11 +58,12 @@ public final class ViewOpener {
       };
 
   /// Pauses transactions while views of several partitions are opened.
-  public interface Cuts {
+  public interface SnapshotBarrier {
     /// Executes a snapshot step, after the replica has applied all acknowledged writes.
     ///
     /// @param view opens a view and responds, given [Result.ViewDetails#homes]
-    void serve(NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view);
+    void serve(
+        NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view);
   }
 
   /// @param position returns the last log entry that is in the store
@@ -80,7 +81,8 @@ public final class ViewOpener {
   ///
   /// @param newLog proposes an entry
   /// @param isLogBlocked whether committing an entry needs a replica whose disk is full
-  public void heldBy(Cuts newBarrier, Consumer<NodeCall> newLog, BooleanSupplier isLogBlocked) {
+  public void coordinateWith(
+      SnapshotBarrier newBarrier, Consumer<NodeCall> newLog, BooleanSupplier isLogBlocked) {
     barrier = newBarrier;
     log = newLog;
     needsFullDisk = isLogBlocked;
@@ -108,8 +110,10 @@ public final class ViewOpener {
       PartitionDescriptor partition,
       List<PartitionId> coordinators) {
     String backupUser =
-        snapshot.step() == SnapshotStep.OPEN_FOR_BACKUP ? call.request().envelope().principal() : null;
-    if (!host.views().hasRoomFor(partition.id(), backupUser)) {
+        snapshot.step() == SnapshotStep.OPEN_FOR_BACKUP
+            ? call.request().envelope().principal()
+            : null;
+    if (!host.views().hasCapacityFor(partition.id(), backupUser)) {
       call.answer(OpenViews.TOO_MANY, null);
       return;
     }
@@ -123,7 +127,7 @@ public final class ViewOpener {
     }
     Consumer<Result> logged =
         _ -> {
-          boolean hasCapacity = host.views().hasRoomFor(partition.id(), null);
+          boolean hasCapacity = host.views().hasCapacityFor(partition.id(), null);
           OpenView view = hasCapacity ? host.views().use(partition.id(), id) : null;
           if (view == null) {
             call.answer(hasCapacity ? NOT_LOGGED : OpenViews.TOO_MANY, null);
@@ -188,7 +192,8 @@ public final class ViewOpener {
         .summarize(
             fences -> {
               if (view.reading.remove(call)) {
-                Result.ViewDetails details = new Result.ViewDetails(view.state, coordinators, fences);
+                Result.ViewDetails details =
+                    new Result.ViewDetails(view.state, coordinators, fences);
                 call.answer(new Result.ViewResult(host.self(), id, view.millis, details), null);
               }
             });

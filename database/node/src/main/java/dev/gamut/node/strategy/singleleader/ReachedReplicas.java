@@ -68,7 +68,7 @@ final class ReachedReplicas {
   }
 
   /// Returns the error message for a write that is rejected because too few replicas are reachable.
-  String shortage() {
+  String shortageMessage() {
     List<String> unresponsive =
         view.followers().stream()
             .filter(follower -> follower.voter() && !isReached(follower))
@@ -76,11 +76,12 @@ final class ReachedReplicas {
             .toList();
     return Text.format(
         "%s not respond, and the table requires %d replicas to acknowledge a write",
-        String.join(" and ", unresponsive) + (unresponsive.size() == 1 ? " does" : " do"), required);
+        String.join(" and ", unresponsive) + (unresponsive.size() == 1 ? " does" : " do"),
+        required);
   }
 
   /// Logs an event when the number of reachable replicas becomes insufficient, or sufficient again.
-  void look() {
+  void reportChange() {
     if (view.leadingTerm() == 0) {
       hasTooFew = false;
       return;

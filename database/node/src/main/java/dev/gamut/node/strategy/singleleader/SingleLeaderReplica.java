@@ -124,7 +124,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     Acknowledgement next = acknowledgement(changed);
     if (!next.equals(acknowledgement)) {
       acknowledgement = next;
-      count();
+      updateRequiredCopies();
     }
   }
 
@@ -138,7 +138,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   public void reconfigure(PartitionDescriptor next) {
     super.reconfigure(next);
     if (copies() != copies) {
-      count();
+      updateRequiredCopies();
     }
   }
 
@@ -149,10 +149,10 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     return Math.min(replicas, acknowledgement.copies(replicas));
   }
 
-  private void count() {
+  private void updateRequiredCopies() {
     copies = copies();
     reached = new ReachedReplicas(host, descriptor().id(), view, acknowledgement, copies);
-    look();
+    releaseAcknowledged();
   }
 
   @Override
@@ -235,7 +235,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private void write(NodeCall call) {
     if (!acknowledgement.canLose() && !acknowledgement.goesOn() && reached.count() < copies) {
-      call.refuse(Result.Reason.QUORUM_NOT_REACHED, reached.shortage());
+      call.refuse(Result.Reason.QUORUM_NOT_REACHED, reached.shortageMessage());
       return;
     }
     Outcome.Unknown refusal =
@@ -270,7 +270,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   public void endTurn() {
     log.endTurn();
     if (view.leadingTerm() == 0) {
-      endLeading();
+      leadershipLost();
     }
     PendingWrite last = undurable.peekLast();
     if (last != null && last != lastSyncAwaited) {
@@ -354,9 +354,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     return nodes;
   }
 
-  private void look() {
+  private void releaseAcknowledged() {
     if (view.leadingTerm() == 0) {
-      endLeading();
+      leadershipLost();
       return;
     }
     while (!heldBack.isEmpty() && hasEnough(heldBack.getFirst())) {
@@ -367,7 +367,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   }
 
   /// Ends all waits, because a deposed leader no longer learns the progress of the followers.
-  private void endLeading() {
+  private void leadershipLost() {
     lastSyncAwaited = null;
     undurable.clear();
     while (!heldBack.isEmpty()) {
@@ -384,16 +384,16 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   @Override
   public void receive(NodeId from, ByteReader message) throws MalformedException {
     log.receive(from, message);
-    look();
+    releaseAcknowledged();
   }
 
   @Override
   public void runMaintenance() {
     log.runMaintenance();
-    look();
+    releaseAcknowledged();
     expireHeldBack();
-    reached.look();
-    tellLosses();
+    reached.reportChange();
+    reportLosses();
   }
 
   /// Requests would otherwise occupy the node's budget for as long as a replica is down.
@@ -426,9 +426,10 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  private void tellLosses() {
+  private void reportLosses() {
     if (unreportedLosses > 0) {
-      host.event(LogLine.of("writes-lost", "partition", descriptor().id(), "count", unreportedLosses));
+      host.event(
+          LogLine.of("writes-lost", "partition", descriptor().id(), "count", unreportedLosses));
       unreportedLosses = 0;
     }
   }
@@ -444,7 +445,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       reads.remove().call().refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
     }
     log.close();
-    endLeading();
+    leadershipLost();
   }
 
   @Override

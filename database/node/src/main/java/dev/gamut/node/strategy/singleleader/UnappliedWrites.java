@@ -18,7 +18,7 @@ final class UnappliedWrites {
   private final ArrayDeque<Unapplied> writes = new ArrayDeque<>();
 
   /// By client ID. Never iterated.
-  private final Map<Long, OfClient> clients = new HashMap<>();
+  private final Map<Long, ClientWrites> clients = new HashMap<>();
 
   private long term;
   private long grantedMillis;
@@ -26,7 +26,7 @@ final class UnappliedWrites {
   /// Omits the payload, because the last writes stay in the queue until further ones arrive.
   private record Unapplied(long index, OperationId id) {}
 
-  private static final class OfClient {
+  private static final class ClientWrites {
     /// The number of unapplied writes for each sequence number.
     final Map<Long, Integer> sequences = new HashMap<>();
 
@@ -40,8 +40,8 @@ final class UnappliedWrites {
   /// Returns the outcome of a write that would have no effect if proposed now, or null if it may
   /// succeed.
   Outcome.@Nullable Unknown refusal(OperationId id, long leadingTerm) {
-    forget(leadingTerm);
-    return !contains(id) && foresee(id, machine.logTime()) instanceof Outcome.Unknown unknown
+    prune(leadingTerm);
+    return !contains(id) && predict(id, machine.logTime()) instanceof Outcome.Unknown unknown
         ? unknown
         : null;
   }
@@ -50,12 +50,12 @@ final class UnappliedWrites {
   ///
   /// @return whether it will certainly take effect if its entry is committed
   boolean add(PendingWrite write) {
-    forget(write.term);
+    prune(write.term);
     OperationId id = write.request().envelope().operation();
-    boolean isNew = !contains(id) && foresee(id, write.time) == null;
+    boolean isNew = !contains(id) && predict(id, write.time) == null;
     if (id.client() != 0) {
       writes.add(new Unapplied(write.index, id));
-      OfClient client = clients.computeIfAbsent(id.client(), _ -> new OfClient());
+      ClientWrites client = clients.computeIfAbsent(id.client(), _ -> new ClientWrites());
       client.sequences.merge(id.sequence(), 1, Integer::sum);
       client.lowestUnfinished = Math.max(client.lowestUnfinished, id.lowestUnfinished());
       grantedMillis =
@@ -67,12 +67,12 @@ final class UnappliedWrites {
   }
 
   private boolean contains(OperationId id) {
-    OfClient client = clients.get(id.client());
+    ClientWrites client = clients.get(id.client());
     return client != null && client.sequences.containsKey(id.sequence());
   }
 
-  private @Nullable Outcome foresee(OperationId id, HybridTime time) {
-    OfClient client = clients.get(id.client());
+  private @Nullable Outcome predict(OperationId id, HybridTime time) {
+    ClientWrites client = clients.get(id.client());
     return machine.foresee(
         id,
         time,
@@ -83,7 +83,7 @@ final class UnappliedWrites {
   }
 
   /// Removes the applied writes, and all writes of an earlier term.
-  private void forget(long leadingTerm) {
+  private void prune(long leadingTerm) {
     if (term != leadingTerm) {
       term = leadingTerm;
       writes.clear();
@@ -92,7 +92,7 @@ final class UnappliedWrites {
     }
     while (!writes.isEmpty() && writes.getFirst().index() <= machine.writtenIndex()) {
       OperationId id = writes.remove().id();
-      OfClient client = clients.get(id.client());
+      ClientWrites client = clients.get(id.client());
       if (client != null) {
         client.sequences.computeIfPresent(
             id.sequence(), (_, count) -> count == 1 ? null : count - 1);

@@ -50,7 +50,10 @@ final class CommitAttempt {
   CommitAttempt(TransactionCoordinator coordinator, TransactionId id) {
     this.coordinator = coordinator;
     this.id = id;
-    number = coordinator.host.clusterVersion().isAtLeast(ClusterVersion.V0_6) ? coordinator.host.seed() : 0;
+    number =
+        coordinator.host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
+            ? coordinator.host.seed()
+            : 0;
     isConfirmed = number == 0;
   }
 
@@ -85,7 +88,10 @@ final class CommitAttempt {
       done.run();
     } else {
       onReleased = done;
-      coordinator.host.loop().schedule(coordinator.host.monotonicNanos() + coordinator.log.answerNanos(), done);
+      coordinator
+          .host
+          .loop()
+          .schedule(coordinator.host.monotonicNanos() + coordinator.log.timeoutNanos(), done);
     }
     proposal = null;
     release();
@@ -130,7 +136,7 @@ final class CommitAttempt {
         participant,
         OperationId.NONE,
         new TransactionRequest.Release(id, number),
-        coordinator.log.answerNanos(),
+        coordinator.log.timeoutNanos(),
         result -> {
           boolean isDone =
               result instanceof Result.Missing

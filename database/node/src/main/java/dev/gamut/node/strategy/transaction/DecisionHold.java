@@ -37,7 +37,7 @@ import java.util.function.Function;
 /// A viewed partition also delays its own writes from the hold until the view opens ([WritePause]).
 ///
 /// A hold belongs to one term: another leader does not know it, and rejects the next step.
-final class DecisionHold implements ViewOpener.Cuts {
+final class DecisionHold implements ViewOpener.SnapshotBarrier {
   /// A hold expires in case its client has failed. Within these limits, its duration is
   /// proportional to the timeout of its request, which the client derives from measured round
   /// trips.
@@ -49,7 +49,7 @@ final class DecisionHold implements ViewOpener.Cuts {
       Result.Refused.of(
           Result.Reason.BAD_REQUEST, "the partition's leader changed or responded too slowly");
 
-  private static final Result.Refused LATER =
+  private static final Result.Refused RETRY_LATER =
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "transactions are paused for another consistent snapshot");
 
@@ -123,7 +123,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     this.host = host;
     this.state = state;
     this.unfinished = unfinished;
-    state.locks().onPrepared(this::noteHomes);
+    state.locks().onPrepared(this::recordHomes);
   }
 
   /// Called when a snapshot step reaches the leader, before leadership is confirmed. A hold starts
@@ -149,11 +149,11 @@ final class DecisionHold implements ViewOpener.Cuts {
       boolean pauses = scope.size() > 1 && scope.contains(call.request().envelope().partition());
       long mark = pauses ? writes.start(snapshot.cut()) : Long.MAX_VALUE;
       holds.put(snapshot.cut(), new Hold(scope, expiry, new TreeSet<>(), new ArrayList<>(), mark));
-      noteHomes();
+      recordHomes();
     }
   }
 
-  private void noteHomes() {
+  private void recordHomes() {
     for (Hold hold : holds.values()) {
       state.prepared().stream()
           .filter(this::mayWriteOutsideHome)
@@ -176,7 +176,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     Hold hold = holds.get(snapshot.cut());
     if (hold == null) {
       if (snapshot.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
-        call.answer(snapshot.step() == SnapshotStep.HOLD ? LATER : ENDED, null);
+        call.answer(snapshot.step() == SnapshotStep.HOLD ? RETRY_LATER : ENDED, null);
       } else if (snapshot.step().opensView()) {
         view.accept(List.of());
       } else {
@@ -187,7 +187,7 @@ final class DecisionHold implements ViewOpener.Cuts {
     switch (snapshot.step()) {
       case HOLD -> {
         hold.waiting().add(call);
-        look();
+        answerSettledHolds();
       }
       case OPEN, OPEN_FOR_BACKUP -> {
         if (writes.hasAdmittedSince(hold.pauseMark())) {
@@ -225,11 +225,11 @@ final class DecisionHold implements ViewOpener.Cuts {
   /// Records that a decision is applied, or will not be applied in this term.
   void decided(Set<PartitionId> partitions) {
     proposed.remove(partitions);
-    look();
+    answerSettledHolds();
   }
 
   /// Responds to the holds whose viewed partitions have finished everything that is decided.
-  void look() {
+  void answerSettledHolds() {
     if (holds.isEmpty()) {
       return;
     }

@@ -21,9 +21,9 @@ import java.util.function.LongSupplier;
 /// are retried until they are applied, so duplicates of an entry in flight are rejected. A node
 /// whose disk is full would have no space for them.
 final class LeaderLog {
-  private static final long ANSWER_NANOS = 1_000_000_000;
+  private static final long TIMEOUT_NANOS = 1_000_000_000;
 
-  private static final Result.Refused UNDER_WAY =
+  private static final Result.Refused IN_FLIGHT =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the transaction is completing");
 
   private final ReplicaHost host;
@@ -49,8 +49,8 @@ final class LeaderLog {
   }
 
   /// Returns how long the leader of another partition may take to log a step.
-  long answerNanos() {
-    return host.withRoundTrips(ANSWER_NANOS, 4);
+  long timeoutNanos() {
+    return host.withRoundTrips(TIMEOUT_NANOS, 4);
   }
 
   PartitionId partition() {
@@ -62,15 +62,15 @@ final class LeaderLog {
   }
 
   /// Submits an entry that starts or decides a transaction, or a plain write.
-  void begin(NodeCall call) {
+  void submit(NodeCall call) {
     log.accept(call);
   }
 
   /// Submits an entry that ends a transaction, unless an identical one is in flight.
-  void end(NodeCall call) {
+  void submitEnding(NodeCall call) {
     Entry entry = new Entry(call.request().envelope().operation(), call.request().operation());
     if (!inFlight.add(entry)) {
-      call.answer(UNDER_WAY, null);
+      call.answer(IN_FLIGHT, null);
       return;
     }
     log.accept(
@@ -83,14 +83,14 @@ final class LeaderLog {
   }
 
   /// Submits such an entry on behalf of the leader itself.
-  void end(OperationId operation, TransactionRequest request, Consumer<Result> done) {
+  void submitEnding(OperationId operation, TransactionRequest request, Consumer<Result> done) {
     Envelope envelope =
         Envelope.own(
-            Priority.CONTROL, ANSWER_NANOS, descriptor.id(), descriptor.epoch(), operation, false);
-    end(
+            Priority.CONTROL, TIMEOUT_NANOS, descriptor.id(), descriptor.epoch(), operation, false);
+    submitEnding(
         new OwnCall(
             new Request(envelope, new Operation.OfTransaction(request)),
-            host.monotonicNanos() + ANSWER_NANOS,
+            host.monotonicNanos() + TIMEOUT_NANOS,
             (result, _) -> done.accept(result)));
   }
 }

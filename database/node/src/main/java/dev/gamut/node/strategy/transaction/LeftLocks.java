@@ -23,7 +23,7 @@ import java.util.TreeMap;
 /// the coordinator has no leader.
 final class LeftLocks {
   /// How long a transaction may stay prepared before its coordinator is queried.
-  private static final Limit ASK_AFTER_NANOS =
+  private static final Limit RESOLVE_AFTER_NANOS =
       new Limit("transaction.resolve-delay", ofMillis(300), ofMillis(1), ofMillis(200));
 
   private final OtherPartitions others;
@@ -44,21 +44,21 @@ final class LeftLocks {
     seenNanos.clear();
   }
 
-  void look(long nowNanos) {
+  void resolveOverdue(long nowNanos) {
     Set<TransactionId> stillPrepared = new HashSet<>();
     for (Prepared each : List.copyOf(state.prepared())) {
       stillPrepared.add(each.id());
       Long since = seenNanos.putIfAbsent(each.id(), nowNanos);
-      if (since != null && ASK_AFTER_NANOS.isReachedBy(nowNanos - since)) {
+      if (since != null && RESOLVE_AFTER_NANOS.isReachedBy(nowNanos - since)) {
         seenNanos.put(each.id(), nowNanos);
         DefensiveBranch.ORPHANED_LOCKS_RESOLVED.taken();
-        askHome(each);
+        queryCoordinator(each);
       }
     }
     seenNanos.keySet().retainAll(stillPrepared);
   }
 
-  private void askHome(Prepared prepared) {
+  private void queryCoordinator(Prepared prepared) {
     if (Defect.UNLOCK_UNDECIDED.isPlanted()) {
       finish(prepared.id(), false);
       return;
@@ -67,12 +67,15 @@ final class LeftLocks {
         prepared.home(),
         prepared.operation(),
         new TransactionRequest.Abort(
-            prepared.request(), Outcome.Aborted.COLLISION, state.retries().fingerprintsOf(prepared)),
-        log.answerNanos(),
+            prepared.request(),
+            Outcome.Aborted.COLLISION,
+            state.retries().fingerprintsOf(prepared)),
+        log.timeoutNanos(),
         result -> {
           switch (result) {
             case Result.Written(Outcome.Unknown(Outcome.Cause cause)) when !cause.isFinal() -> {}
-            case Result.Written(Outcome outcome) -> finish(prepared.id(), outcome.written() != null);
+            case Result.Written(Outcome outcome) ->
+                finish(prepared.id(), outcome.written() != null);
             case Result.Refused refused when isFinal(refused) -> finish(prepared.id(), false);
             default -> {}
           }
@@ -88,7 +91,7 @@ final class LeftLocks {
 
   private void finish(TransactionId id, boolean isCommitted) {
     if (log.leadingTerm() != 0) {
-      log.end(OperationId.NONE, new TransactionRequest.Finish(id, isCommitted), _ -> {});
+      log.submitEnding(OperationId.NONE, new TransactionRequest.Finish(id, isCommitted), _ -> {});
     }
   }
 }

@@ -44,20 +44,20 @@ import org.jspecify.annotations.Nullable;
 /// conflicts; correctness depends on [TransactionLocks] alone.
 public final class LockQueue {
   /// The transaction's turn was granted without waiting.
-  static final Result FREE = new Result.Missing();
+  static final Result GRANTED = new Result.Missing();
 
   /// The transaction's turn was granted after it waited for others.
-  static final Result FREED = new Result.Written(new Outcome.Applied(Version.NONE));
+  static final Result GRANTED_AFTER_WAIT = new Result.Written(new Outcome.Applied(Version.NONE));
 
   static final Result COLLISION = new Result.Written(Outcome.Aborted.COLLISION);
 
-  private static final Result.Refused ASKED_AGAIN =
+  private static final Result.Refused SUPERSEDED =
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the transaction coordinator has requested the locks again");
 
   /// How long keys stay reserved for a transaction that does not lock them. It may be waiting for
   /// its turn in another partition, or its coordinator may have failed.
-  private static final Limit KEPT_NANOS =
+  private static final Limit RESERVATION_NANOS =
       new Limit("transaction.reservation", ofMillis(1_500), ofMillis(1), ofMillis(300));
 
   private static final Limit TURN_COUNT_MAX = new Limit("transaction.queue-length", 10_000, 1, 3);
@@ -179,7 +179,7 @@ public final class LockQueue {
     found.removeAll(ending);
     locking.forEach(
         (id, locked) -> {
-          if (meet(keys, locked)) {
+          if (conflict(keys, locked)) {
             found.add(id);
           }
         });
@@ -194,11 +194,11 @@ public final class LockQueue {
   }
 
   /// Returns whether two sets of keys conflict: they share a key that at least one of them writes.
-  private static boolean meet(List<KeyUse> some, List<KeyUse> others) {
+  private static boolean conflict(List<KeyUse> some, List<KeyUse> others) {
     if (PAIRWISE_KEYS_MAX.isExceededBy(Math.min(some.size(), others.size()))) {
       Map<Bytes, Boolean> wanted = new HashMap<>();
       some.forEach(key -> wanted.put(key.encodedKey(), key.isWritten()));
-      return others.stream().anyMatch(key -> isWanted(wanted.get(key.encodedKey()), key));
+      return others.stream().anyMatch(key -> conflictsWith(wanted.get(key.encodedKey()), key));
     }
     for (KeyUse one : some) {
       for (KeyUse other : others) {
@@ -217,7 +217,7 @@ public final class LockQueue {
       return false;
     }
     for (Turn turn : turns.values()) {
-      if (turn != own && meet(keys, turn.keys)) {
+      if (turn != own && conflict(keys, turn.keys)) {
         return true;
       }
     }
@@ -231,22 +231,22 @@ public final class LockQueue {
     if (isReplaced) {
       answer.accept(Refusals.REPLACED);
     } else if (known == null) {
-      if (TURN_COUNT_MAX.isReachedBy(turns.size()) || isOvertaken(id, keys)) {
+      if (TURN_COUNT_MAX.isReachedBy(turns.size()) || hasStaleReads(id, keys)) {
         answer.accept(COLLISION);
         return;
       }
       turns.put(id, new Turn(keys, answer, untilNanos));
       proceed();
     } else if (known.isHeld) {
-      answer.accept(FREED);
+      answer.accept(GRANTED_AFTER_WAIT);
     } else {
       Consumer<Result> earlier = known.answer;
       known.answer = answer;
-      earlier.accept(ASKED_AGAIN);
+      earlier.accept(SUPERSEDED);
     }
   }
 
-  private boolean isOvertaken(TransactionId id, List<KeyUse> keys) {
+  private boolean hasStaleReads(TransactionId id, List<KeyUse> keys) {
     if (locks != null && locks.isAllLocked()) {
       // A cutover changes no item.
       return false;
@@ -258,7 +258,7 @@ public final class LockQueue {
             .toList();
     return !read.isEmpty()
         && (!holders(id, read).isEmpty()
-            || turns.values().stream().anyMatch(turn -> meet(read, turn.keys)));
+            || turns.values().stream().anyMatch(turn -> conflict(read, turn.keys)));
   }
 
   /// Records that a transaction's prepare entry is being proposed.
@@ -343,12 +343,12 @@ public final class LockQueue {
       Turn turn = entry.getValue();
       if (!turn.isHeld) {
         boolean isFree =
-            turn.keys.stream().noneMatch(key -> isWanted(wanted.get(key.encodedKey()), key))
+            turn.keys.stream().noneMatch(key -> conflictsWith(wanted.get(key.encodedKey()), key))
                 && holders(entry.getKey(), turn.keys).isEmpty();
         if (isFree) {
           turn.isHeld = true;
-          turn.untilNanos = now + KEPT_NANOS.get() + extensionNanos;
-          Result result = turn.hasWaited ? FREED : FREE;
+          turn.untilNanos = now + RESERVATION_NANOS.get() + extensionNanos;
+          Result result = turn.hasWaited ? GRANTED_AFTER_WAIT : GRANTED;
           next.add(() -> turn.answer.accept(result));
         }
         turn.hasWaited = true;
@@ -357,7 +357,7 @@ public final class LockQueue {
     }
   }
 
-  private static boolean isWanted(@Nullable Boolean forWriting, KeyUse key) {
+  private static boolean conflictsWith(@Nullable Boolean forWriting, KeyUse key) {
     return forWriting != null && (forWriting || key.isWritten());
   }
 

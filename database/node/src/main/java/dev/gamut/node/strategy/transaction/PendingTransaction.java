@@ -110,7 +110,7 @@ final class PendingTransaction {
     callers.add(call);
   }
 
-  private long halfOfTheTimeLeft() {
+  private long halfwayToDeadline() {
     long now = coordinator.host.monotonicNanos();
     return now + (first.deadlineNanos() - now) / 2;
   }
@@ -135,7 +135,8 @@ final class PendingTransaction {
     }
     parts = located.steps();
     fingerprints = located.fingerprints();
-    if (coordinator.state
+    if (coordinator
+        .state
         .retries()
         .isReused(operation(), new Operation.OfTransaction(abortFor(Outcome.Aborted.REUSED)))) {
       // Participants would store an outcome under the id. The log confirms the refusal.
@@ -143,21 +144,24 @@ final class PendingTransaction {
       return;
     }
     List<KeyUse> own = LockQueue.keys(parts.getOrDefault(coordinator.partition(), List.of()));
-    boolean isContended = coordinator.contended.containsAny(parts.values(), coordinator.host.monotonicNanos());
+    boolean isContended =
+        coordinator.contended.containsAny(parts.values(), coordinator.host.monotonicNanos());
     isContended = isContended || coordinator.queue.isBusy(id, own);
     if (isContended || !located.inCutover().isEmpty()) {
-      untilNanos = halfOfTheTimeLeft();
+      untilNanos = halfwayToDeadline();
       isAwaitingTurns = true;
-      isBlockedByCutover = !located.inCutover().isEmpty() || coordinator.state.locks().isAllLocked();
+      isBlockedByCutover =
+          !located.inCutover().isEmpty() || coordinator.state.locks().isAllLocked();
       awaitTurns(List.copyOf(isContended ? parts.keySet() : located.inCutover()));
     } else {
       prepareAll();
     }
   }
 
-  private void noteConflict() {
+  private void recordConflict() {
     // The retry of a distant client arrives later.
-    coordinator.contended.add(parts.values(), coordinator.host.withRoundTrips(coordinator.host.monotonicNanos(), 4));
+    coordinator.contended.add(
+        parts.values(), coordinator.host.withRoundTrips(coordinator.host.monotonicNanos(), 4));
   }
 
   // Queue phase.
@@ -174,12 +178,13 @@ final class PendingTransaction {
     PartitionId next = left.getFirst();
     long now = coordinator.host.monotonicNanos();
     if (now >= untilNanos) {
-      stopWaiting(missing(next));
+      stopWaiting(abortAsUnavailable(next));
       return;
     }
     List<Step> steps = parts.getOrDefault(next, List.of());
     if (next.equals(coordinator.partition())) {
-      coordinator.queue.await(id, LockQueue.keys(steps), untilNanos, result -> tookTurn(left, result));
+      coordinator.queue.await(
+          id, LockQueue.keys(steps), untilNanos, result -> onTurnResponse(left, result));
       coordinator.schedule();
     } else {
       coordinator.others.ask(
@@ -187,11 +192,11 @@ final class PendingTransaction {
           operation(),
           attempt.awaitTurn(next, steps),
           untilNanos - now,
-          result -> tookTurn(left, result));
+          result -> onTurnResponse(left, result));
     }
   }
 
-  private void tookTurn(List<PartitionId> left, Result result) {
+  private void onTurnResponse(List<PartitionId> left, Result result) {
     if (!isAwaitingTurns) {
       return;
     }
@@ -199,22 +204,23 @@ final class PendingTransaction {
     if (reason != null && mayRestart(left.getFirst())) {
       restart(reason);
     } else if (result.equals(LockQueue.COLLISION)) {
-      noteConflict();
+      recordConflict();
       stopWaiting(Outcome.Aborted.COLLISION);
-    } else if (result.equals(LockQueue.FREE) || result.equals(LockQueue.FREED)) {
-      if (result.equals(LockQueue.FREED)) {
-        noteConflict();
+    } else if (result.equals(LockQueue.GRANTED) || result.equals(LockQueue.GRANTED_AFTER_WAIT)) {
+      if (result.equals(LockQueue.GRANTED_AFTER_WAIT)) {
+        recordConflict();
       }
       awaitTurns(left.subList(1, left.size()));
     } else if (result instanceof Result.Refused refused && isFinal(refused)) {
       abort(rejected(refused));
     } else if (result.equals(Refusals.REPLACED)) {
       // A replaced table stays locked, so waiting would only use up the caller's time.
-      note(left.getFirst(), result);
-      abort(missing(left.getFirst()));
+      recordError(left.getFirst(), result);
+      abort(abortAsUnavailable(left.getFirst()));
     } else {
-      note(left.getFirst(), result);
-      coordinator.host
+      recordError(left.getFirst(), result);
+      coordinator
+          .host
           .loop()
           .schedule(coordinator.host.monotonicNanos() + RETRY_NANOS.get(), () -> awaitTurns(left));
     }
@@ -260,13 +266,14 @@ final class PendingTransaction {
     long budgetNanos = isOutage ? PREPARE_NANOS : FAILOVER_NANOS;
     untilNanos =
         Math.min(
-            coordinator.host.monotonicNanos() + coordinator.host.withRoundTrips(budgetNanos, isOutage ? 6 : 12),
+            coordinator.host.monotonicNanos()
+                + coordinator.host.withRoundTrips(budgetNanos, isOutage ? 6 : 12),
             Math.max(
-                halfOfTheTimeLeft(),
+                halfwayToDeadline(),
                 first.deadlineNanos() - coordinator.host.withRoundTrips(DECISION_NANOS, 4)));
     awaited.addAll(parts.keySet());
     // A participant on this node can exceed its timeout while it waits for all required replicas.
-    prepareTimer = coordinator.host.loop().schedule(untilNanos, this::timeIsUp);
+    prepareTimer = coordinator.host.loop().schedule(untilNanos, this::onPrepareTimeout);
     parts.forEach(
         (partition, steps) -> {
           if (partition.equals(coordinator.partition())) {
@@ -277,16 +284,16 @@ final class PendingTransaction {
         });
   }
 
-  private void timeIsUp() {
+  private void onPrepareTimeout() {
     DefensiveBranch.PREPARE_TIMED_OUT.taken();
     coordinator.unavailable.addAll(awaited);
-    List.copyOf(awaited).forEach(each -> answered(each, missing(each)));
+    List.copyOf(awaited).forEach(each -> answered(each, abortAsUnavailable(each)));
   }
 
   private void prepare(PartitionId partition, TransactionRequest.Prepare request) {
     long left = untilNanos - coordinator.host.monotonicNanos();
     if (left <= 0 || isAbandoned) {
-      answered(partition, missing(partition));
+      answered(partition, abortAsUnavailable(partition));
       return;
     }
     long timeout = Math.min(left, coordinator.host.withRoundTrips(PREPARE_NANOS, 6));
@@ -299,8 +306,8 @@ final class PendingTransaction {
     Result.Refused reason = restartAfter(result);
     if (reason != null) {
       restartReason = reason;
-      note(partition, result);
-      answered(partition, mayRestart(partition) ? null : missing(partition));
+      recordError(partition, result);
+      answered(partition, mayRestart(partition) ? null : abortAsUnavailable(partition));
       return;
     }
     switch (result) {
@@ -318,11 +325,13 @@ final class PendingTransaction {
       case Result.Refused refused when refused.equals(RedisLocks.LOCKED) && yieldsTo(partition) ->
           answered(partition, Outcome.Aborted.COLLISION);
       default -> {
-        note(partition, result);
-        coordinator.host
+        recordError(partition, result);
+        coordinator
+            .host
             .loop()
             .schedule(
-                coordinator.host.monotonicNanos() + RETRY_NANOS.get(), () -> prepare(partition, request));
+                coordinator.host.monotonicNanos() + RETRY_NANOS.get(),
+                () -> prepare(partition, request));
       }
     }
   }
@@ -333,13 +342,13 @@ final class PendingTransaction {
         && RedisItems.advancesCommit(parts.getOrDefault(coordinator.partition(), List.of()));
   }
 
-  private void note(PartitionId partition, Result result) {
+  private void recordError(PartitionId partition, Result result) {
     if (result instanceof Result.Refused refused && refused.reason() != Result.Reason.TOO_LATE) {
       lastErrors.put(partition, refused);
     }
   }
 
-  private Outcome.Aborted missing(PartitionId partition) {
+  private Outcome.Aborted abortAsUnavailable(PartitionId partition) {
     return TransactionResults.missing(
         partition, parts.getOrDefault(partition, List.of()), lastErrors.get(partition));
   }
@@ -352,7 +361,7 @@ final class PendingTransaction {
     if (abortCause == null) {
       coordinator.unavailable.remove(partition);
     } else if (abortCause.isCollision()) {
-      noteConflict();
+      recordConflict();
     }
     if (abortReason == null || (abortCause != null && abortCause.isCollision())) {
       abortReason = abortCause == null ? abortReason : abortCause;
@@ -386,7 +395,7 @@ final class PendingTransaction {
     coordinator.hold.decide(
         parts.keySet(),
         () -> {
-          coordinator.log.begin(next);
+          coordinator.log.submit(next);
           // Anything proposed from here on is applied after the decision.
           coordinator.queue.leave(id);
         });
@@ -405,7 +414,7 @@ final class PendingTransaction {
       abort(TOO_MANY_UNFINISHED);
     } else {
       if (result.equals(LockQueue.COLLISION)) {
-        noteConflict();
+        recordConflict();
       }
       settled(
           result, receipt != null && isCommitted(result) ? receipt.seeingAlso(locked) : receipt);
@@ -416,7 +425,7 @@ final class PendingTransaction {
   private void abort(Outcome.Aborted abortCause) {
     isAwaitingTurns = false;
     coordinator.queue.leave(id);
-    coordinator.log.end(
+    coordinator.log.submitEnding(
         operation(),
         abortFor(abortCause),
         result -> {
@@ -447,12 +456,14 @@ final class PendingTransaction {
     TreeSet<PartitionId> participants = new TreeSet<>(parts.keySet());
     participants.remove(coordinator.partition());
     // A stored outcome may be that of an earlier attempt, with other participants.
-    coordinator.settled(id, participants, isCommitted(result) && coordinator.state.mayAwaitCommit(id));
+    coordinator.settled(
+        id, participants, isCommitted(result) && coordinator.state.mayAwaitCommit(id));
   }
 
   /// Replaces a result that is not final for the operation ID with one that causes a retry.
   private Result forCallers(Result result) {
-    if (isReused(result) && isDecidedInOtherFormat(first.request(), id, coordinator.state.retries())) {
+    if (isReused(result)
+        && isDecidedInOtherFormat(first.request(), id, coordinator.state.retries())) {
       // The next retry adopts the id of the stored outcome, and receives that outcome.
       return TransactionCoordinator.LEADER_CHANGED;
     }
@@ -484,9 +495,9 @@ final class PendingTransaction {
   }
 
   void end(Result result, @Nullable Receipt receipt) {
-    if (coordinator.isOver(id, this)) {
+    if (coordinator.unregister(id, this)) {
       if (decision != null) {
-        callers.subList(1, callers.size()).forEach(decision::tellPlace);
+        callers.subList(1, callers.size()).forEach(decision::reportPosition);
       }
       callers.forEach(call -> call.answer(result, receipt));
     }

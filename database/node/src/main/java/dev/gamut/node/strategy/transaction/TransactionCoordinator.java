@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /// a transaction that it does not know ([LeftLocks]).
 public final class TransactionCoordinator {
   private static final RarePath EARLY_RESEND = new RarePath("transaction.finish-resent");
-  private static final Limit LOOK_NANOS =
+  private static final Limit CHECK_INTERVAL_NANOS =
       new Limit("transaction.maintenance-interval", ofMillis(100), ofMillis(10), ofMillis(300));
   private static final int OUTDATED_COUNT_MAX = 10_000;
 
@@ -88,7 +88,7 @@ public final class TransactionCoordinator {
   final Transactions state;
   final LockQueue queue;
   final LeaderLog log;
-  private final LeftLocks leftLocks;
+  private final LeftLocks orphanedLocks;
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
 
@@ -116,7 +116,7 @@ public final class TransactionCoordinator {
   private long termStartNanos;
   private boolean isClosed;
 
-  private record Finishing(Set<PartitionId> left, long askedNanos) {}
+  private record Finishing(Set<PartitionId> remaining, long sentNanos) {}
 
   /// @param queue the requests that wait for this partition's locks
   /// @param leadingTerm returns the term while the replica is the leader, and otherwise 0
@@ -134,7 +134,7 @@ public final class TransactionCoordinator {
     this.state = state;
     this.queue = queue;
     this.log = new LeaderLog(host, descriptor, leadingTerm, log);
-    this.leftLocks = new LeftLocks(others, state, this.log);
+    this.orphanedLocks = new LeftLocks(others, state, this.log);
     this.hold = new DecisionHold(host, state, this::unfinished);
   }
 
@@ -167,14 +167,14 @@ public final class TransactionCoordinator {
       case TransactionRequest.Finish(TransactionId id, boolean isCommitted) ->
           finish(call, id, isCommitted);
       case TransactionRequest.Release release -> {
-        log.end(call);
+        log.submitEnding(call);
         queue.release(release.transaction());
       }
       case TransactionRequest.Abort abort ->
           resolve(call, TransactionId.of(operation, abort.request()));
       case TransactionRequest.Close _ when state.isClosed() -> call.answer(closed(), null);
       case TransactionRequest.Close _ ->
-          log.end(
+          log.submitEnding(
               OwnCall.of(
                   call,
                   (result, _) ->
@@ -194,10 +194,10 @@ public final class TransactionCoordinator {
 
   /// Passes a write to the log, after any [WritePause].
   public void write(NodeCall call) {
-    hold.writes.admit(() -> log.begin(call));
+    hold.writes.admit(() -> log.submit(call));
   }
 
-  /// Executes a snapshot step. See [ViewOpener.Cuts].
+  /// Executes a snapshot step. See [ViewOpener.SnapshotBarrier].
   public void serve(
       NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
     followLeadership();
@@ -210,7 +210,7 @@ public final class TransactionCoordinator {
       return List.of();
     }
     Finishing asked = finishing.get(transaction.id());
-    return asked == null ? transaction.others() : asked.left();
+    return asked == null ? transaction.others() : asked.remaining();
   }
 
   private Result closed() {
@@ -226,7 +226,7 @@ public final class TransactionCoordinator {
       return;
     }
     queue.locking(id, keys);
-    log.begin(
+    log.submit(
         new TransactionEntry(
             call,
             prepare,
@@ -250,7 +250,7 @@ public final class TransactionCoordinator {
   /// Reports to a participant the decision on a transaction that it has prepared. A commit counts
   /// only if it was decided for this exact [TransactionId], and not merely under its operation ID.
   private void resolve(NodeCall call, TransactionId id) {
-    log.end(
+    log.submitEnding(
         OwnCall.of(
             call,
             (result, receipt) -> {
@@ -267,7 +267,7 @@ public final class TransactionCoordinator {
       return;
     }
     queue.ending(id);
-    log.end(
+    log.submitEnding(
         OwnCall.of(
             call,
             (result, receipt) -> {
@@ -344,7 +344,7 @@ public final class TransactionCoordinator {
 
   /// Unregisters a transaction. Returns true only once, to the caller that must respond to its
   /// clients.
-  boolean isOver(TransactionId id, PendingTransaction transaction) {
+  boolean unregister(TransactionId id, PendingTransaction transaction) {
     return deciding.remove(id, transaction);
   }
 
@@ -353,34 +353,34 @@ public final class TransactionCoordinator {
     if (isCommitted) {
       finish(id, participants);
     } else {
-      participants.forEach(each -> askToFinish(each, id, false, _ -> {}));
+      participants.forEach(each -> sendFinish(each, id, false, _ -> {}));
     }
   }
 
   private void finish(TransactionId id, Set<PartitionId> participants) {
     finishing.put(id, new Finishing(participants, host.monotonicNanos()));
     for (PartitionId each : List.copyOf(participants)) {
-      askToFinish(each, id, true, result -> finished(id, each, result));
+      sendFinish(each, id, true, result -> finished(id, each, result));
     }
   }
 
-  private void askToFinish(
+  private void sendFinish(
       PartitionId participant, TransactionId id, boolean isCommitted, Consumer<Result> done) {
     TransactionRequest request = new TransactionRequest.Finish(id, isCommitted);
-    others.ask(participant, OperationId.NONE, request, log.answerNanos(), done);
+    others.ask(participant, OperationId.NONE, request, log.timeoutNanos(), done);
   }
 
   private void finished(TransactionId id, PartitionId participant, Result result) {
     Finishing of = finishing.get(id);
     boolean isDone = result instanceof Result.Missing || result.equals(OtherPartitions.DROPPED);
     if (of != null && (isDone || Defect.FORGET_UNFINISHED_COMMIT.isPlanted())) {
-      of.left().remove(participant);
-      if (of.left().isEmpty()) {
+      of.remaining().remove(participant);
+      if (of.remaining().isEmpty()) {
         finishing.remove(id);
         finished.add(id);
       }
     }
-    hold.look();
+    hold.answerSettledHolds();
     schedule();
   }
 
@@ -389,17 +389,19 @@ public final class TransactionCoordinator {
     if (!state.prepared().isEmpty() || !state.decided().isEmpty() || !queue.isEmpty()) {
       schedule();
     }
-    hold.look();
+    hold.answerSettledHolds();
   }
 
   /// Schedules a check of waiting requests and unfinished transactions.
   void schedule() {
     if (timer == null && !isClosed && log.leadingTerm() != 0) {
-      timer = host.loop().schedule(host.monotonicNanos() + LOOK_NANOS.get(), this::look);
+      timer =
+          host.loop()
+              .schedule(host.monotonicNanos() + CHECK_INTERVAL_NANOS.get(), this::checkPending);
     }
   }
 
-  private void look() {
+  private void checkPending() {
     timer = null;
     followLeadership();
     if (isClosed || term == 0) {
@@ -410,8 +412,8 @@ public final class TransactionCoordinator {
     for (CommitRecord each : List.copyOf(state.decided())) {
       Finishing asked = finishing.get(each.id());
       if (asked != null
-          && (now - asked.askedNanos() >= log.answerNanos() || EARLY_RESEND.isTaken())) {
-        finish(each.id(), asked.left());
+          && (now - asked.sentNanos() >= log.timeoutNanos() || EARLY_RESEND.isTaken())) {
+        finish(each.id(), asked.remaining());
       } else if (asked == null && !finished.contains(each.id())) {
         finish(each.id(), new TreeSet<>(each.others()));
       }
@@ -419,7 +421,7 @@ public final class TransactionCoordinator {
     if (!finished.isEmpty() && !isForgetting) {
       isForgetting = true;
       List<TransactionId> all = List.copyOf(finished);
-      log.end(
+      log.submitEnding(
           OperationId.NONE,
           new TransactionRequest.Forget(all),
           _ -> {
@@ -427,7 +429,7 @@ public final class TransactionCoordinator {
             finished.removeAll(all);
           });
     }
-    leftLocks.look(now);
+    orphanedLocks.resolveOverdue(now);
     applied();
   }
 
@@ -445,7 +447,7 @@ public final class TransactionCoordinator {
       termStartNanos = host.monotonicNanos();
       finishing.clear();
       finished.clear();
-      leftLocks.clear();
+      orphanedLocks.clear();
       hold.end();
     }
   }

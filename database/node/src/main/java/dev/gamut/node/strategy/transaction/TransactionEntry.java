@@ -49,11 +49,11 @@ final class TransactionEntry implements LoggedCall {
     index = entryIndex;
     term = entryTerm;
     time = timestamp;
-    tellPlace(original);
+    reportPosition(original);
   }
 
   /// Reports this entry's log position to a call whose response may have to wait for more replicas.
-  void tellPlace(NodeCall call) {
+  void reportPosition(NodeCall call) {
     if (index != 0 && call instanceof LoggedCall logged) {
       logged.appended(index, term, time);
     }

@@ -97,7 +97,7 @@ final class FirstMembersTest {
     MemberLists lists =
         new MemberLists(new MemberLists.Listed(0, 0, first), new MemberLists.Listed(2, 2, lost));
     HardState state = new HardState(2, null, 1, lists);
-    host.logState(new LogCompaction.Kept(state, SnapshotPoint.ZERO).encode());
+    host.logState(new LogCompaction.GroupState(state, SnapshotPoint.ZERO).encode());
     PartitionDescriptor partition = REMOVING.movedTo(REMOVING.replicas(), NO_MOVE);
     assertEquals(
         new TreeSet<>(List.of(STAYS, LEAVES)), asked(partition, host.recovered(partition.id())));

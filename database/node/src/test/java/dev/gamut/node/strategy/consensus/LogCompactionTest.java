@@ -48,18 +48,19 @@ final class LogCompactionTest {
   void whatLiesBesideALogIsReadInAllFormats() throws MalformedException {
     HardState state = new HardState(7, new NodeId(2), 300);
     SnapshotPoint point = new SnapshotPoint(200, 6, HybridTime.ofMillis(5));
-    LogCompaction.Kept first = new LogCompaction.Kept(state, point);
-    LogCompaction.Kept second = new LogCompaction.Kept(state, point, 3);
+    LogCompaction.GroupState first = new LogCompaction.GroupState(state, point);
+    LogCompaction.GroupState second = new LogCompaction.GroupState(state, point, 3);
     assertEquals("010702ac02c801060000050000000000", hex(first));
-    assertEquals(first, LogCompaction.Kept.decode(first.encode()));
-    assertEquals(second, LogCompaction.Kept.decode(second.encode()));
+    assertEquals(first, LogCompaction.GroupState.decode(first.encode()));
+    assertEquals(second, LogCompaction.GroupState.decode(second.encode()));
     assertEquals(2, second.encode().get(0));
     Membership before = Membership.ofVoters(SELF, new NodeId(2));
     MemberLists members =
         MemberLists.first(before)
             .append(
                 new MemberLists.Listed(299, 7, before.with(new NodeId(300), MemberRole.LEARNER)));
-    LogCompaction.Kept third = new LogCompaction.Kept(state.withMembers(members), point, 3);
+    LogCompaction.GroupState third =
+        new LogCompaction.GroupState(state.withMembers(members), point, 3);
     assertEquals(
         "030702ac02c80106000005000000000003"
             + "0000020102"
@@ -68,10 +69,10 @@ final class LogCompactionTest {
             + "ab0207020102"
             + "01ac02",
         hex(third));
-    assertEquals(third, LogCompaction.Kept.decode(third.encode()));
+    assertEquals(third, LogCompaction.GroupState.decode(third.encode()));
   }
 
-  private static String hex(LogCompaction.Kept kept) {
+  private static String hex(LogCompaction.GroupState kept) {
     return kept.encode().toHex();
   }
 
@@ -90,7 +91,8 @@ final class LogCompactionTest {
             null,
             RaftConfig.defaults(),
             1);
-    LogCompaction.Kept kept = new LogCompaction.Kept(start.hardState(), start.snapshot());
+    LogCompaction.GroupState kept =
+        new LogCompaction.GroupState(start.hardState(), start.snapshot());
     return new LogCompaction(host, kept, entriesKept)
         .limit(new Raft(start, new Now(0, 0), new ArrayList<>()));
   }

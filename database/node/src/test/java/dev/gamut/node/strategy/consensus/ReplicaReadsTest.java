@@ -36,22 +36,22 @@ final class ReplicaReadsTest {
   @Test
   void aConfirmedPositionCountsFromTheQuestionOn() {
     reads.confirmed(5, SECOND, 5);
-    assertEquals(Level.Kind.BOUNDED, reads.given(withinTwoSeconds(), 5, 3 * SECOND));
-    assertNull(reads.given(withinTwoSeconds(), 5, 3 * SECOND + 1));
+    assertEquals(Level.Kind.BOUNDED, reads.satisfiedLevel(withinTwoSeconds(), 5, 3 * SECOND));
+    assertNull(reads.satisfiedLevel(withinTwoSeconds(), 5, 3 * SECOND + 1));
   }
 
   @Test
   void aConfirmedPositionCountsOnceItIsApplied() {
     reads.confirmed(5, SECOND, 4);
-    assertNull(reads.given(withinTwoSeconds(), 4, 2 * SECOND));
-    assertEquals(Level.Kind.BOUNDED, reads.given(withinTwoSeconds(), 5, 2 * SECOND));
+    assertNull(reads.satisfiedLevel(withinTwoSeconds(), 4, 2 * SECOND));
+    assertEquals(Level.Kind.BOUNDED, reads.satisfiedLevel(withinTwoSeconds(), 5, 2 * SECOND));
   }
 
   /// The snapshot of a new leader may be older than what was applied here.
   @Test
   void aReplicaThatTakesASnapshotForgetsHowNewItWas() {
     reads.confirmed(5, SECOND, 5);
-    reads.forget();
-    assertNull(reads.given(withinTwoSeconds(), 3, 2 * SECOND));
+    reads.reset();
+    assertNull(reads.satisfiedLevel(withinTwoSeconds(), 3, 2 * SECOND));
   }
 }

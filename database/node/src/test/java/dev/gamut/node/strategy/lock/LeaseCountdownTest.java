@@ -86,7 +86,7 @@ final class LeaseCountdownTest {
     LeaseCountdown leader = new LeaseCountdown();
     leader.nextNanos(claims, 0);
     assertEquals(List.of(0L), notes(leader, 8 * SECOND));
-    leader.forget(claim);
+    leader.updateFailed(claim);
     assertFalse(leader.isEnding(claim, 8 * SECOND));
     assertEquals(List.of(0L), notes(leader, 8 * SECOND));
   }

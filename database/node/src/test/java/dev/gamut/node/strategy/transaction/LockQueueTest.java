@@ -90,9 +90,9 @@ final class LockQueueTest {
         result ->
             said.add(
                 number
-                    + (result.equals(LockQueue.FREE)
+                    + (result.equals(LockQueue.GRANTED)
                         ? " free"
-                        : result.equals(LockQueue.FREED) ? " freed" : " refused")));
+                        : result.equals(LockQueue.GRANTED_AFTER_WAIT) ? " freed" : " refused")));
   }
 
   private void expect(String... expected) {
@@ -184,6 +184,6 @@ final class LockQueueTest {
   void aTransactionDoesNotWaitForItself() {
     lock(KEY);
     queue.await(HOLDER, writes(KEY), 1_000, result -> said.add(String.valueOf(result)));
-    expect(String.valueOf(LockQueue.FREE));
+    expect(String.valueOf(LockQueue.GRANTED));
   }
 }

@@ -276,7 +276,7 @@ final class TransactionCoordinatorTest {
     log.removeLast().answer(TransactionLocks.IN_CUTOVER, null);
     assertInstanceOf(TransactionRequest.Release.class, asked.getLast());
     assertEquals(List.of(), caller.answers());
-    loop.pass(coordinator.log.answerNanos() + 1);
+    loop.pass(coordinator.log.timeoutNanos() + 1);
     assertEquals(List.of(TransactionLocks.IN_CUTOVER), caller.answers());
     assertEquals(List.of(), log);
   }
@@ -431,8 +431,8 @@ final class TransactionCoordinatorTest {
     apply(1, false);
     loop.pass(1_000_000);
     LeftLocks locks = new LeftLocks(new Participants(), machine.transactions(), coordinator.log);
-    locks.look(0);
-    locks.look(1_000_000_000);
+    locks.resolveOverdue(0);
+    locks.resolveOverdue(1_000_000_000);
     return asked.getLast();
   }
 
