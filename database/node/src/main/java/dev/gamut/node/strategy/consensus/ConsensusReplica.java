@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Defect;
+import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
@@ -9,8 +10,8 @@ import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.Transactions;
@@ -22,6 +23,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OrderedItems;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaTimers;
 import dev.gamut.node.strategy.replica.StrategySettings;
@@ -47,11 +49,15 @@ import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Strategy `consensus`: feeds events to a Raft core and executes its effects. Writes, reads,
 /// snapshots and compaction each have their own class.
 public final class ConsensusReplica extends EventProcessor<RaftEvent> implements Replica {
+  /// When the preferred leader campaigns after it starts.
+  private static final long[] CAMPAIGN_DELAYS_NANOS = {10_000_000L, 60_000_000L, 300_000_000L};
+
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
 
@@ -72,7 +78,6 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final LogTrimmer trimmer;
   private final LeaderRebalancing rebalancing;
   private final GroupMembers members;
-  private final LeaderChangeReporter leaderChanges;
   private final RaftEventReporter reporter;
   private final NonVotingMarker nonVotingMarker;
   private final OrderedItems items;
@@ -84,6 +89,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final RaftLogWriter logWriter;
   private final AppendCoalescer appends;
   private Applier applier;
+  private @Nullable NodeId reportedLeader;
   private boolean closed;
 
   record Origin(
@@ -120,7 +126,6 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.replicaReads = new ReplicaReads(descriptor);
     this.compaction = new LogCompaction(host, origin.groupState(), origin.settings().entriesKept());
     this.rebalancing = new LeaderRebalancing(host, descriptor);
-    this.leaderChanges = new LeaderChangeReporter(host, descriptor.id());
     this.members =
         new GroupMembers(host, descriptor, origin.settings(), this::step, () -> resignLeadership());
     this.reporter = RaftEventReporter.of(host.probe(), descriptor.id());
@@ -143,9 +148,21 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     feedAfter(() -> effects.forEach(this::execute));
   }
 
+  /// Starts background work. The preferred leader campaigns early, so that a new or restarted group
+  /// need not wait for an election timeout. If the group has a leader, the pre-vote fails.
   void start() {
     members.reconcile(raft);
-    new FirstCampaign(host, () -> !closed && raft.leader() == null, this::step).begin(descriptor);
+    if (host.self().equals(descriptor.replicas().getFirst())) {
+      for (long delay : CAMPAIGN_DELAYS_NANOS) {
+        host.loop().schedule(host.monotonicNanos() + delay, this::campaignIfNoLeader);
+      }
+    }
+  }
+
+  private void campaignIfNoLeader() {
+    if (!closed && raft.leader() == null) {
+      step(new RaftEvent.Campaign());
+    }
   }
 
   private Applier newApplier(AppliedPosition applied) {
@@ -173,7 +190,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public void alter(TableSpec changed) {
     items.alter(changed);
-    if (TableCopy.isReplaced(changed)) {
+    if (TableState.of(changed).isReplaced()) {
       locks.tableReplaced();
     }
   }
@@ -367,7 +384,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   }
 
   private void roleChanged(RaftEffect.RoleChanged changed) {
-    leaderChanges.note(changed);
+    reportLeaderChange(changed);
     rebalancing.leaderChanged(changed.leader(), host.monotonicNanos());
     if (changed.role() != Role.LEADER) {
       writes.leadershipLost();
@@ -379,6 +396,28 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     reporter.roleChanged(changed, raft.members().latest().members());
   }
 
+  /// Counts elections and leader changes. Only leader changes are logged.
+  private void reportLeaderChange(RaftEffect.RoleChanged changed) {
+    if (changed.role() == Role.CANDIDATE) {
+      host.count(ReplicaEvent.CANDIDACY);
+    }
+    if (Objects.equals(reportedLeader, changed.leader())) {
+      return;
+    }
+    reportedLeader = changed.leader();
+    host.count(
+        changed.role() == Role.LEADER ? ReplicaEvent.LEADERSHIP : ReplicaEvent.LEADER_CHANGE);
+    host.event(
+        LogLine.of(
+            "leader-changed",
+            "partition",
+            descriptor.id(),
+            "leader",
+            reportedLeader == null ? "none" : reportedLeader,
+            "term",
+            changed.term()));
+  }
+
   private void install(RaftEffect.InstallChunk chunk) {
     if (chunk.chunk() == 0) {
       snapshots.stop(applier);
@@ -387,15 +426,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       locks.endAll(Refusals.notLeader(null));
       replicaReads.reset();
     }
-    snapshots.install(
-        chunk,
-        new LogRestart(
-            host,
-            compaction,
-            reporter,
-            chunk,
-            installed -> applier = newApplier(installed),
-            () -> step(new RaftEvent.ChunkInstalled(chunk.snapshotId(), chunk.chunk()))));
+    snapshots.install(chunk, new LogRestart(chunk));
   }
 
   @Override
@@ -495,5 +526,41 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public boolean hasDroppedItems() {
     return items.hasDroppedItems();
+  }
+
+  /// Discards and restarts the log while a snapshot is installed.
+  private final class LogRestart implements Snapshots.Steps {
+    private final RaftEffect.InstallChunk chunk;
+
+    LogRestart(RaftEffect.InstallChunk chunk) {
+      this.chunk = chunk;
+    }
+
+    @Override
+    public void wipeLog(Runnable done) {
+      compaction.wipe();
+      reporter.restarted(AppliedPosition.START);
+      host.onceDurable(() -> reporter.restartedDurably(AppliedPosition.START));
+      host.onceDurable(done);
+    }
+
+    @Override
+    public void restartLog(AppliedPosition installed, Runnable done) {
+      applier = newApplier(installed);
+      reporter.restarted(installed);
+      compaction.restart(chunk.point());
+      host.onceDurable(() -> reporter.restartedDurably(installed));
+      host.onceDurable(done);
+    }
+
+    @Override
+    public void installed() {
+      step(new RaftEvent.ChunkInstalled(chunk.snapshotId(), chunk.chunk()));
+    }
+
+    @Override
+    public long nextLoss() {
+      return compaction.nextLoss();
+    }
   }
 }

@@ -102,10 +102,10 @@ final class GroupMembers {
     return new Membership(replicas.subList(0, voters), replicas.subList(voters, replicas.size()));
   }
 
-  private Membership targetMembership(Membership now) {
+  private Membership targetMembership(Membership current) {
     List<NodeId> replicas = new ArrayList<>(descriptor.replicas());
     Move move = descriptor.peers().move();
-    if (move != null && (move.stage() == Move.Stage.JOINING || isTooLateToWithdraw(now))) {
+    if (move != null && (move.stage() == Move.Stage.JOINING || isTooLateToWithdraw(current))) {
       replicas.set(replicas.indexOf(move.from()), move.to());
     } else if (move != null && move.stage() == Move.Stage.ADDING) {
       replicas.add(move.to());
@@ -136,13 +136,13 @@ final class GroupMembers {
 
   /// Returns whether a move was canceled after the new replica had replaced a lost one. The lost
   /// replica cannot return, so the new one stays.
-  private boolean isTooLateToWithdraw(Membership now) {
+  private boolean isTooLateToWithdraw(Membership current) {
     Move move = descriptor.peers().move();
     return move != null
         && move.stage() == Move.Stage.WITHDRAWING
         && move.lost()
-        && now.isVoter(move.to())
-        && !now.isVoter(move.from());
+        && current.isVoter(move.to())
+        && !current.isVoter(move.from());
   }
 
   /// Demotes a departing node to a learner, unless it is the only member. See
@@ -206,29 +206,29 @@ final class GroupMembers {
     if (!leads || isPending || host.monotonicNanos() < notBeforeNanos) {
       return;
     }
-    Membership now = lists.latest().members();
-    RaftEvent.ChangeMember next = nextChange(now);
+    Membership current = lists.latest().members();
+    RaftEvent.ChangeMember next = nextChange(current);
     if (next == null) {
-      advanceMove(isTooLateToWithdraw(now));
+      advanceMove(isTooLateToWithdraw(current));
     } else if (next.node().equals(host.self())) {
       resign.run();
     } else if (next.role() != MemberRole.VOTER && mayHaveUnreportedWrites(next.node(), raft)) {
       reportBlocked(next.node(), UNREPORTED_WRITES);
-    } else if (!wouldRemainCrowded(now, next)) {
+    } else if (!wouldRemainCrowded(current, next)) {
       step.accept(next);
     }
   }
 
   /// Three sites can have three or five catalog voters, but one of them has half of four. The
   /// fourth is therefore promoted only if the fifth can follow.
-  private boolean wouldRemainCrowded(Membership now, RaftEvent.ChangeMember next) {
+  private boolean wouldRemainCrowded(Membership current, RaftEvent.ChangeMember next) {
     if (!descriptor.id().equals(PartitionId.CATALOG) || next.role() != MemberRole.VOTER) {
       return false;
     }
-    List<NodeId> target = targetMembership(now).voters();
-    return target.containsAll(now.voters())
-        && SiteTolerance.crowded(host.catalog(), now.voters()).isEmpty()
-        && target.stream().anyMatch(node -> !now.isVoter(node) && host.isUnreachable(node));
+    List<NodeId> target = targetMembership(current).voters();
+    return target.containsAll(current.voters())
+        && SiteTolerance.crowded(host.catalog(), current.voters()).isEmpty()
+        && target.stream().anyMatch(node -> !current.isVoter(node) && host.isUnreachable(node));
   }
 
   /// Returns whether a voter may have acknowledged writes that it has not reported. A node to which
@@ -243,30 +243,30 @@ final class GroupMembers {
   }
 
   /// Returns the next membership change, or null if the membership matches the target.
-  private RaftEvent.@Nullable ChangeMember nextChange(Membership now) {
-    Membership target = targetMembership(now);
+  private RaftEvent.@Nullable ChangeMember nextChange(Membership current) {
+    Membership target = targetMembership(current);
     List<NodeId> all = new ArrayList<>(target.voters());
     all.addAll(target.learners());
     for (NodeId node : all) {
-      if (!now.isMember(node)) {
+      if (!current.isMember(node)) {
         return new RaftEvent.ChangeMember(node, MemberRole.LEARNER);
       }
     }
-    NodeId outgoing = now.outgoing();
+    NodeId outgoing = current.outgoing();
     if (outgoing != null && !target.isVoter(outgoing)) {
       return new RaftEvent.ChangeMember(outgoing, target.roleOf(outgoing));
     }
     for (NodeId node : target.voters()) {
-      if (!now.isVoter(node)) {
-        return new RaftEvent.ChangeMember(node, MemberRole.VOTER, replaced(now, target));
+      if (!current.isVoter(node)) {
+        return new RaftEvent.ChangeMember(node, MemberRole.VOTER, replaced(current, target));
       }
     }
-    for (NodeId node : now.voters()) {
+    for (NodeId node : current.voters()) {
       if (!target.isVoter(node)) {
         return new RaftEvent.ChangeMember(node, target.roleOf(node));
       }
     }
-    for (NodeId node : now.learners()) {
+    for (NodeId node : current.learners()) {
       if (!target.isMember(node)) {
         return new RaftEvent.ChangeMember(node, MemberRole.NONE);
       }
@@ -276,9 +276,9 @@ final class GroupMembers {
 
   /// Returns the voter that a promotion replaces, or null. Release 0.5.0 has no joint
   /// configurations.
-  private @Nullable NodeId replaced(Membership now, Membership target) {
+  private @Nullable NodeId replaced(Membership current, Membership target) {
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        ? now.voters().stream().filter(node -> !target.isVoter(node)).findFirst().orElse(null)
+        ? current.voters().stream().filter(node -> !target.isVoter(node)).findFirst().orElse(null)
         : null;
   }
 

@@ -11,8 +11,8 @@ import dev.gamut.model.Outcome;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.Command;
 import dev.gamut.node.statemachine.LogEntry;
@@ -101,7 +101,7 @@ public final class LocalReplica implements Replica {
   @Override
   public void alter(TableSpec changed) {
     items.alter(changed);
-    if (TableCopy.isReplaced(changed)) {
+    if (TableState.of(changed).isReplaced()) {
       locks.tableReplaced();
     }
   }

@@ -489,4 +489,17 @@ public final class AppliedStateReader {
     }
     return a.compareTo(b) <= 0 ? a : b;
   }
+
+  /// Lets the store drop a request's read once the request has timed out, and then rejects it.
+  private record ReadDeadline(ReplicaHost host, NodeCall call) implements Store.Caller {
+    @Override
+    public boolean isWaiting() {
+      return host.monotonicNanos() < call.deadlineNanos();
+    }
+
+    @Override
+    public void dropped() {
+      call.refuse(Result.Reason.TOO_LATE, "the request timed out while it waited for the disk");
+    }
+  }
 }

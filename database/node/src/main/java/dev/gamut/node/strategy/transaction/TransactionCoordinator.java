@@ -149,15 +149,15 @@ public final class TransactionCoordinator {
     OperationId operation = call.request().envelope().operation();
     switch (request) {
       case TransactionRequest.Submitted submitted -> commit(call, submitted);
-      case TransactionRequest.Abort(int of, _, _)
-          when deciding.containsKey(TransactionId.of(operation, of)) -> {
+      case TransactionRequest.Abort(int checksum, _, _)
+          when deciding.containsKey(TransactionId.of(operation, checksum)) -> {
         DefensiveBranch.ABORT_DURING_DECISION.taken();
         call.answer(UNDECIDED, null);
       }
       case TransactionRequest.Abort _ when awaitsRetries() -> call.answer(UNDECIDED, null);
-      case TransactionRequest.AwaitTurn(int of, List<KeyUse> keys) -> {
+      case TransactionRequest.AwaitTurn(int checksum, List<KeyUse> keys) -> {
         queue.await(
-            TransactionId.of(operation, of),
+            TransactionId.of(operation, checksum),
             keys,
             call.deadlineNanos(),
             result -> call.answer(result, null));
@@ -187,9 +187,9 @@ public final class TransactionCoordinator {
 
   /// Registers a snapshot step on arrival. [#serve] executes it once all acknowledged writes are
   /// applied.
-  public void arrived(NodeCall call, Operation.SnapshotOperation of) {
+  public void arrived(NodeCall call, Operation.SnapshotOperation snapshot) {
     followLeadership();
-    hold.arrived(call, of);
+    hold.arrived(call, snapshot);
   }
 
   /// Passes a write to the log, after any [WritePause].
@@ -199,9 +199,9 @@ public final class TransactionCoordinator {
 
   /// Executes a snapshot step. See [ViewOpener.SnapshotBarrier].
   public void serve(
-      NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
+      NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view) {
     followLeadership();
-    hold.serve(call, of, view);
+    hold.serve(call, snapshot, view);
   }
 
   /// Returns the participants that are not known to have finished a committed transaction.
@@ -209,8 +209,8 @@ public final class TransactionCoordinator {
     if (finished.contains(transaction.id())) {
       return List.of();
     }
-    Finishing asked = finishing.get(transaction.id());
-    return asked == null ? transaction.others() : asked.remaining();
+    Finishing progress = finishing.get(transaction.id());
+    return progress == null ? transaction.others() : progress.remaining();
   }
 
   private Result closed() {
@@ -371,11 +371,11 @@ public final class TransactionCoordinator {
   }
 
   private void finished(TransactionId id, PartitionId participant, Result result) {
-    Finishing of = finishing.get(id);
+    Finishing progress = finishing.get(id);
     boolean isDone = result instanceof Result.Missing || result.equals(OtherPartitions.DROPPED);
-    if (of != null && (isDone || Defect.FORGET_UNFINISHED_COMMIT.isPlanted())) {
-      of.remaining().remove(participant);
-      if (of.remaining().isEmpty()) {
+    if (progress != null && (isDone || Defect.FORGET_UNFINISHED_COMMIT.isPlanted())) {
+      progress.remaining().remove(participant);
+      if (progress.remaining().isEmpty()) {
         finishing.remove(id);
         finished.add(id);
       }
@@ -410,11 +410,11 @@ public final class TransactionCoordinator {
     long now = host.monotonicNanos();
     queue.expire();
     for (CommitRecord each : List.copyOf(state.decided())) {
-      Finishing asked = finishing.get(each.id());
-      if (asked != null
-          && (now - asked.sentNanos() >= log.timeoutNanos() || EARLY_RESEND.isTaken())) {
-        finish(each.id(), asked.remaining());
-      } else if (asked == null && !finished.contains(each.id())) {
+      Finishing progress = finishing.get(each.id());
+      if (progress != null
+          && (now - progress.sentNanos() >= log.timeoutNanos() || EARLY_RESEND.isTaken())) {
+        finish(each.id(), progress.remaining());
+      } else if (progress == null && !finished.contains(each.id())) {
         finish(each.id(), new TreeSet<>(each.others()));
       }
     }
