@@ -26,46 +26,46 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a replica to life from what the journal and the store hold of it, which may be nothing:
-/// finds out what that is, and hands it to the strategy.
+/// Starts a replica from its state in the journal and the store, which may be empty. It checks that
+/// state for damage, loads it, and passes it to the table's strategy.
 public final class ReplicaStarter {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final StateMachine machine;
   private final @Nullable RecoveredGroup group;
-  private final StrategySettings tuning;
+  private final StrategySettings settings;
 
-  /// The number that the journal notes of entries for [#start]: their terms.
+  /// Returns the term of an encoded log entry. The journal indexes these terms for [#start].
   public static long termOf(Bytes entry) {
     return TermReader.termOf(entry);
   }
 
-  /// @param group what the journal holds of the partition; null for nothing
+  /// @param group the partition's state in the journal; null if there is none
   public ReplicaStarter(
       ReplicaHost host,
       PartitionDescriptor descriptor,
       StateMachine machine,
       @Nullable RecoveredGroup group,
-      StrategySettings tuning) {
+      StrategySettings settings) {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
     this.group = group;
-    this.tuning = tuning;
+    this.settings = settings;
   }
 
-  /// @param done hears of nothing when the replica cannot be served here
+  /// @param done receives the replica, or null if this node cannot serve it
   public void start(StrategyKind kind, Consumer<@Nullable Replica> done) {
     Strategy strategy = StrategyRegistry.of(kind);
-    if (kind == StrategyKind.LOCAL && isOfEarlierStay() && !descriptor.hasJoined(host.self())) {
-      // A copy has taken the place of its table, which this node's catalog does not say yet.
+    if (kind == StrategyKind.LOCAL && hasLeftoverData() && !descriptor.hasJoined(host.self())) {
+      // An online migration has replaced the table, but this node's catalog does not show it yet.
       done.accept(null);
-    } else if (isOfEarlierStay()) {
+    } else if (hasLeftoverData()) {
       ReplicaDataRemoval.remove(host.store(), descriptor, () -> true, () -> load(strategy, done));
-    } else if (isStoreWhole()) {
-      mendDerived(() -> load(strategy, done));
+    } else if (isStoreIntact()) {
+      repairIndexes(() -> load(strategy, done));
     } else if (group == null) {
-      // It is new here: what was lost in its place was another's.
+      // The replica is new on this node, so the lost keys belonged to an earlier replica.
       ReplicaDataRemoval.remove(host.store(), descriptor, () -> true, () -> load(strategy, done));
     } else {
       strategy.startDamaged(
@@ -73,27 +73,27 @@ public final class ReplicaStarter {
     }
   }
 
-  /// Whether what the store has is of a replica under Raft that has left, and the next one is to
-  /// begin before all of it is deleted.
-  private boolean isOfEarlierStay() {
+  /// Returns whether the store may contain leftovers of a Raft replica that has left this node.
+  /// They must be deleted before the next replica starts.
+  private boolean hasLeftoverData() {
     return !descriptor.isLeaderless()
         && (group == null
             ? descriptor.hasJoined(host.self())
             : ConsensusStarter.hasLeft(group.state()));
   }
 
-  /// Returns whether the store has all that it was given of this replica.
+  /// Returns whether the store has lost none of this replica's keys.
   ///
-  /// Checks only keys that a rebuild writes or deletes. The unused keys between them remain lost
-  /// forever, and would have a rebuilt replica discarded at every start.
-  private boolean isStoreWhole() {
+  /// Checks only keys that a rebuild writes or deletes. The unused keys between them remain marked
+  /// as lost, and would cause a rebuilt replica to be discarded at every start.
+  private boolean isStoreIntact() {
     PartitionId id = descriptor.id();
-    return isDataWhole()
+    return isDataIntact()
         && Stream.of(StoreKeys.position(id), StoreKeys.installing(id), StoreKeys.behind(id))
             .allMatch(key -> host.store().isWhole(key, key.successor()));
   }
 
-  private boolean isDataWhole() {
+  private boolean isDataIntact() {
     Store store = host.store();
     if (descriptor.isLeaderless()) {
       Bytes protocol = StoreKeys.protocol(descriptor);
@@ -104,8 +104,8 @@ public final class ReplicaStarter {
         .allMatch(range -> store.isWhole(range.from(), requireNonNull(range.to())));
   }
 
-  /// What is derived from items is made again when a part of it was lost.
-  private void mendDerived(Runnable next) {
+  /// Deletes the local indexes if any part of them was lost, so that they are rebuilt.
+  private void repairIndexes(Runnable next) {
     Bytes derived = StoreKeys.derived(descriptor);
     if (host.store().isWhole(derived, StoreKeys.behind(derived))) {
       next.run();
@@ -134,7 +134,7 @@ public final class ReplicaStarter {
   }
 
   private Strategy.Recovered recovered(AppliedPosition applied, @Nullable Bytes installing) {
-    return new Strategy.Recovered(host, descriptor, machine, group, tuning, applied, installing);
+    return new Strategy.Recovered(host, descriptor, machine, group, settings, applied, installing);
   }
 
   private void load(Strategy strategy, Consumer<@Nullable Replica> done) {
@@ -153,8 +153,8 @@ public final class ReplicaStarter {
   private void start(
       Strategy strategy, Strategy.Recovered replica, Consumer<@Nullable Replica> done) {
     if (group != null && group.damaged() && descriptor.isOnlyReplica(host.self())) {
-      String why = group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE;
-      strategy.startDamaged(replica, why, done);
+      String reason = group.isLost() ? SilentReplica.LOST : SilentReplica.UNREADABLE;
+      strategy.startDamaged(replica, reason, done);
     } else {
       strategy.start(replica, done);
     }

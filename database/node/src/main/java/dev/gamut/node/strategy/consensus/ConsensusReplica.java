@@ -2,6 +2,7 @@ package dev.gamut.node.strategy.consensus;
 
 import dev.gamut.base.ByteReader;
 import dev.gamut.base.Defect;
+import dev.gamut.base.LogLine;
 import dev.gamut.base.MalformedException;
 import dev.gamut.base.NodeId;
 import dev.gamut.model.Level;
@@ -9,8 +10,8 @@ import dev.gamut.model.LevelOffer;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Quorums;
 import dev.gamut.model.StrategyKind;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.node.statemachine.AppliedPosition;
 import dev.gamut.node.statemachine.StateMachine;
 import dev.gamut.node.statemachine.Transactions;
@@ -22,6 +23,7 @@ import dev.gamut.node.strategy.replica.NodeCall;
 import dev.gamut.node.strategy.replica.OrderedItems;
 import dev.gamut.node.strategy.replica.Refusals;
 import dev.gamut.node.strategy.replica.Replica;
+import dev.gamut.node.strategy.replica.ReplicaEvent;
 import dev.gamut.node.strategy.replica.ReplicaHost;
 import dev.gamut.node.strategy.replica.ReplicaTimers;
 import dev.gamut.node.strategy.replica.StrategySettings;
@@ -47,15 +49,19 @@ import dev.gamut.wire.TransactionRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Strategy `consensus`: feeds events to a Raft core and executes its effects. Writes, reads,
 /// snapshots and compaction each have their own class.
 public final class ConsensusReplica extends EventProcessor<RaftEvent> implements Replica {
+  /// When the preferred leader campaigns after it starts.
+  private static final long[] CAMPAIGN_DELAYS_NANOS = {10_000_000L, 60_000_000L, 300_000_000L};
+
   private final ReplicaHost host;
   private PartitionDescriptor descriptor;
 
-  /// Every message is checked against it. It stays when replicas move.
+  /// The partition's epoch, against which every message is checked. Moves do not change it.
   private final long epoch;
 
   private final StateMachine machine;
@@ -64,7 +70,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final LinearizableReads reads;
   private final LockQueue locks;
 
-  /// Null where there are no items.
+  /// Null if the partition does not store items.
   private final @Nullable TransactionCoordinator transactions;
 
   private final Snapshots snapshots;
@@ -72,7 +78,6 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final LogTrimmer trimmer;
   private final LeaderRebalancing rebalancing;
   private final GroupMembers members;
-  private final LeaderChangeReporter leaderChanges;
   private final RaftEventReporter reporter;
   private final NonVotingMarker nonVotingMarker;
   private final OrderedItems items;
@@ -84,13 +89,14 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   private final RaftLogWriter logWriter;
   private final AppendCoalescer appends;
   private Applier applier;
+  private @Nullable NodeId reportedLeader;
   private boolean closed;
 
   record Origin(
       InitialState start,
       AppliedPosition applied,
-      LogCompaction.Kept kept,
-      StrategySettings tuning) {}
+      LogCompaction.GroupState groupState,
+      StrategySettings settings) {}
 
   ConsensusReplica(
       ReplicaHost host, PartitionDescriptor descriptor, StateMachine machine, Origin origin) {
@@ -115,18 +121,17 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     this.reads = new LinearizableReads(host, descriptor, reader, answeredBy, locks.reads());
     if (transactions != null) {
       transactions.confirmLeadershipWith(reads::confirmLeadership);
-      reader.views().heldBy(transactions::serve, this::writeToLog, this::needsFullDisk);
+      reader.views().coordinateWith(transactions::serve, this::writeToLog, this::needsFullDisk);
     }
     this.replicaReads = new ReplicaReads(descriptor);
-    this.compaction = new LogCompaction(host, origin.kept(), origin.tuning().entriesKept());
+    this.compaction = new LogCompaction(host, origin.groupState(), origin.settings().entriesKept());
     this.rebalancing = new LeaderRebalancing(host, descriptor);
-    this.leaderChanges = new LeaderChangeReporter(host, descriptor.id());
     this.members =
-        new GroupMembers(host, descriptor, origin.tuning(), this::step, () -> resignLeadership());
+        new GroupMembers(host, descriptor, origin.settings(), this::step, () -> resignLeadership());
     this.reporter = RaftEventReporter.of(host.probe(), descriptor.id());
     this.logWriter = new RaftLogWriter(host, compaction, reporter);
-    this.snapshots = new Snapshots(host, descriptor, machine, origin.tuning(), this::step);
-    int pageBytes = origin.tuning().raft().appendBytesMax();
+    this.snapshots = new Snapshots(host, descriptor, machine, origin.settings(), this::step);
+    int pageBytes = origin.settings().raft().appendBytesMax();
     this.trimmer = new LogTrimmer(host, descriptor, compaction, pageBytes, this::step);
     this.nonVotingMarker = new NonVotingMarker(host, descriptor.id());
     this.timers =
@@ -137,15 +142,27 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     List<RaftEffect> effects = new ArrayList<>();
     this.raft = new Raft(origin.start(), host.now(), effects, host::clusterVersion);
     this.status = new RaftStatus(descriptor, raft);
-    this.strangers = new StrangerFilter(host, descriptor.id(), origin.tuning().raft());
+    this.strangers = new StrangerFilter(host, descriptor.id(), origin.settings().raft());
     this.relay = new CommitRelay(host, raft, this::sendIfOpen);
-    this.appends = new AppendCoalescer(host, origin.tuning().raft(), this::deliver);
+    this.appends = new AppendCoalescer(host, origin.settings().raft(), this::deliver);
     feedAfter(() -> effects.forEach(this::execute));
   }
 
-  void begin() {
-    members.proceed(raft);
-    new FirstCampaign(host, () -> !closed && raft.leader() == null, this::step).begin(descriptor);
+  /// Starts background work. The preferred leader campaigns early, so that a new or restarted group
+  /// need not wait for an election timeout. If the group has a leader, the pre-vote fails.
+  void start() {
+    members.reconcile(raft);
+    if (host.self().equals(descriptor.replicas().getFirst())) {
+      for (long delay : CAMPAIGN_DELAYS_NANOS) {
+        host.loop().schedule(host.monotonicNanos() + delay, this::campaignIfNoLeader);
+      }
+    }
+  }
+
+  private void campaignIfNoLeader() {
+    if (!closed && raft.leader() == null) {
+      step(new RaftEvent.Campaign());
+    }
   }
 
   private Applier newApplier(AppliedPosition applied) {
@@ -173,7 +190,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public void alter(TableSpec changed) {
     items.alter(changed);
-    if (TableCopy.isReplaced(changed)) {
+    if (TableState.of(changed).isReplaced()) {
       locks.tableReplaced();
     }
   }
@@ -182,8 +199,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   public void handle(NodeCall call) {
     Operation operation = call.request().operation();
     if (operation instanceof Operation.Read read
-        && ReplicaReads.mayAnyAnswer(call)
-        && isServedHere(call, read)) {
+        && ReplicaReads.allowsAnyReplica(call)
+        && tryServeLocally(call, read)) {
       return;
     }
     if (raft.role() != Role.LEADER) {
@@ -193,8 +210,8 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     switch (operation) {
       case Operation.Scan scan when Defect.SCAN_WITHOUT_READ_INDEX.isPlanted() ->
           reads.serveNow(call, scan, Level.Kind.EVENTUAL, applier.position().index());
-      case Operation.SnapshotOperation of when transactions != null -> {
-        transactions.arrived(call, of);
+      case Operation.SnapshotOperation snapshot when transactions != null -> {
+        transactions.arrived(call, snapshot);
         reads.arrive(call);
       }
       case Operation.Read _, Operation.NewestCatalog _ -> reads.arrive(call);
@@ -226,39 +243,39 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
 
   private void writeToLog(NodeCall call) {
     if (raft.role() == Role.LEADER && !closed) {
-      items.keepChanges();
+      items.syncRetention();
       writes.arrive(call);
     } else {
       call.answer(Refusals.notLeader(raft.responsiveLeader(host.monotonicNanos())), null);
     }
   }
 
-  private boolean isServedHere(NodeCall call, Operation.Read read) {
+  private boolean tryServeLocally(NodeCall call, Operation.Read read) {
     if (raft.isRecovering()) {
-      // What is here may be half a snapshot, or lack what it had.
+      // The store may contain a partial snapshot, or may have lost data.
       return false;
     }
     if (raft.isGathering()) {
       step(new RaftEvent.ApplyGathered());
     }
-    if (!items.isWholeFor(read)
+    if (!items.isCompleteFor(read)
         || (!ReplicaReads.isEventual(call) && locks.reads().isLocked(read))) {
-      // The leader answers once it knows.
+      // The leader serves the read once its result is determined.
       return false;
     }
     long applied = applier.position().index();
     long now = host.monotonicNanos();
-    Level.Kind given = replicaReads.given(call, applied, now);
-    if (given != null) {
+    Level.Kind level = replicaReads.satisfiedLevel(call, applied, now);
+    if (level != null) {
       call.waitsFor(Wait.STORE, now);
-      reads.serveNow(call, read, given, applied);
+      reads.serveNow(call, read, level, applied);
     }
-    return given != null;
+    return level != null;
   }
 
   @Override
-  public void confirmed(long position, long askedNanos) {
-    replicaReads.confirmed(position, askedNanos, applier.position().index());
+  public void confirmed(long position, long requestedNanos) {
+    replicaReads.confirmed(position, requestedNanos, applier.position().index());
   }
 
   @Override
@@ -299,10 +316,10 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
       long unappliedEntries = raft.lastIndex() - applier.position().index();
       writes.propose(host.monotonicNanos(), unappliedEntries, this::step);
     }
-    reads.ask(this::step);
+    reads.requestConfirmation(this::step);
   }
 
-  /// Feeds the core. Effects may cause further events at once; those wait their turn.
+  /// Passes an event to Raft. Events that its effects cause are queued and processed afterward.
   void step(RaftEvent event) {
     if (!closed) {
       feed(event);
@@ -367,7 +384,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   }
 
   private void roleChanged(RaftEffect.RoleChanged changed) {
-    leaderChanges.note(changed);
+    reportLeaderChange(changed);
     rebalancing.leaderChanged(changed.leader(), host.monotonicNanos());
     if (changed.role() != Role.LEADER) {
       writes.leadershipLost();
@@ -379,23 +396,37 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     reporter.roleChanged(changed, raft.members().latest().members());
   }
 
+  /// Counts elections and leader changes. Only leader changes are logged.
+  private void reportLeaderChange(RaftEffect.RoleChanged changed) {
+    if (changed.role() == Role.CANDIDATE) {
+      host.count(ReplicaEvent.CANDIDACY);
+    }
+    if (Objects.equals(reportedLeader, changed.leader())) {
+      return;
+    }
+    reportedLeader = changed.leader();
+    host.count(
+        changed.role() == Role.LEADER ? ReplicaEvent.LEADERSHIP : ReplicaEvent.LEADER_CHANGE);
+    host.event(
+        LogLine.of(
+            "leader-changed",
+            "partition",
+            descriptor.id(),
+            "leader",
+            reportedLeader == null ? "none" : reportedLeader,
+            "term",
+            changed.term()));
+  }
+
   private void install(RaftEffect.InstallChunk chunk) {
     if (chunk.chunk() == 0) {
       snapshots.stop(applier);
       trimmer.discardArchive();
       writes.leadershipLost();
       locks.endAll(Refusals.notLeader(null));
-      replicaReads.forget();
+      replicaReads.reset();
     }
-    snapshots.install(
-        chunk,
-        new LogRestart(
-            host,
-            compaction,
-            reporter,
-            chunk,
-            installed -> applier = newApplier(installed),
-            () -> step(new RaftEvent.ChunkInstalled(chunk.snapshotId(), chunk.chunk()))));
+    snapshots.install(chunk, new LogRestart(chunk));
   }
 
   @Override
@@ -403,7 +434,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     trimmer.runMaintenance(raft, applier);
     snapshots.runMaintenance(raft);
     rebalancing.runMaintenance(raft, host.monotonicNanos(), this::step);
-    members.proceed(raft);
+    members.reconcile(raft);
     strangers.runMaintenance(raft);
     relay.runMaintenance(descriptor.id());
     items.runMaintenance();
@@ -413,7 +444,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     }
   }
 
-  /// The term in which this replica leads; 0 while it does not.
+  /// Returns the current term if this replica is the leader, and otherwise 0.
   long leadingTerm() {
     return raft.role() == Role.LEADER ? raft.term() : 0;
   }
@@ -435,7 +466,7 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
     return members.release(leaving, raft);
   }
 
-  /// One that joins is missed by nobody.
+  /// A replica that is still joining does not count, because the partition does not depend on it.
   @Override
   public boolean isRecovering() {
     return raft.isRecovering() && descriptor.replicas().contains(host.self());
@@ -495,5 +526,41 @@ public final class ConsensusReplica extends EventProcessor<RaftEvent> implements
   @Override
   public boolean hasDroppedItems() {
     return items.hasDroppedItems();
+  }
+
+  /// Discards and restarts the log while a snapshot is installed.
+  private final class LogRestart implements Snapshots.Steps {
+    private final RaftEffect.InstallChunk chunk;
+
+    LogRestart(RaftEffect.InstallChunk chunk) {
+      this.chunk = chunk;
+    }
+
+    @Override
+    public void wipeLog(Runnable done) {
+      compaction.wipe();
+      reporter.restarted(AppliedPosition.START);
+      host.onceDurable(() -> reporter.restartedDurably(AppliedPosition.START));
+      host.onceDurable(done);
+    }
+
+    @Override
+    public void restartLog(AppliedPosition installed, Runnable done) {
+      applier = newApplier(installed);
+      reporter.restarted(installed);
+      compaction.restart(chunk.point());
+      host.onceDurable(() -> reporter.restartedDurably(installed));
+      host.onceDurable(done);
+    }
+
+    @Override
+    public void installed() {
+      step(new RaftEvent.ChunkInstalled(chunk.snapshotId(), chunk.chunk()));
+    }
+
+    @Override
+    public long nextLoss() {
+      return compaction.nextLoss();
+    }
   }
 }

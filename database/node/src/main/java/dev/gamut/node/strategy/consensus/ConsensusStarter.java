@@ -29,17 +29,17 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Brings a replica under Raft to life, and finds out what it is worth: all that it ever said it
-/// had, less than that, or a snapshot that was being installed when the node stopped.
+/// Starts a Raft replica from its recovered state. It determines whether that state is complete,
+/// has lost something that the replica acknowledged, or is a partly installed snapshot.
 public final class ConsensusStarter {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
   private final StateMachine machine;
   private final @Nullable RecoveredGroup group;
-  private final StrategySettings tuning;
-  private final NonVotingMarker behindMark;
+  private final StrategySettings settings;
+  private final NonVotingMarker nonVotingMarker;
 
-  /// Whether the replica does not vote until it has caught up; the mark in the store says so.
+  /// Whether the replica must catch up before it votes, as recorded by the [NonVotingMarker].
   private boolean behind;
 
   public ConsensusStarter(
@@ -47,35 +47,37 @@ public final class ConsensusStarter {
       PartitionDescriptor descriptor,
       StateMachine machine,
       @Nullable RecoveredGroup group,
-      StrategySettings tuning) {
+      StrategySettings settings) {
     this.host = host;
     this.descriptor = descriptor;
     this.machine = machine;
     this.group = group;
-    this.tuning = tuning;
-    this.behindMark = new NonVotingMarker(host, descriptor.id());
+    this.settings = settings;
+    this.nonVotingMarker = new NonVotingMarker(host, descriptor.id());
   }
 
-  /// The record that the journal keeps of a replica that has left its group. Should it begin again,
-  /// it does not vote before it has recovered: it knows neither its votes any more nor what it had
-  /// acknowledged.
+  /// Returns the journal state that marks a replica as having left its group. If the replica starts
+  /// again, it does not vote until it has recovered, because it has lost its votes and the entries
+  /// that it acknowledged.
   public static Bytes markOfLeft() {
-    return new LogCompaction.Kept(HardState.INITIAL, SnapshotPoint.ZERO, LogCompaction.LEFT)
+    return new LogCompaction.GroupState(HardState.INITIAL, SnapshotPoint.ZERO, LogCompaction.LEFT)
         .encode();
   }
 
-  /// @param state that the journal keeps of a replica
+  /// Returns whether a replica's journal state is [#markOfLeft].
   public static boolean hasLeft(Bytes state) {
     return state.equals(markOfLeft());
   }
 
-  /// @param installing the mark of a snapshot that was being installed when the node stopped
-  /// @param applied what the machine has loaded
+  /// Starts the replica and passes it to `done`.
+  ///
+  /// @param installing the marker of a snapshot whose installation was interrupted; null for none
+  /// @param applied the position that the state machine has loaded
   public void start(
       @Nullable Bytes installing, AppliedPosition applied, Consumer<@Nullable Replica> done) {
-    behindMark.find(
+    nonVotingMarker.find(
         loss -> {
-          behind = loss > kept().recovered();
+          behind = loss > groupState().recovered();
           startMarked(installing, applied, done);
         });
   }
@@ -85,10 +87,11 @@ public final class ConsensusStarter {
   /// local replica or a Raft replica without local entries.
   public void startFromLocal(AppliedPosition applied) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
-    var kept =
-        new LogCompaction.Kept(new HardState(applied.term(), null, applied.index(), null), point);
+    var groupState =
+        new LogCompaction.GroupState(
+            new HardState(applied.term(), null, applied.index(), null), point);
     restartLog(
-        kept,
+        groupState,
         new TermReader(host::readLog),
         applied,
         replica -> host.replaceWith(requireNonNull(replica)));
@@ -100,14 +103,15 @@ public final class ConsensusStarter {
       startBlank(done);
       return;
     }
-    LogCompaction.Kept kept = kept();
+    LogCompaction.GroupState groupState = groupState();
     if (group != null && group.damaged()) {
       // A blank replica has no records until its first snapshot is installed.
-      rebuild(group.isLost() && behind ? "was being rebuilt" : "has damaged records", kept, done);
+      rebuild(
+          group.isLost() && behind ? "was being rebuilt" : "has damaged records", groupState, done);
       return;
     }
     if (installing != null) {
-      resumeInstalling(SnapshotInstallMarker.decode(installing), kept, done);
+      resumeInstalling(SnapshotInstallMarker.decode(installing), groupState, done);
       return;
     }
     TermReader reader = new TermReader(host::readLog);
@@ -117,11 +121,11 @@ public final class ConsensusStarter {
           .get(
               StoreKeys.installed(descriptor.id()),
               installed -> {
-                Runnable restart = () -> restartLog(kept, reader, applied, done);
-                if (isWiped(kept) && applied.encode().equals(installed)) {
-                  doubt(restart);
+                Runnable restart = () -> restartLog(groupState, reader, applied, done);
+                if (isWiped(groupState) && applied.encode().equals(installed)) {
+                  markBehindIfSuspect(restart);
                 } else {
-                  fallBehind("has applied more than its log holds", restart);
+                  markBehind("has applied more than its log holds", restart);
                 }
               });
       return;
@@ -129,40 +133,46 @@ public final class ConsensusStarter {
     reader.read(
         group,
         () ->
-            mendMembers(
-                kept,
+            repairMembership(
+                groupState,
                 reader,
-                mended -> doubt(() -> finishUnlessForgetful(mended, reader, applied, done))),
-        () -> rebuild("has records that cannot be read", kept, done));
+                repaired ->
+                    markBehindIfSuspect(() -> finishCheckingTerm(repaired, reader, applied, done))),
+        () -> rebuild("has records that cannot be read", groupState, done));
   }
 
-  /// A list of members is durable before its entry. Was it to take the place of an earlier one, and
-  /// the entry was lost in a crash, then the log still has the earlier one, which is in force.
-  private static void mendMembers(
-      LogCompaction.Kept kept, TermReader reader, Consumer<LogCompaction.Kept> next) {
-    MemberLists lists = kept.state().members();
+  /// Repairs the membership after a crash. A pending membership is persisted before its log entry.
+  /// If that entry was lost, the log may still contain an earlier pending membership that it was to
+  /// overwrite, and that one is in effect.
+  private static void repairMembership(
+      LogCompaction.GroupState groupState,
+      TermReader reader,
+      Consumer<LogCompaction.GroupState> next) {
+    MemberLists lists = groupState.state().members();
     MemberLists.Listed pending = lists == null ? null : lists.pending();
     if (lists == null || pending == null || reader.has(pending.index(), pending.term())) {
-      next.accept(kept);
+      next.accept(groupState);
       return;
     }
     MemberLists.Listed committed = lists.committed();
     reader.findMembers(
-        Math.max(committed.index(), kept.point().index()) + 1,
+        Math.max(committed.index(), groupState.point().index()) + 1,
         null,
         found ->
-            next.accept(kept.with(kept.state().withMembers(new MemberLists(committed, found)))));
+            next.accept(
+                groupState.with(
+                    groupState.state().withMembers(new MemberLists(committed, found)))));
   }
 
-  /// Whether the journal has forgotten the log for a snapshot, and knows of no other: the node
-  /// stopped when that was installed, and has acknowledged nothing since. A log that lost its end
-  /// may have reached further than what is applied.
-  private boolean isWiped(LogCompaction.Kept kept) {
-    return kept.point().index() == 0 && (group == null || group.lastIndex() == 0);
+  /// Returns whether the log was discarded for a snapshot and has not been restarted. The node then
+  /// stopped right after the installation, and has acknowledged nothing since. In contrast, a log
+  /// that lost its tail may have extended beyond the applied position.
+  private boolean isWiped(LogCompaction.GroupState groupState) {
+    return groupState.point().index() == 0 && (group == null || group.lastIndex() == 0);
   }
 
-  /// Whether nothing is here, and nothing says that the group is new. The catalog's group may be
-  /// new, or as old as the cluster: an empty disk looks the same. And a replica that has moved here
+  /// Returns whether the replica has no state, and cannot assume that its group is new. On an empty
+  /// disk, a new catalog group looks the same as an old one. A replica that has moved to this node
   /// may have been here before.
   private boolean isBlank() {
     if (group == null) {
@@ -174,21 +184,21 @@ public final class ConsensusStarter {
     return group.isLost() || (behind && !group.damaged() && group.lastIndex() == 0);
   }
 
-  /// Whether the replica is being moved here, and so was not here when the disk was last empty.
-  private boolean isOnItsWay() {
+  /// Returns whether the replica is moving to this node, in which case an empty state is expected.
+  private boolean isMovingHere() {
     Move move = descriptor.peers().move();
     return move != null && move.brings(host.self());
   }
 
-  /// The others know whether this replica ever had something. Until they have told, the mark keeps
-  /// it from voting, however often it restarts.
+  /// Starts a replica without state. Only the other replicas know whether it ever had any. Until
+  /// they respond, the marker prevents it from voting, even across restarts.
   ///
-  /// One that had left its group waits for a snapshot. It must not take the group for a new one: a
-  /// catalog of before it left may name it alone, or others that have left as well.
+  /// A replica that had left its group waits for a snapshot. It must not assume that the group is
+  /// new: an outdated catalog may list only this replica, or others that have also left.
   private void startBlank(Consumer<@Nullable Replica> done) {
-    LogCompaction.Kept kept = kept();
-    boolean hadLeft = kept.recovered() == LogCompaction.LEFT;
-    if (group != null && !hadLeft && !isOnItsWay()) {
+    LogCompaction.GroupState groupState = groupState();
+    boolean hadLeft = groupState.recovered() == LogCompaction.LEFT;
+    if (group != null && !hadLeft && !isMovingHere()) {
       host.event(
           LogLine.of(
               "replica-lost",
@@ -200,115 +210,127 @@ public final class ConsensusStarter {
     }
     InitialState.Standing standing =
         hadLeft ? InitialState.Standing.INSTALLING : InitialState.Standing.BLANK;
-    Runnable begin = () -> finish(start(kept, standing, null), AppliedPosition.START, kept, done);
+    Runnable startReplica =
+        () -> finish(start(groupState, standing, null), AppliedPosition.START, groupState, done);
     if (behind) {
-      begin.run();
+      startReplica.run();
     } else {
       behind = true;
-      behindMark.set(descriptor.id(), kept.recovered() + 1, begin);
+      nonVotingMarker.set(descriptor.id(), groupState.recovered() + 1, startReplica);
     }
   }
 
-  /// It waits for a snapshot; by the log that it gave up for one it votes, if its votes are all
-  /// known.
+  /// Starts a replica whose snapshot installation was interrupted. It waits for another snapshot.
+  /// If its voting record is intact, it votes according to the log that it discarded.
   private void resumeInstalling(
-      @Nullable SnapshotPoint givenUp, LogCompaction.Kept kept, Consumer<@Nullable Replica> done) {
-    if (givenUp == null || behind || isSuspect() || givenUp.term() > kept.state().term()) {
-      rebuild("was being rebuilt", kept, done);
+      @Nullable SnapshotPoint discardedLogEnd,
+      LogCompaction.GroupState groupState,
+      Consumer<@Nullable Replica> done) {
+    if (discardedLogEnd == null
+        || behind
+        || isSuspect()
+        || discardedLogEnd.term() > groupState.state().term()) {
+      rebuild("was being rebuilt", groupState, done);
     } else {
-      finish(rebuilding(kept, givenUp), AppliedPosition.START, kept, done);
+      finish(rebuilding(groupState, discardedLogEnd), AppliedPosition.START, groupState, done);
     }
   }
 
-  private void doubt(Runnable next) {
+  private void markBehindIfSuspect(Runnable next) {
     if (isSuspect() && !behind) {
-      fallBehind("is in a journal that lost records, possibly including its latest", next);
+      markBehind("is in a journal that lost records, possibly including its latest", next);
     } else {
       next.run();
     }
   }
 
-  /// A disk that lost records of others may have lost the last ones of this group, and nothing
-  /// shows it. Where the others are enough to elect a leader this one waits until it has all that
-  /// is committed.
+  /// Returns whether this group's latest records may have been lost undetected, because the journal
+  /// lost records of other groups. Such a replica catches up before it votes, but only if the other
+  /// voters can elect a leader without it.
   private boolean isSuspect() {
     return group != null && group.suspect() && membership().voters().size() > 2;
   }
 
-  /// The journal must know where the log goes on before the next entry comes.
+  /// Restarts the log after the applied position. The journal needs this before the next append.
   private void restartLog(
-      LogCompaction.Kept kept,
+      LogCompaction.GroupState groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     SnapshotPoint point = new SnapshotPoint(applied.index(), applied.term(), applied.time());
-    new LogCompaction(host, kept, tuning.entriesKept()).restart(point);
-    finishUnlessForgetful(kept.with(point), reader, applied, done);
+    new LogCompaction(host, groupState, settings.entriesKept()).restart(point);
+    finishCheckingTerm(groupState.with(point), reader, applied, done);
   }
 
-  /// A log is never durable before the term that it belongs to: when it is of a later term than the
-  /// state beside it, the record of term and vote was lost, and the replica may not vote again in
-  /// terms that it has forgotten.
-  private void finishUnlessForgetful(
-      LogCompaction.Kept kept,
+  /// Finishes the start, as a non-voter if the record of term and vote was lost. A term is always
+  /// durable before its entries, so a log with a later term than the hard state shows that loss.
+  /// The replica must not vote again in the terms that it has forgotten.
+  private void finishCheckingTerm(
+      LogCompaction.GroupState groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
     long term = Math.max(applied.term(), reader.lastTerm());
-    if (term > kept.state().term()) {
-      HardState state = new HardState(term, null, kept.state().commit(), kept.state().members());
-      LogCompaction.Kept raised = kept.with(state);
-      fallBehind("has lost its term and vote", () -> finishWhole(raised, reader, applied, done));
+    if (term > groupState.state().term()) {
+      HardState state =
+          new HardState(term, null, groupState.state().commit(), groupState.state().members());
+      LogCompaction.GroupState raised = groupState.with(state);
+      markBehind("has lost its term and vote", () -> finishWithLog(raised, reader, applied, done));
     } else {
-      finishWhole(kept, reader, applied, done);
+      finishWithLog(groupState, reader, applied, done);
     }
   }
 
-  private void finishWhole(
-      LogCompaction.Kept kept,
+  private void finishWithLog(
+      LogCompaction.GroupState groupState,
       TermReader reader,
       AppliedPosition applied,
       Consumer<@Nullable Replica> done) {
-    finish(whole(kept, kept.point(), reader, applied), applied, kept, done);
+    finish(
+        stateWithLog(groupState, groupState.point(), reader, applied), applied, groupState, done);
   }
 
-  /// It neither votes nor counts until a leader has sent it everything.
-  private void rebuild(String why, LogCompaction.Kept kept, Consumer<@Nullable Replica> done) {
-    fallBehind(
-        why + ": waits for a snapshot",
-        () -> finish(rebuilding(kept, null), AppliedPosition.START, kept, done));
+  /// Starts a replica that neither votes nor counts toward a quorum until a leader has rebuilt it.
+  private void rebuild(
+      String reason, LogCompaction.GroupState groupState, Consumer<@Nullable Replica> done) {
+    markBehind(
+        reason + ": waits for a snapshot",
+        () -> finish(rebuilding(groupState, null), AppliedPosition.START, groupState, done));
   }
 
-  private void fallBehind(String why, Runnable next) {
-    host.event(LogLine.of("replica-behind", "partition", descriptor.id(), "reason", why));
+  private void markBehind(String reason, Runnable next) {
+    host.event(LogLine.of("replica-behind", "partition", descriptor.id(), "reason", reason));
     behind = true;
-    behindMark.set(descriptor.id(), kept().recovered() + 1, next);
+    nonVotingMarker.set(descriptor.id(), groupState().recovered() + 1, next);
   }
 
-  private LogCompaction.Kept kept() {
-    return kept(descriptor, group);
+  private LogCompaction.GroupState groupState() {
+    return groupState(descriptor, group);
   }
 
-  private static LogCompaction.Kept kept(
+  private static LogCompaction.GroupState groupState(
       PartitionDescriptor descriptor, @Nullable RecoveredGroup group) {
     Bytes state = group == null ? Bytes.EMPTY : group.state();
     if (state.isEmpty()) {
-      return new LogCompaction.Kept(HardState.INITIAL, SnapshotPoint.ZERO);
+      return new LogCompaction.GroupState(HardState.INITIAL, SnapshotPoint.ZERO);
     }
     try {
-      return LogCompaction.Kept.decode(state);
+      return LogCompaction.GroupState.decode(state);
     } catch (MalformedException e) {
       throw new IllegalStateException("the state of " + descriptor.id() + " is unreadable", e);
     }
   }
 
-  private InitialState whole(
-      LogCompaction.Kept kept, SnapshotPoint point, TermReader reader, AppliedPosition applied) {
+  private InitialState stateWithLog(
+      LogCompaction.GroupState groupState,
+      SnapshotPoint point,
+      TermReader reader,
+      AppliedPosition applied) {
     boolean empty = reader.runs().isEmpty();
     return new InitialState(
         host.self(),
         membership(),
-        kept.state(),
+        groupState.state(),
         point,
         reader.runs(),
         empty ? point.index() : reader.lastIndex(),
@@ -316,29 +338,33 @@ public final class ConsensusStarter {
         Math.max(applied.index(), point.index()),
         behind ? InitialState.Standing.BEHIND : InitialState.Standing.WHOLE,
         null,
-        tuning.raft(),
+        settings.raft(),
         host.seed());
   }
 
-  private InitialState rebuilding(LogCompaction.Kept kept, @Nullable SnapshotPoint givenUp) {
-    return start(kept, InitialState.Standing.INSTALLING, givenUp);
+  private InitialState rebuilding(
+      LogCompaction.GroupState groupState, @Nullable SnapshotPoint discardedLogEnd) {
+    return start(groupState, InitialState.Standing.INSTALLING, discardedLogEnd);
   }
 
-  /// Begins without a log.
+  /// Returns an initial state with an empty log.
   private InitialState start(
-      LogCompaction.Kept kept, InitialState.Standing standing, @Nullable SnapshotPoint givenUp) {
+      LogCompaction.GroupState groupState,
+      InitialState.Standing standing,
+      @Nullable SnapshotPoint discardedLogEnd) {
     return new InitialState(
         host.self(),
         membership(),
-        new HardState(kept.state().term(), kept.state().vote(), 0, kept.state().members()),
+        new HardState(
+            groupState.state().term(), groupState.state().vote(), 0, groupState.state().members()),
         SnapshotPoint.ZERO,
         List.of(),
         0,
         HybridTime.ZERO,
         0,
         standing,
-        givenUp,
-        tuning.raft(),
+        discardedLogEnd,
+        settings.raft(),
         host.seed());
   }
 
@@ -352,14 +378,14 @@ public final class ConsensusStarter {
   }
 
   private Membership membership() {
-    return membership(descriptor, group, tuning.votersMax());
+    return membership(descriptor, group, settings.votersMax());
   }
 
-  /// The log says who the members are once they have changed. Until then they are the replicas of
-  /// the catalog, and the one that the group is to remove.
+  /// Returns the persisted membership, if it has ever changed. Otherwise the members are the
+  /// replicas in the catalog, plus the one that a move has yet to remove from the group.
   private static Membership membership(
       PartitionDescriptor descriptor, @Nullable RecoveredGroup group, int votersMax) {
-    MemberLists known = kept(descriptor, group).state().members();
+    MemberLists known = groupState(descriptor, group).state().members();
     if (known != null) {
       return known.latest().members();
     }
@@ -374,12 +400,15 @@ public final class ConsensusStarter {
   private void finish(
       InitialState start,
       AppliedPosition applied,
-      LogCompaction.Kept kept,
+      LogCompaction.GroupState groupState,
       Consumer<@Nullable Replica> done) {
     ConsensusReplica replica =
         new ConsensusReplica(
-            host, descriptor, machine, new ConsensusReplica.Origin(start, applied, kept, tuning));
+            host,
+            descriptor,
+            machine,
+            new ConsensusReplica.Origin(start, applied, groupState, settings));
     done.accept(replica);
-    replica.begin();
+    replica.start();
   }
 }

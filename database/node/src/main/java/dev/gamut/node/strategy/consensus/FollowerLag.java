@@ -6,11 +6,12 @@ import static java.time.Duration.ofSeconds;
 import dev.gamut.base.Buggify.Limit;
 import dev.gamut.replication.raft.message.RaftMessage;
 
-/// Tracks whether a follower's log has what its leader has committed. A lagging follower is of no
-/// use to a majority, however promptly it answers heartbeats.
+/// Tracks whether a follower's log contains what its leader has committed. A lagging follower
+/// cannot contribute to a majority, however promptly it responds to heartbeats.
 ///
-/// It measures in rounds (Raft §4.2.1). A round ends when the follower has the commit index that it
-/// heard at the round's start. A short round shows that little is left, even under load.
+/// Progress is measured in rounds (Raft §4.2.1). A round ends when the follower reaches the commit
+/// index that it received at the start of the round. A short round shows that little remains, even
+/// under load.
 final class FollowerLag {
   private static final Limit SHORT_ROUND_NANOS =
       new Limit("consensus.short-round", ofSeconds(2), ofMillis(50), ofSeconds(1));
@@ -22,8 +23,8 @@ final class FollowerLag {
   private static final Limit SILENCE_NANOS =
       new Limit("consensus.leader-silence", ofSeconds(10), ofSeconds(1), ofSeconds(3));
 
-  private boolean hasHeardLeader;
-  private long heardNanos;
+  private boolean hasLeaderContact;
+  private long lastContactNanos;
   private boolean isInRound;
   private long target;
   private long roundStartNanos;
@@ -32,9 +33,9 @@ final class FollowerLag {
   private boolean hasCaughtUp;
 
   /// Records a message of the current leader, after the follower has processed it.
-  void heard(RaftMessage message, long ownCommit, long nowNanos) {
-    hasHeardLeader = true;
-    heardNanos = nowNanos;
+  void received(RaftMessage message, long ownCommit, long nowNanos) {
+    hasLeaderContact = true;
+    lastContactNanos = nowNanos;
     if (message instanceof RaftMessage.AppendEntries append) {
       advance(append.commit(), ownCommit, nowNanos);
     } else if (message instanceof RaftMessage.Heartbeat heartbeat) {
@@ -70,10 +71,10 @@ final class FollowerLag {
   boolean isBehind(long nowNanos) {
     return isInRound
         && hasLeader(nowNanos)
-        && (wasRoundLong || SHORT_ROUND_NANOS.isExceededBy(heardNanos - roundStartNanos));
+        && (wasRoundLong || SHORT_ROUND_NANOS.isExceededBy(lastContactNanos - roundStartNanos));
   }
 
   private boolean hasLeader(long nowNanos) {
-    return hasHeardLeader && !SILENCE_NANOS.isReachedBy(nowNanos - heardNanos);
+    return hasLeaderContact && !SILENCE_NANOS.isReachedBy(nowNanos - lastContactNanos);
   }
 }

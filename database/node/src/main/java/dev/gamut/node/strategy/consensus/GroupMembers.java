@@ -29,30 +29,31 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Brings the members of a group under Raft to those that the catalog wants, while this replica
-/// leads: one node at a time, learners first (Raft §4.2.1), and a voter leaves only once the one
-/// that takes its place votes. Then it tells the catalog, which until then gives both a replica.
+/// Reconciles the membership of a Raft group with the catalog while this replica is the leader. It
+/// changes one node at a time and adds nodes as learners (Raft §4.2.1). A voter is removed only
+/// after its replacement votes. It then advances the move in the catalog, which assigns a replica
+/// to both nodes until then.
 ///
-/// Where writes are acknowledged before they are committed, a replica that is not reached may be
-/// all that has some. It stays until it has told, unless people have given it up for lost.
+/// If writes are acknowledged before they are committed, an unreachable replica may have the only
+/// copy of some. It remains a voter until it has reported its log, or is declared lost.
 ///
-/// It looks at what is wanted and what is in the log each time anew. So it does not matter who led
-/// before, or whether a move was given up in between.
+/// Each step compares the target membership with the log from scratch, so leader changes and
+/// canceled moves need no special handling.
 final class GroupMembers {
-  private static final Limit LOOK_NANOS =
+  private static final Limit CHECK_INTERVAL_NANOS =
       new Limit("consensus.membership-interval", ofMillis(50), ofMillis(10), ofMillis(300));
 
-  /// A suggestion may be lost; it is made again until the catalog has gone on.
-  private static final Limit SUGGEST_NANOS =
+  /// A request to advance a move may be lost, so it is resent until the catalog changes.
+  private static final Limit RESEND_NANOS =
       new Limit("consensus.move-resend", ofMillis(500), ofMillis(50), ofMillis(200));
 
-  /// So long a node that leaves the cluster stays in the catalog's group, to hear that it has left.
-  private static final long FAREWELL_NANOS = 500_000_000L;
+  /// How long a departing node stays in the catalog's group, so that it learns of its removal.
+  private static final long DEPARTURE_GRACE_NANOS = 500_000_000L;
 
-  /// So long a node that is to leave the cluster is kept from voting until it has.
+  /// How long a node that is about to leave the cluster is prevented from voting.
   private static final long RELEASED_NANOS = 10_000_000_000L;
 
-  private static final String HOLDS_MORE =
+  private static final String UNREPORTED_WRITES =
       "it may have acknowledged writes that no other replica has: start it, or declare it lost";
 
   private final ReplicaHost host;
@@ -63,7 +64,7 @@ final class GroupMembers {
 
   private final Consumer<RaftEvent> step;
 
-  /// Lets another replica lead.
+  /// Transfers leadership to another replica.
   private final Runnable resign;
 
   private PartitionDescriptor descriptor;
@@ -71,13 +72,13 @@ final class GroupMembers {
   private long suggestedNanos = Long.MIN_VALUE;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  /// The last node that was to leave the cluster, and until when it gets no vote.
+  /// The node that was last passed to [#release], which must not vote until the time below.
   private @Nullable NodeId released;
 
   private long releasedUntilNanos;
 
-  /// Why the last change was refused, as far as people were told.
-  private @Nullable String told;
+  /// The last logged reason why a membership change is blocked.
+  private @Nullable String reportedReason;
 
   private boolean closed;
 
@@ -95,16 +96,16 @@ final class GroupMembers {
     this.resign = resign;
   }
 
-  /// Those of whom the first so many vote.
+  /// Returns a membership in which the first `votersMax` replicas vote and the rest are learners.
   static Membership of(List<NodeId> replicas, int votersMax) {
     int voters = Math.min(votersMax, replicas.size());
     return new Membership(replicas.subList(0, voters), replicas.subList(voters, replicas.size()));
   }
 
-  private Membership wanted(Membership now) {
+  private Membership targetMembership(Membership current) {
     List<NodeId> replicas = new ArrayList<>(descriptor.replicas());
     Move move = descriptor.peers().move();
-    if (move != null && (move.stage() == Move.Stage.JOINING || isTooLateToWithdraw(now))) {
+    if (move != null && (move.stage() == Move.Stage.JOINING || isTooLateToWithdraw(current))) {
       replicas.set(replicas.indexOf(move.from()), move.to());
     } else if (move != null && move.stage() == Move.Stage.ADDING) {
       replicas.add(move.to());
@@ -125,7 +126,7 @@ final class GroupMembers {
             .filter(member -> replicas.contains(member.id()) && member.state() != Member.State.LOST)
             .toList();
     if (members.size() < replicas.size()) {
-      // The descriptor does not follow the catalog yet.
+      // The descriptor does not reflect the catalog yet.
       return of(replicas, votersMax);
     }
     List<NodeId> voters = SiteTolerance.catalogVoters(catalog, members);
@@ -133,19 +134,19 @@ final class GroupMembers {
         voters, replicas.stream().filter(node -> !voters.contains(node)).toList());
   }
 
-  /// Whether a move was given up only after the new replica had taken the place of one that is
-  /// lost. That one cannot come back, so the new one stays.
-  private boolean isTooLateToWithdraw(Membership now) {
+  /// Returns whether a move was canceled after the new replica had replaced a lost one. The lost
+  /// replica cannot return, so the new one stays.
+  private boolean isTooLateToWithdraw(Membership current) {
     Move move = descriptor.peers().move();
     return move != null
         && move.stage() == Move.Stage.WITHDRAWING
         && move.lost()
-        && now.isVoter(move.to())
-        && !now.isVoter(move.from());
+        && current.isVoter(move.to())
+        && !current.isVoter(move.from());
   }
 
-  /// Takes the vote from a node that is to leave, see
-  /// [dev.gamut.node.strategy.replica.Replica#release]. The last voter has nobody to leave it to.
+  /// Demotes a departing node to a learner, unless it is the only member. See
+  /// [dev.gamut.node.strategy.replica.Replica#release].
   boolean release(NodeId leaving, Raft raft) {
     released = leaving;
     releasedUntilNanos = host.monotonicNanos() + RELEASED_NANOS;
@@ -155,83 +156,84 @@ final class GroupMembers {
     if (!votes || lists.latest().members().size() == 1) {
       return true;
     }
-    proceed(raft);
+    reconcile(raft);
     return false;
   }
 
-  /// The catalog describes the partition anew.
+  /// Adopts a new descriptor from the catalog.
   void reconfigure(PartitionDescriptor next, Raft raft) {
     descriptor = next;
     if (next.id().equals(PartitionId.CATALOG)) {
-      notBeforeNanos = host.monotonicNanos() + FAREWELL_NANOS;
+      notBeforeNanos = host.monotonicNanos() + DEPARTURE_GRACE_NANOS;
     }
     suggestedNanos = Long.MIN_VALUE;
-    told = null;
-    proceed(raft);
+    reportedReason = null;
+    reconcile(raft);
   }
 
-  /// Takes the next step, if there is one, and sees to it that the one after it is taken. Whoever
-  /// does not lead may come to.
-  void proceed(Raft raft) {
+  /// Makes the next membership change, if any, and schedules another check. Followers schedule it
+  /// too, because they may become the leader.
+  void reconcile(Raft raft) {
     if (closed || (descriptor.peers().move() == null && isSettled(raft))) {
       return;
     }
     if (raft.role() == Role.LEADER) {
-      host.ifCatalogIsNewest(() -> lead(raft));
+      host.ifCatalogIsNewest(() -> reconcileAsLeader(raft));
     }
     if (timer == null) {
       timer =
           host.loop()
               .schedule(
-                  host.monotonicNanos() + LOOK_NANOS.get(),
+                  host.monotonicNanos() + CHECK_INTERVAL_NANOS.get(),
                   () -> {
                     timer = null;
-                    proceed(raft);
+                    reconcile(raft);
                   });
     }
   }
 
   private boolean isSettled(Raft raft) {
     MemberLists lists = raft.members();
-    return lists.pending() == null && next(lists.latest().members()) == null;
+    return lists.pending() == null && nextChange(lists.latest().members()) == null;
   }
 
-  /// Only with the newest catalog: a leader that is cut off from that would take back what others
-  /// have changed since.
-  private void lead(Raft raft) {
+  /// Takes the leader's next step. Requires the latest catalog: with a stale one, the leader would
+  /// revert changes that others have made since.
+  private void reconcileAsLeader(Raft raft) {
     MemberLists lists = raft.members();
     boolean leads = !closed && raft.role() == Role.LEADER;
     boolean isPending = lists.pending() != null && !Defect.COMPLETE_MOVE_BEFORE_COMMIT.isPlanted();
     if (!leads || isPending || host.monotonicNanos() < notBeforeNanos) {
       return;
     }
-    Membership now = lists.latest().members();
-    RaftEvent.ChangeMember next = next(now);
+    Membership current = lists.latest().members();
+    RaftEvent.ChangeMember next = nextChange(current);
     if (next == null) {
-      suggest(isTooLateToWithdraw(now));
+      advanceMove(isTooLateToWithdraw(current));
     } else if (next.node().equals(host.self())) {
       resign.run();
-    } else if (next.role() != MemberRole.VOTER && mayHoldMore(next.node(), raft)) {
-      tell(next.node(), HOLDS_MORE);
-    } else if (!wouldRemainCrowded(now, next)) {
+    } else if (next.role() != MemberRole.VOTER && mayHaveUnreportedWrites(next.node(), raft)) {
+      reportBlocked(next.node(), UNREPORTED_WRITES);
+    } else if (!wouldRemainCrowded(current, next)) {
       step.accept(next);
     }
   }
 
   /// Three sites can have three or five catalog voters, but one of them has half of four. The
   /// fourth is therefore promoted only if the fifth can follow.
-  private boolean wouldRemainCrowded(Membership now, RaftEvent.ChangeMember next) {
+  private boolean wouldRemainCrowded(Membership current, RaftEvent.ChangeMember next) {
     if (!descriptor.id().equals(PartitionId.CATALOG) || next.role() != MemberRole.VOTER) {
       return false;
     }
-    List<NodeId> wanted = wanted(now).voters();
-    return wanted.containsAll(now.voters())
-        && SiteTolerance.crowded(host.catalog(), now.voters()).isEmpty()
-        && wanted.stream().anyMatch(node -> !now.isVoter(node) && host.isUnreachable(node));
+    List<NodeId> target = targetMembership(current).voters();
+    return target.containsAll(current.voters())
+        && SiteTolerance.crowded(host.catalog(), current.voters()).isEmpty()
+        && target.stream().anyMatch(node -> !current.isVoter(node) && host.isUnreachable(node));
   }
 
-  /// Where the catalog has no replica any more, nobody is left to tell.
-  private boolean mayHoldMore(NodeId node, Raft raft) {
+  /// Returns whether a voter may have acknowledged writes that it has not reported. A node to which
+  /// the catalog no longer assigns a replica cannot report any.
+  private boolean mayHaveUnreportedWrites(NodeId node, Raft raft) {
     Move move = descriptor.peers().move();
     return canLose
         && descriptor.participants().contains(node)
@@ -240,32 +242,32 @@ final class GroupMembers {
         && (move == null || !move.lost() || !move.from().equals(node));
   }
 
-  /// The change that comes next; null when the members are those that are wanted.
-  private RaftEvent.@Nullable ChangeMember next(Membership now) {
-    Membership wanted = wanted(now);
-    List<NodeId> all = new ArrayList<>(wanted.voters());
-    all.addAll(wanted.learners());
+  /// Returns the next membership change, or null if the membership matches the target.
+  private RaftEvent.@Nullable ChangeMember nextChange(Membership current) {
+    Membership target = targetMembership(current);
+    List<NodeId> all = new ArrayList<>(target.voters());
+    all.addAll(target.learners());
     for (NodeId node : all) {
-      if (!now.isMember(node)) {
+      if (!current.isMember(node)) {
         return new RaftEvent.ChangeMember(node, MemberRole.LEARNER);
       }
     }
-    NodeId outgoing = now.outgoing();
-    if (outgoing != null && !wanted.isVoter(outgoing)) {
-      return new RaftEvent.ChangeMember(outgoing, wanted.roleOf(outgoing));
+    NodeId outgoing = current.outgoing();
+    if (outgoing != null && !target.isVoter(outgoing)) {
+      return new RaftEvent.ChangeMember(outgoing, target.roleOf(outgoing));
     }
-    for (NodeId node : wanted.voters()) {
-      if (!now.isVoter(node)) {
-        return new RaftEvent.ChangeMember(node, MemberRole.VOTER, replaced(now, wanted));
+    for (NodeId node : target.voters()) {
+      if (!current.isVoter(node)) {
+        return new RaftEvent.ChangeMember(node, MemberRole.VOTER, replaced(current, target));
       }
     }
-    for (NodeId node : now.voters()) {
-      if (!wanted.isVoter(node)) {
-        return new RaftEvent.ChangeMember(node, wanted.roleOf(node));
+    for (NodeId node : current.voters()) {
+      if (!target.isVoter(node)) {
+        return new RaftEvent.ChangeMember(node, target.roleOf(node));
       }
     }
-    for (NodeId node : now.learners()) {
-      if (!wanted.isMember(node)) {
+    for (NodeId node : current.learners()) {
+      if (!target.isMember(node)) {
         return new RaftEvent.ChangeMember(node, MemberRole.NONE);
       }
     }
@@ -274,34 +276,34 @@ final class GroupMembers {
 
   /// Returns the voter that a promotion replaces, or null. Release 0.5.0 has no joint
   /// configurations.
-  private @Nullable NodeId replaced(Membership now, Membership wanted) {
+  private @Nullable NodeId replaced(Membership current, Membership target) {
     return host.clusterVersion().isAtLeast(ClusterVersion.V0_6)
-        ? now.voters().stream().filter(node -> !wanted.isVoter(node)).findFirst().orElse(null)
+        ? current.voters().stream().filter(node -> !target.isVoter(node)).findFirst().orElse(null)
         : null;
   }
 
-  private void suggest(boolean back) {
+  private void advanceMove(boolean revert) {
     long now = host.monotonicNanos();
     boolean isDue =
-        suggestedNanos == Long.MIN_VALUE || SUGGEST_NANOS.isReachedBy(now - suggestedNanos);
+        suggestedNanos == Long.MIN_VALUE || RESEND_NANOS.isReachedBy(now - suggestedNanos);
     if (descriptor.peers().move() != null && isDue) {
       suggestedNanos = now;
-      host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.stage(), back));
+      host.suggest(new CatalogChange.AdvanceMove(descriptor.id(), descriptor.stage(), revert));
     }
   }
 
-  /// Most refusals pass within a moment. People are told of those that may need them.
+  /// Logs a rejected change if it may need an operator. Most rejections are transient.
   void refused(NodeId node, ChangeRefusal reason) {
-    boolean needsPeople =
+    boolean needsOperator =
         reason == ChangeRefusal.NO_LIVE_MAJORITY || reason == ChangeRefusal.TOO_MANY;
-    if (needsPeople) {
-      tell(node, reason.text());
+    if (needsOperator) {
+      reportBlocked(node, reason.text());
     }
   }
 
-  private void tell(NodeId node, String reason) {
-    if (!reason.equals(told)) {
-      told = reason;
+  private void reportBlocked(NodeId node, String reason) {
+    if (!reason.equals(reportedReason)) {
+      reportedReason = reason;
       host.event(
           LogLine.of(
               "member-change-waits", "partition", descriptor.id(), "node", node, "reason", reason));

@@ -16,14 +16,13 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Decides when leadership returns to the preferred replica: once that is up and has the log, and
-/// no snapshot is being sent. A leader whose store is about to stall, or whose disk is full, hands
-/// leadership to a replica that can accept writes. A full disk is no reason to do so unless a
-/// quorum has space.
+/// Decides when to transfer leadership. It returns to the preferred replica once that replica is
+/// reachable and up to date, and no snapshot is being sent. A leader whose store is about to stall,
+/// or whose disk is full, transfers leadership to a replica that can accept writes. A full disk
+/// causes a transfer only if a quorum has free space.
 ///
-/// One that was asked and did not come to lead may reach this leader and nobody else; asking it at
-/// every turn would depose a healthy leader again and again. So each attempt in vain doubles the
-/// pause before the next.
+/// A target that fails to become leader may be able to reach only this leader, and constant retries
+/// would keep deposing a healthy leader. Each failed attempt therefore doubles the backoff.
 final class LeaderRebalancing {
   private static final long CONTACT_NANOS_MAX = 500_000_000L;
 
@@ -31,18 +30,18 @@ final class LeaderRebalancing {
   private static final long SILENCE_NANOS = 2_000_000_000L;
 
   private static final Limit LAG_MAX = new Limit("consensus.transfer-lag", 1_000, 10, 30);
-  private static final long PAUSE_NANOS_MIN = 1_000_000_000L;
+  private static final long BACKOFF_NANOS_MIN = 1_000_000_000L;
 
-  /// A leader that resigned stops within this time, and is not to lead again before.
+  /// A node whose leader has resigned stops within this time, and must not regain leadership first.
   private static final long RESIGNING_NANOS = 2_000_000_000L;
 
-  /// After a first attempt in vain, a leader that resigns leads on for so long.
-  private static final long RESIGN_PAUSE_NANOS_MIN = 250_000_000L;
+  /// The initial backoff before a resigning leader tries another successor.
+  private static final long RESIGN_BACKOFF_NANOS_MIN = 250_000_000L;
 
-  /// Within this time one that was chosen comes to lead, or it is not going to.
+  /// How long an operator's choice of leader remains valid if it does not take effect.
   private static final long CHOICE_NANOS = 10_000_000_000L;
 
-  private static final long PAUSE_NANOS_MAX = 64 * PAUSE_NANOS_MIN;
+  private static final long BACKOFF_NANOS_MAX = 64 * BACKOFF_NANOS_MIN;
 
   private final ReplicaHost host;
   private final NodeId self;
@@ -50,15 +49,15 @@ final class LeaderRebalancing {
   private NodeId preferred;
   private @Nullable NodeId chosen;
   private long chosenNanos;
-  private long pauseNanos = PAUSE_NANOS_MIN;
+  private long backoffNanos = BACKOFF_NANOS_MIN;
   private long notBeforeNanos = Long.MIN_VALUE;
-  private @Nullable NodeId last;
+  private @Nullable NodeId lastLeader;
 
-  /// Whom this one asked to lead in its place, and the term in which it did.
+  /// The target of the latest resignation, and the term in which it was chosen.
   private @Nullable NodeId successor;
 
   private long successorTerm;
-  private long resignPauseNanos = RESIGN_PAUSE_NANOS_MIN;
+  private long resignBackoffNanos = RESIGN_BACKOFF_NANOS_MIN;
   private long resignNotBeforeNanos = Long.MIN_VALUE;
 
   LeaderRebalancing(ReplicaHost host, PartitionDescriptor descriptor) {
@@ -68,16 +67,16 @@ final class LeaderRebalancing {
     this.preferred = descriptor.replicas().getFirst();
   }
 
-  /// The partition has other replicas now.
+  /// Updates the preferred leader after the replica set has changed.
   void reconfigure(PartitionDescriptor descriptor) {
     preferred = descriptor.replicas().getFirst();
   }
 
-  /// People want this one to lead. The choice is over when it has led and another one does: the
-  /// nodes do not remember it across restarts, and must not disagree.
+  /// Records an operator's choice of leader. The choice ends when that replica loses leadership to
+  /// another, because nodes forget it on restart and must not disagree about it.
   void choose(NodeId leader, long nowNanos) {
     if (!leader.equals(chosen)) {
-      pauseNanos = PAUSE_NANOS_MIN;
+      backoffNanos = BACKOFF_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }
     chosen = leader;
@@ -87,37 +86,40 @@ final class LeaderRebalancing {
   private NodeId preferred(long nowNanos) {
     NodeId choice = chosen;
     boolean isDue = choice != null && nowNanos - chosenNanos < CHOICE_NANOS;
-    return choice != null && (isDue || choice.equals(last)) ? choice : preferred;
+    return choice != null && (isDue || choice.equals(lastLeader)) ? choice : preferred;
   }
 
-  /// Somebody leads, or nobody is known to.
+  /// Records a leader change; `leader` is null if no leader is known.
   void leaderChanged(@Nullable NodeId leader, long nowNanos) {
-    if (leader != null && !leader.equals(chosen) && last != null && last.equals(chosen)) {
+    if (leader != null
+        && !leader.equals(chosen)
+        && lastLeader != null
+        && lastLeader.equals(chosen)) {
       chosen = null;
     }
-    if (self.equals(leader) && preferred.equals(last)) {
+    if (self.equals(leader) && preferred.equals(lastLeader)) {
       // If its replica is moving away, this leader first needs several round trips to demote it.
       notBeforeNanos = Math.max(notBeforeNanos, nowNanos + host.withRoundTrips(RESIGNING_NANOS, 8));
     }
-    last = leader == null ? last : leader;
+    lastLeader = leader == null ? lastLeader : leader;
     if (leader != null && !self.equals(leader)) {
-      resignPauseNanos = RESIGN_PAUSE_NANOS_MIN;
+      resignBackoffNanos = RESIGN_BACKOFF_NANOS_MIN;
       resignNotBeforeNanos = Long.MIN_VALUE;
     }
-    // Its election after a failed handover to the chosen replica must not end the backoff.
+    // Electing the preferred replica after a failed transfer to the chosen one keeps the backoff.
     if (preferred.equals(leader) && preferred.equals(preferred(nowNanos))) {
-      pauseNanos = PAUSE_NANOS_MIN;
+      backoffNanos = BACKOFF_NANOS_MIN;
       notBeforeNanos = Long.MIN_VALUE;
     }
   }
 
-  /// Returns leadership if that is due.
+  /// Starts a leadership transfer if one is due.
   void runMaintenance(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
     if (pressure.isLagging() || (pressure.isReadOnly(self) && !needsFullDisk(raft, nowNanos))) {
       resign(raft, nowNanos, pressure::isKeepingUp, step);
       return;
     }
-    NodeId target = due(raft, nowNanos);
+    NodeId target = dueTarget(raft, nowNanos);
     if (target != null) {
       step.accept(new RaftEvent.TransferLeadership(target));
     }
@@ -140,12 +142,11 @@ final class LeaderRebalancing {
     return withSpace <= voters.size() / 2 && voters.stream().anyMatch(pressure::isReadOnly);
   }
 
-  /// Lets another replica lead, because this node is about to stop or to leave. To be repeated: it
-  /// takes a round trip, and the other one may have to catch up first. One that was asked in an
-  /// earlier term stood in vain: it may reach this leader and nobody else. So the next is asked,
-  /// after a pause.
+  /// Transfers leadership because this node is about to stop or leave. Call this repeatedly: the
+  /// transfer takes a round trip, and the target may have to catch up first. A target from an
+  /// earlier term has failed to win its election, so the next follower is tried after a backoff.
   ///
-  /// @return whether this one leads still, and another could
+  /// @return whether this replica is still the leader and has an eligible successor
   boolean resign(Raft raft, long nowNanos, Consumer<RaftEvent> step) {
     return resign(raft, nowNanos, node -> !pressure.isStopping(node), step);
   }
@@ -165,23 +166,23 @@ final class LeaderRebalancing {
     if (ready.isEmpty()) {
       return false;
     }
-    int before = successor == null ? -1 : ready.indexOf(successor);
-    boolean isAsked = before >= 0 && raft.term() == successorTerm;
-    if (!isAsked) {
+    int successorIndex = successor == null ? -1 : ready.indexOf(successor);
+    boolean isInProgress = successorIndex >= 0 && raft.term() == successorTerm;
+    if (!isInProgress) {
       if (nowNanos < resignNotBeforeNanos) {
         return true;
       }
-      before = (before + 1) % ready.size();
-      successor = ready.get(before);
+      successorIndex = (successorIndex + 1) % ready.size();
+      successor = ready.get(successorIndex);
       successorTerm = raft.term();
-      resignNotBeforeNanos = nowNanos + resignPauseNanos;
-      resignPauseNanos = Math.min(2 * resignPauseNanos, PAUSE_NANOS_MAX);
+      resignNotBeforeNanos = nowNanos + resignBackoffNanos;
+      resignBackoffNanos = Math.min(2 * resignBackoffNanos, BACKOFF_NANOS_MAX);
     }
-    step.accept(new RaftEvent.TransferLeadership(ready.get(before)));
+    step.accept(new RaftEvent.TransferLeadership(ready.get(successorIndex)));
     return raft.role() == Role.LEADER;
   }
 
-  private @Nullable NodeId due(Raft raft, long nowNanos) {
+  private @Nullable NodeId dueTarget(Raft raft, long nowNanos) {
     NodeId wanted = preferred(nowNanos);
     if (raft.role() != Role.LEADER
         || wanted.equals(self)
@@ -194,8 +195,8 @@ final class LeaderRebalancing {
     }
     for (FollowerStatus follower : raft.followers()) {
       if (follower.node().equals(wanted) && isReady(raft, follower, nowNanos)) {
-        notBeforeNanos = nowNanos + pauseNanos;
-        pauseNanos = Math.min(2 * pauseNanos, PAUSE_NANOS_MAX);
+        notBeforeNanos = nowNanos + backoffNanos;
+        backoffNanos = Math.min(2 * backoffNanos, BACKOFF_NANOS_MAX);
         return wanted;
       }
     }

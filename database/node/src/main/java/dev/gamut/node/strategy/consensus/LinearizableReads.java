@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The linearizable reads that a leader has under way. All of a turn share one read index (Raft
-/// dissertation §6.4): they wait for it to be confirmed, then for it to be applied.
+/// Tracks a leader's in-flight linearizable reads. The reads of one event loop turn share a read
+/// index (Raft dissertation §6.4). They wait until it is confirmed, and then until it is applied.
 final class LinearizableReads {
   private final ReplicaHost host;
   private final PartitionDescriptor descriptor;
@@ -37,22 +37,22 @@ final class LinearizableReads {
   private final LockWaits locks;
   private List<NodeCall> arrived = new ArrayList<>();
 
-  /// By read id; only looked up, and iterated only to refuse everything.
-  private final Map<Long, Round> asked = new HashMap<>();
+  /// Rounds that await confirmation, by read ID. Iterated only to reject all reads.
+  private final Map<Long, Round> unconfirmed = new HashMap<>();
 
-  /// Confirmed, but not applied yet; indexes rise.
+  /// Rounds that are confirmed but not yet applied, in index order.
   private final ArrayDeque<Confirmed> confirmed = new ArrayDeque<>();
 
-  /// Tasks that wait for a confirmation of the leadership: those of this turn, and by read id.
+  /// Tasks that await a leadership confirmation: those of this turn, and earlier ones by read ID.
   private final List<Runnable> arrivedTasks = new ArrayList<>();
 
-  private final Map<Long, List<Runnable>> askedTasks = new HashMap<>();
+  private final Map<Long, List<Runnable>> unconfirmedTasks = new HashMap<>();
 
   private long lastId;
   private long lastRoundNanos;
 
   /// Reads that are confirmed together.
-  private record Round(List<NodeCall> calls, long askedNanos) {}
+  private record Round(List<NodeCall> calls, long requestedNanos) {}
 
   private record Confirmed(long index, Round round) {}
 
@@ -74,7 +74,9 @@ final class LinearizableReads {
     arrived.add(call);
   }
 
-  /// @param level what the replica can vouch for without asking others
+  /// Serves a read from the applied state.
+  ///
+  /// @param level the consistency level that the replica can guarantee without contacting others
   void serveNow(NodeCall call, Operation.Read read, Level.Kind level, long applied) {
     reader.serve(call, read, reader.given(level, () -> List.of(host.self()), applied));
   }
@@ -85,16 +87,16 @@ final class LinearizableReads {
     host.touch();
   }
 
-  void ask(Consumer<RaftEvent> step) {
-    askForReads(step);
+  void requestConfirmation(Consumer<RaftEvent> step) {
+    requestReadIndex(step);
     if (!arrivedTasks.isEmpty()) {
-      askedTasks.put(++lastId, List.copyOf(arrivedTasks));
+      unconfirmedTasks.put(++lastId, List.copyOf(arrivedTasks));
       arrivedTasks.clear();
       step.accept(new RaftEvent.ReadRequested(lastId, true));
     }
   }
 
-  private void askForReads(Consumer<RaftEvent> step) {
+  private void requestReadIndex(Consumer<RaftEvent> step) {
     if (arrived.isEmpty()) {
       return;
     }
@@ -102,7 +104,7 @@ final class LinearizableReads {
     arrived.forEach(call -> call.waitsFor(Wait.REPLICAS, now));
     Round round = new Round(arrived, now);
     arrived = new ArrayList<>();
-    begin(round, step);
+    startRound(round, step);
   }
 
   /// Notifies the followers that clients are reading, unless a recent round has done so already.
@@ -110,18 +112,18 @@ final class LinearizableReads {
   void announce(Consumer<RaftEvent> step) {
     if (host.monotonicNanos() - lastRoundNanos >= AppendCoalescer.SUSPENSION_NANOS.get() / 2) {
       // Acknowledged writes are not committed yet, so this round must not bound staleness.
-      begin(new Round(List.of(), Long.MIN_VALUE), step);
+      startRound(new Round(List.of(), Long.MIN_VALUE), step);
     }
   }
 
   /// Returns whether no read is waiting for confirmation, for the log or for a lock.
   boolean isIdle() {
-    return arrived.isEmpty() && asked.isEmpty() && confirmed.isEmpty() && locks.isEmpty();
+    return arrived.isEmpty() && unconfirmed.isEmpty() && confirmed.isEmpty() && locks.isEmpty();
   }
 
-  private void begin(Round round, Consumer<RaftEvent> step) {
+  private void startRound(Round round, Consumer<RaftEvent> step) {
     lastRoundNanos = host.monotonicNanos();
-    asked.put(++lastId, round);
+    unconfirmed.put(++lastId, round);
     ReplicaObserver probe = host.probe();
     if (probe != null) {
       probe.readAsked(descriptor.id(), lastId);
@@ -129,14 +131,17 @@ final class LinearizableReads {
     step.accept(new RaftEvent.ReadRequested(lastId));
   }
 
-  /// @return when it was asked for
+  /// Handles a confirmed read index.
+  ///
+  /// @return when the confirmation was requested, or [Long#MIN_VALUE] if it does not bound
+  ///   staleness
   long ready(long id, long index, long appliedIndex) {
-    List<Runnable> tasks = askedTasks.remove(id);
+    List<Runnable> tasks = unconfirmedTasks.remove(id);
     if (tasks != null) {
       tasks.forEach(Runnable::run);
       return Long.MIN_VALUE; // As in announce.
     }
-    Round round = asked.remove(id);
+    Round round = unconfirmed.remove(id);
     if (round == null) {
       throw new IllegalStateException("read " + id + " is not asked for");
     }
@@ -150,7 +155,7 @@ final class LinearizableReads {
       DefensiveBranch.READ_AWAITS_APPLY.taken();
       confirmed.add(new Confirmed(index, round));
     }
-    return round.askedNanos();
+    return round.requestedNanos();
   }
 
   void applied(long appliedIndex) {
@@ -160,8 +165,9 @@ final class LinearizableReads {
   }
 
   private void serve(Round round, long position) {
-    AppliedStateReader.Given given =
-        reader.given(Level.Kind.LINEARIZABLE, () -> answeredBy.since(round.askedNanos()), position);
+    AppliedStateReader.Given guarantee =
+        reader.given(
+            Level.Kind.LINEARIZABLE, () -> answeredBy.since(round.requestedNanos()), position);
     long now = host.monotonicNanos();
     for (NodeCall call : round.calls()) {
       if (now >= call.deadlineNanos()) {
@@ -171,8 +177,8 @@ final class LinearizableReads {
       switch (call.request().operation()) {
         case Operation.Read read -> {
           call.waitsFor(Wait.STORE, now);
-          if (!locks.waits(call, read, now, () -> reader.serve(call, read, given))) {
-            reader.serve(call, read, given);
+          if (!locks.waits(call, read, now, () -> reader.serve(call, read, guarantee))) {
+            reader.serve(call, read, guarantee);
           }
         }
         case Operation.NewestCatalog(long known, boolean withUsers) ->
@@ -188,40 +194,42 @@ final class LinearizableReads {
   }
 
   void refused(long id, @Nullable NodeId leader) {
-    askedTasks.remove(id);
-    Round round = asked.remove(id);
+    unconfirmedTasks.remove(id);
+    Round round = unconfirmed.remove(id);
     if (round != null) {
       round.calls().forEach(call -> call.answer(Refusals.notLeader(leader), null));
     }
   }
 
   void close() {
-    arrived.forEach(LinearizableReads::refuseStopping);
-    asked.values().forEach(round -> round.calls().forEach(LinearizableReads::refuseStopping));
+    arrived.forEach(LinearizableReads::rejectAsStopping);
+    unconfirmed
+        .values()
+        .forEach(round -> round.calls().forEach(LinearizableReads::rejectAsStopping));
     confirmed.forEach(
-        waiting -> waiting.round().calls().forEach(LinearizableReads::refuseStopping));
+        waiting -> waiting.round().calls().forEach(LinearizableReads::rejectAsStopping));
     arrived.clear();
-    asked.clear();
+    unconfirmed.clear();
     confirmed.clear();
   }
 
-  private static void refuseStopping(NodeCall call) {
+  private static void rejectAsStopping(NodeCall call) {
     call.refuse(Result.Reason.DRAINING, "the replica is stopping");
   }
 
-  /// Which replicas had answered, for receipts: the leader, and followers as it knows them.
+  /// Determines which replicas a receipt lists: the leader, and the followers that responded.
   record AnsweredBy(NodeId self, Supplier<List<FollowerStatus>> followers) {
-    /// Those that the leader heard from since a read began.
+    /// Returns the replicas that have responded since the given time.
     List<NodeId> since(long nanos) {
-      return those(follower -> follower.lastContactNanos() >= nanos);
+      return matching(follower -> follower.lastContactNanos() >= nanos);
     }
 
-    /// Those that have an entry durably.
+    /// Returns the replicas that have stored an entry durably.
     List<NodeId> holding(long index) {
-      return those(follower -> follower.matchIndex() >= index);
+      return matching(follower -> follower.matchIndex() >= index);
     }
 
-    private List<NodeId> those(Predicate<FollowerStatus> answered) {
+    private List<NodeId> matching(Predicate<FollowerStatus> answered) {
       List<NodeId> nodes = new ArrayList<>();
       nodes.add(self);
       for (FollowerStatus follower : followers.get()) {

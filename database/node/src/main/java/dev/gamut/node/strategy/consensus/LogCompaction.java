@@ -15,45 +15,46 @@ import dev.gamut.replication.raft.message.HardState;
 import dev.gamut.replication.raft.message.MemberLists;
 import dev.gamut.replication.raft.message.Role;
 
-/// Keeps the record beside a group's log in the journal, and decides where the log may be cut:
-/// below what the store has flushed, and not before slow followers have the entries, unless the
-/// journal presses; then they get a snapshot.
+/// Maintains a group's state record in the journal, and decides how far its log may be truncated.
+/// Entries are retained until the store has flushed them and slow followers have received them. If
+/// the journal needs the space, slow followers get a snapshot instead.
 final class LogCompaction {
   private static final RarePath FOLLOWERS_IGNORED = new RarePath("consensus.early-compaction");
 
-  /// In the place of the number of the last loss that was made up for: the replica has left its
-  /// group, and so lacks all that it had, whatever the store says.
+  /// The value of [GroupState#recovered] for a replica that has left its group. Such a replica
+  /// counts as having lost all its data, whatever the store contains.
   static final long LEFT = -1;
 
-  /// Entries kept behind the flushed position, so that a follower that was away briefly needs none.
-  private final long entriesKept;
+  /// How many applied entries are retained, so that a short outage does not require a snapshot.
+  private final long retainedEntries;
 
   private final ReplicaHost host;
-  private Kept kept;
+  private GroupState groupState;
 
-  /// The record that is kept beside the log. Format 1: `format u8 = 1 · hard state · index varint ·
-  /// term varint · time i64`, the last three being the point after which the log begins. Format 2,
-  /// of a replica that has recovered something it had lost: the same with `format u8 = 2`, and
-  /// `recovered varint` behind it. Format 3, of a group whose members have changed: the same with
-  /// `format u8 = 3`, and their lists ([MemberLists]) behind that.
+  /// The state record that the journal stores with a group's log.
   ///
-  /// @param recovered the number of the last loss that was made up for, see [NonVotingMarker]; 0
-  ///   for none, and [#LEFT] for less than that
-  record Kept(HardState state, SnapshotPoint point, long recovered) {
+  /// Format 1 is `format u8 = 1 · hard state · index varint · term varint · time i64`. The last
+  /// three fields are the point after which the log starts. Format 2, for a replica that has
+  /// recovered from data loss, appends `recovered varint`. Format 3, for a group whose membership
+  /// has changed, appends the [MemberLists] to format 2.
+  ///
+  /// @param recovered the number of the last data loss that the replica recovered from (see
+  ///   [NonVotingMarker]); 0 for none, or [#LEFT]
+  record GroupState(HardState state, SnapshotPoint point, long recovered) {
     private static final int FORMAT = 1;
     private static final int FORMAT_RECOVERED = 2;
     private static final int FORMAT_MEMBERS = 3;
 
-    Kept(HardState state, SnapshotPoint point) {
+    GroupState(HardState state, SnapshotPoint point) {
       this(state, point, 0);
     }
 
-    Kept with(HardState next) {
-      return new Kept(next, point, recovered);
+    GroupState with(HardState next) {
+      return new GroupState(next, point, recovered);
     }
 
-    Kept with(SnapshotPoint next) {
-      return new Kept(state, next, recovered);
+    GroupState with(SnapshotPoint next) {
+      return new GroupState(state, next, recovered);
     }
 
     Bytes encode() {
@@ -71,7 +72,7 @@ final class LogCompaction {
       return out.take();
     }
 
-    static Kept decode(Bytes bytes) throws MalformedException {
+    static GroupState decode(Bytes bytes) throws MalformedException {
       ByteReader in = new ByteReader(bytes);
       int format = in.u8();
       if (format < FORMAT || format > FORMAT_MEMBERS) {
@@ -82,40 +83,40 @@ final class LogCompaction {
       long recovered = format == FORMAT ? 0 : in.varint();
       MemberLists members = format == FORMAT_MEMBERS ? MemberLists.read(in) : null;
       in.finish();
-      return new Kept(state.withMembers(members), point, recovered);
+      return new GroupState(state.withMembers(members), point, recovered);
     }
   }
 
-  LogCompaction(ReplicaHost host, Kept kept, long entriesKept) {
+  LogCompaction(ReplicaHost host, GroupState groupState, long retainedEntries) {
     this.host = host;
-    this.kept = kept;
-    this.entriesKept = entriesKept;
+    this.groupState = groupState;
+    this.retainedEntries = retainedEntries;
   }
 
-  void keep(HardState state) {
-    kept = kept.with(state);
-    host.logState(kept.encode());
+  void persist(HardState state) {
+    groupState = groupState.with(state);
+    host.logState(groupState.encode());
   }
 
-  /// The number that the next loss would have.
+  /// Returns the number to assign to the next data loss.
   long nextLoss() {
-    return kept.recovered() + 1;
+    return groupState.recovered() + 1;
   }
 
-  /// The replica has again all that it may have lost.
+  /// Records that the replica has recovered everything that it may have lost.
   ///
-  /// @param isNewGroup whether that is nothing, because the group is new
+  /// @param isNewGroup whether nothing was lost, because the group is new
   void recovered(boolean isNewGroup) {
     if (isNewGroup) {
       host.groupIsNew();
     }
-    kept = new Kept(kept.state(), kept.point(), nextLoss());
-    host.logState(kept.encode());
+    groupState = new GroupState(groupState.state(), groupState.point(), nextLoss());
+    host.logState(groupState.encode());
   }
 
-  /// The highest index that nobody should need from the log any more.
+  /// Returns the highest index that may be dropped from the log.
   long limit(Raft raft) {
-    long limit = raft.appliedIndex() - Math.min(entriesKept, host.entriesKeptMax());
+    long limit = raft.appliedIndex() - Math.min(retainedEntries, host.entriesKeptMax());
     if (raft.role() == Role.LEADER && !FOLLOWERS_IGNORED.isTaken()) {
       for (FollowerStatus follower : raft.followers()) {
         limit = Math.min(limit, follower.matchIndex());
@@ -126,24 +127,24 @@ final class LogCompaction {
 
   /// Drops the log up to a position.
   void truncate(AppliedPosition at) {
-    point(new SnapshotPoint(at.index(), at.term(), at.time()));
+    persistPoint(new SnapshotPoint(at.index(), at.term(), at.time()));
     host.logStart(at.index() + 1);
   }
 
-  /// Drops the whole log, because a snapshot begins to be installed.
+  /// Drops the entire log at the start of a snapshot installation.
   void wipe() {
     host.logReset();
-    point(SnapshotPoint.ZERO);
+    persistPoint(SnapshotPoint.ZERO);
   }
 
-  /// The log begins behind a snapshot that was installed.
+  /// Restarts the log after an installed snapshot.
   void restart(SnapshotPoint at) {
     host.logStart(at.index() + 1);
-    point(at);
+    persistPoint(at);
   }
 
-  private void point(SnapshotPoint at) {
-    kept = kept.with(at);
-    host.logState(kept.encode());
+  private void persistPoint(SnapshotPoint at) {
+    groupState = groupState.with(at);
+    host.logState(groupState.encode());
   }
 }

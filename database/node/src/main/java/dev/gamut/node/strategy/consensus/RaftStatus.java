@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// The status of a replica under Raft, for people.
+/// Builds the status report and metrics of a Raft replica.
 final class RaftStatus {
   private static final long MILLI = 1_000_000;
 
@@ -35,19 +35,19 @@ final class RaftStatus {
             raft.commitIndex(),
             raft.lastIndex(),
             FollowerStatus.lag(raft.followers(), raft.lastIndex()))
-        .with(behind(nowNanos));
+        .with(laggingFollowers(nowNanos));
   }
 
-  /// The followers that lack entries. Of one that this leader has never heard, nothing is known.
-  private List<NodeStatus.PeerStatus> behind(long nowNanos) {
+  /// Returns the lagging followers, except those whose position this leader does not know yet.
+  private List<NodeStatus.PeerStatus> laggingFollowers(long nowNanos) {
     List<NodeStatus.PeerStatus> behind = new ArrayList<>();
     for (FollowerStatus follower : raft.followers()) {
-      long lacks = raft.lastIndex() - follower.matchIndex();
-      if (lacks > 0 && follower.matchIndex() > 0) {
+      long missingEntries = raft.lastIndex() - follower.matchIndex();
+      if (missingEntries > 0 && follower.matchIndex() > 0) {
         behind.add(
             new NodeStatus.PeerStatus(
                 follower.node(),
-                lacks,
+                missingEntries,
                 0,
                 follower.nanosBehind() / MILLI,
                 Math.max(0, nowNanos - follower.lastContactNanos()) / MILLI,
@@ -60,24 +60,24 @@ final class RaftStatus {
   /// Records a message that the replica has processed.
   void received(RaftMessage message, long nowNanos) {
     if (message.isFromLeader() && message.term() == raft.term()) {
-      lag.heard(message, raft.commitIndex(), nowNanos);
+      lag.received(message, raft.commitIndex(), nowNanos);
     }
   }
 
-  /// @param isCountedOn false while the replica is still moving to this node
-  void addFigures(Map<String, Long> figures, boolean isCountedOn, long nowNanos) {
-    if (isCountedOn && raft.role() != Role.LEADER) {
+  /// @param hasJoined false while the replica is still moving to this node
+  void addFigures(Map<String, Long> metrics, boolean hasJoined, long nowNanos) {
+    if (hasJoined && raft.role() != Role.LEADER) {
       if (lag.isStarting(nowNanos)) {
-        figures.merge(NodeStatus.REPLICAS_STARTING, 1L, Long::sum);
+        metrics.merge(NodeStatus.REPLICAS_STARTING, 1L, Long::sum);
       }
       if (lag.isBehind(nowNanos)) {
-        figures.merge(NodeStatus.REPLICAS_BEHIND, 1L, Long::sum);
+        metrics.merge(NodeStatus.REPLICAS_BEHIND, 1L, Long::sum);
       }
     }
     for (FollowerStatus follower : raft.followers()) {
       if (follower.bytesBehind() > 0 && follower.matchIndex() > 0) {
         String name = NodeStatus.backlogFigure(descriptor.id(), follower.node());
-        figures.put(name, follower.bytesBehind());
+        metrics.put(name, follower.bytesBehind());
       }
     }
   }

@@ -9,18 +9,20 @@ import dev.gamut.model.SessionNeed;
 import dev.gamut.node.strategy.replica.NodeCall;
 import org.jspecify.annotations.Nullable;
 
-/// Which reads a replica of a consensus table answers from what it has applied, leader or not.
+/// Decides which reads a Raft replica can serve from its applied state, whether or not it is the
+/// leader.
 ///
-/// An eventual one always; one of a session when all that the session has seen is applied. A read
-/// with a bound needs no clocks that agree: whoever asks the leader for a confirmed position, and
-/// has applied it, has everything that was acknowledged before it asked, by its own clock.
+/// An eventual read always qualifies, and a session read qualifies once everything that the session
+/// has seen is applied. Bounded staleness needs no synchronized clocks: a replica that requests a
+/// confirmed position from the leader and applies it has every write that was acknowledged before
+/// the request, by its own clock.
 final class ReplicaReads {
   private final PartitionDescriptor descriptor;
 
-  /// Everything that was acknowledged before this is applied.
-  private long newAsOfNanos = Long.MIN_VALUE;
+  /// Every write that was acknowledged before this time is applied.
+  private long freshAsOfNanos = Long.MIN_VALUE;
 
-  /// The same once this position is applied.
+  /// Once this position is applied, the state is fresh as of `nextNanos`.
   private long nextPosition;
 
   private long nextNanos = Long.MIN_VALUE;
@@ -29,8 +31,9 @@ final class ReplicaReads {
     this.descriptor = descriptor;
   }
 
-  /// Whether it may be answered without the leader.
-  static boolean mayAnyAnswer(NodeCall call) {
+  /// Returns whether the read's consistency level allows a replica other than the leader to serve
+  /// it.
+  static boolean allowsAnyReplica(NodeCall call) {
     return switch (call.request().envelope().level().rungs().getFirst().kind()) {
       case EVENTUAL, SESSION, BOUNDED -> true;
       case LINEARIZABLE, CAUSAL, REGULAR, OF_TABLE, ATOMIC -> false;
@@ -41,50 +44,51 @@ final class ReplicaReads {
     return call.request().envelope().level().rungs().getFirst().kind() == Level.Kind.EVENTUAL;
   }
 
-  /// The leader has confirmed a position.
+  /// Records a position that the leader has confirmed.
   ///
-  /// @param askedNanos before it was asked to
-  void confirmed(long position, long askedNanos, long applied) {
+  /// @param requestedNanos a time before the confirmation was requested
+  void confirmed(long position, long requestedNanos, long applied) {
     advance(applied);
     if (position <= applied) {
-      newAsOfNanos = Math.max(newAsOfNanos, askedNanos);
-    } else if (nextNanos <= newAsOfNanos) {
+      freshAsOfNanos = Math.max(freshAsOfNanos, requestedNanos);
+    } else if (nextNanos <= freshAsOfNanos) {
       nextPosition = position;
-      nextNanos = askedNanos;
+      nextNanos = requestedNanos;
     }
   }
 
-  /// What is applied is given up for a snapshot, which may hold less.
-  void forget() {
-    newAsOfNanos = Long.MIN_VALUE;
+  /// Resets the freshness, because a snapshot that may be older is replacing the applied state.
+  void reset() {
+    freshAsOfNanos = Long.MIN_VALUE;
     nextPosition = 0;
     nextNanos = Long.MIN_VALUE;
   }
 
   private void advance(long applied) {
     if (nextPosition <= applied) {
-      newAsOfNanos = Math.max(newAsOfNanos, nextNanos);
+      freshAsOfNanos = Math.max(freshAsOfNanos, nextNanos);
     }
   }
 
-  /// The level at which a read can be answered from here; null when the leader must.
-  Level.@Nullable Kind given(NodeCall call, long applied, long nowNanos) {
-    Level.Rung asked = call.request().envelope().level().rungs().getFirst();
-    boolean isGiven =
-        switch (asked.kind()) {
+  /// Returns the level at which this replica can serve a read, or null if it needs the leader.
+  Level.@Nullable Kind satisfiedLevel(NodeCall call, long applied, long nowNanos) {
+    Level.Rung requested = call.request().envelope().level().rungs().getFirst();
+    boolean isSatisfied =
+        switch (requested.kind()) {
           case EVENTUAL -> true;
           case SESSION -> hasSeen(call.sessionNeed(), applied);
           case BOUNDED -> {
             advance(applied);
-            boolean isNew =
-                newAsOfNanos != Long.MIN_VALUE && nowNanos - newAsOfNanos <= asked.stalenessNanos();
-            yield (isNew || Defect.TRUST_ANY_BOUND.isPlanted())
+            boolean isFresh =
+                freshAsOfNanos != Long.MIN_VALUE
+                    && nowNanos - freshAsOfNanos <= requested.stalenessNanos();
+            yield (isFresh || Defect.TRUST_ANY_BOUND.isPlanted())
                 && hasSeen(call.sessionNeed(), applied);
           }
           case LINEARIZABLE, CAUSAL, REGULAR, OF_TABLE, ATOMIC -> false;
         };
-    DefensiveBranch.REPLICA_TOO_STALE_FOR_READ.takenIf(!isGiven);
-    return isGiven ? asked.kind() : null;
+    DefensiveBranch.REPLICA_TOO_STALE_FOR_READ.takenIf(!isSatisfied);
+    return isSatisfied ? requested.kind() : null;
   }
 
   private boolean hasSeen(@Nullable SessionNeed session, long applied) {

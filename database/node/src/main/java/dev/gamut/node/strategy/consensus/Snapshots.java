@@ -72,10 +72,10 @@ final class Snapshots {
   private record Sending(
       long snapshotId, SnapshotPoint point, long estimatedBytes, SnapshotReader reader) {}
 
-  /// A snapshot on its way into the store.
+  /// A snapshot that is being installed.
   private record Installing(long snapshotId, SnapshotInstaller installer) {}
 
-  /// The steps of an installation that the replica carries out.
+  /// The installation steps that the replica performs.
   interface Steps {
     void wipeLog(Runnable done);
 
@@ -83,7 +83,7 @@ final class Snapshots {
 
     void installed();
 
-    /// The number of a loss, should the snapshot leave the replica with less than it had.
+    /// Returns the loss number to record if the snapshot is older than the discarded log.
     long nextLoss();
   }
 
@@ -104,16 +104,16 @@ final class Snapshots {
     this.source = host.self();
   }
 
-  void read(RaftEffect.ReadSnapshotChunk wanted, AppliedPosition applied) {
-    if (wanted.chunk() == 0) {
-      open(wanted, applied);
+  void read(RaftEffect.ReadSnapshotChunk request, AppliedPosition applied) {
+    if (request.chunk() == 0) {
+      open(request, applied);
     }
-    if (wanted.chunk() == 1 && READ_FAILURE.isTaken()) {
-      close(wanted.to(), wanted.snapshotId());
+    if (request.chunk() == 1 && READ_FAILURE.isTaken()) {
+      close(request.to(), request.snapshotId());
     }
-    Sending open = sending.get(wanted.to());
-    if (open == null || open.snapshotId() != wanted.snapshotId()) {
-      step.accept(new RaftEvent.SnapshotFailed(wanted.to(), wanted.snapshotId()));
+    Sending open = sending.get(request.to());
+    if (open == null || open.snapshotId() != request.snapshotId()) {
+      step.accept(new RaftEvent.SnapshotFailed(request.to(), request.snapshotId()));
       return;
     }
     open.reader()
@@ -121,17 +121,17 @@ final class Snapshots {
             chunk ->
                 step.accept(
                     new RaftEvent.SnapshotChunkRead(
-                        wanted.to(),
-                        wanted.snapshotId(),
+                        request.to(),
+                        request.snapshotId(),
                         open.point(),
-                        wanted.chunk(),
+                        request.chunk(),
                         chunk.data(),
                         chunk.last(),
                         open.estimatedBytes())));
   }
 
-  private void open(RaftEffect.ReadSnapshotChunk wanted, AppliedPosition applied) {
-    Sending old = sending.remove(wanted.to());
+  private void open(RaftEffect.ReadSnapshotChunk request, AppliedPosition applied) {
+    Sending old = sending.remove(request.to());
     if (old != null) {
       old.reader().close();
     }
@@ -144,11 +144,11 @@ final class Snapshots {
             "index",
             applied.index(),
             "to",
-            wanted.to()));
+            request.to()));
     sending.put(
-        wanted.to(),
+        request.to(),
         new Sending(
-            wanted.snapshotId(),
+            request.snapshotId(),
             new SnapshotPoint(applied.index(), applied.term(), applied.time()),
             Math.max(1, estimateBytes()),
             new SnapshotReader(host.store().view(), machine.snapshotRanges(), chunkBytes)));
@@ -201,7 +201,7 @@ final class Snapshots {
     admission.release();
   }
 
-  /// What is still under way for an older snapshot must not touch the data of a newer one.
+  /// Cancels the current installation, so that its pending work cannot alter a newer snapshot.
   private void cancelInstalling() {
     if (installing != null) {
       installing.installer().cancel();
@@ -239,21 +239,21 @@ final class Snapshots {
         });
   }
 
-  /// Takes the next chunk; several may be under way.
+  /// Installs the next chunk. Several chunks may be in flight.
   void install(RaftEffect.InstallChunk chunk, Steps steps) {
     if (chunk.chunk() == 0) {
       cancelInstalling();
-      installing = begin(chunk, steps);
+      installing = startInstalling(chunk, steps);
     }
-    Installing under = installing;
-    if (under != null && under.snapshotId() == chunk.snapshotId()) {
+    Installing current = installing;
+    if (current != null && current.snapshotId() == chunk.snapshotId()) {
       admission.progressed();
       host.transfer().received(chunk.data().length());
-      write(under, chunk, steps);
+      write(current, chunk, steps);
     }
   }
 
-  private Installing begin(RaftEffect.InstallChunk chunk, Steps steps) {
+  private Installing startInstalling(RaftEffect.InstallChunk chunk, Steps steps) {
     host.count(ReplicaEvent.SNAPSHOT_INSTALLED);
     long index = chunk.point().index();
     host.event(LogLine.of("snapshot-install", "partition", descriptor.id(), "index", index));
@@ -273,9 +273,9 @@ final class Snapshots {
     return new Installing(chunk.snapshotId(), installer);
   }
 
-  private void write(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
+  private void write(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
     try {
-      under.installer().chunk(chunk.data(), () -> pace(under, chunk, steps));
+      current.installer().chunk(chunk.data(), () -> pace(current, chunk, steps));
     } catch (MalformedException e) {
       host.event(
           LogLine.of("snapshot-refused", "partition", descriptor.id(), "reason", e.getMessage()));
@@ -284,23 +284,23 @@ final class Snapshots {
   }
 
   /// The sender waits for acknowledgments, so delaying them slows the snapshot down.
-  private void pace(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
+  private void pace(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
     host.backpressure()
-        .paceTransfer(descriptor.id(), chunk.data().length(), () -> written(under, chunk, steps));
+        .paceTransfer(descriptor.id(), chunk.data().length(), () -> written(current, chunk, steps));
   }
 
-  private void written(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
-    if (!isUnderWay(under.installer())) {
+  private void written(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
+    if (!isCurrent(current.installer())) {
       return;
     }
     if (chunk.last()) {
-      finish(under, chunk, steps);
+      finish(current, chunk, steps);
     } else {
       steps.installed();
     }
   }
 
-  private void finish(Installing under, RaftEffect.InstallChunk chunk, Steps steps) {
+  private void finish(Installing current, RaftEffect.InstallChunk chunk, Steps steps) {
     SnapshotPoint point = chunk.point();
     AppliedPosition position = new AppliedPosition(point.index(), point.term(), point.time());
     Store.Batch last =
@@ -310,14 +310,14 @@ final class Snapshots {
     if (point.leavesBehind(chunk.givenUp())) {
       NonVotingMarker.put(last, descriptor.id(), steps.nextLoss());
     }
-    under
+    current
         .installer()
         .finish(
             last,
             () ->
                 reload(
                     () -> {
-                      if (isUnderWay(under.installer())) {
+                      if (isCurrent(current.installer())) {
                         installing = null;
                         host.transfer().complete();
                         admission.release();
@@ -326,21 +326,24 @@ final class Snapshots {
                     }));
   }
 
-  private boolean isUnderWay(SnapshotInstaller installer) {
+  private boolean isCurrent(SnapshotInstaller installer) {
     return installing != null && installing.installer() == installer;
   }
 
-  /// The mark in the store while a replica under Raft installs a snapshot: the end of the log that
-  /// it gave up for that, by which it votes after a crash, too (see Start#givenUp).
+  /// The marker that is in the store while a snapshot is installed. It contains the end of the
+  /// discarded log, according to which the replica votes even after a crash (see
+  /// `InitialState.givenUp`).
   static final class SnapshotInstallMarker {
     private static final Bytes UNKNOWN = Bytes.wrap(new byte[] {1});
 
     private SnapshotInstallMarker() {}
 
-    static Bytes encode(@Nullable SnapshotPoint givenUp) {
-      return givenUp == null
+    static Bytes encode(@Nullable SnapshotPoint discardedLogEnd) {
+      return discardedLogEnd == null
           ? UNKNOWN
-          : new AppliedPosition(givenUp.index(), givenUp.term(), givenUp.time()).encode();
+          : new AppliedPosition(
+                  discardedLogEnd.index(), discardedLogEnd.term(), discardedLogEnd.time())
+              .encode();
     }
 
     static @Nullable SnapshotPoint decode(Bytes mark) {

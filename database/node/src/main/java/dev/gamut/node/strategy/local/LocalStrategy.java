@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The strategy of one replica without agreement. A partition of a replaced table can move, and
-/// runs under Raft from then on.
+/// Starts the unreplicated replicas of `local` tables. A partition of a replaced table can move,
+/// and uses Raft from then on.
 public final class LocalStrategy implements Strategy {
   private final Strategy raft = new ConsensusStrategy();
 
@@ -49,21 +49,22 @@ public final class LocalStrategy implements Strategy {
         || (!hasLog && replica.descriptor().hasJoined(replica.host().self()));
   }
 
-  private static Replica replica(Recovered of, List<LogEntry> unapplied) {
+  private static Replica replica(Recovered recovered, List<LogEntry> unapplied) {
     return new LocalReplica(
-        of.host(),
-        of.descriptor(),
-        of.machine(),
-        of.applied(),
+        recovered.host(),
+        recovered.descriptor(),
+        recovered.machine(),
+        recovered.applied(),
         unapplied,
         (moving, applied) ->
-            new ConsensusStarter(of.host(), moving, of.machine(), null, of.settings())
+            new ConsensusStarter(
+                    recovered.host(), moving, recovered.machine(), null, recovered.settings())
                 .startFromLocal(applied));
   }
 
   /// Quarantines the only replica, and rebuilds the destination of a move.
   @Override
-  public void startDamaged(Recovered replica, String why, Consumer<@Nullable Replica> done) {
-    raft.startDamaged(replica, why, done);
+  public void startDamaged(Recovered replica, String reason, Consumer<@Nullable Replica> done) {
+    raft.startDamaged(replica, reason, done);
   }
 }

@@ -10,25 +10,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// When the leases of all claims end, by the monotonic clock of the one node that leads.
+/// Tracks when the leases of all claims expire, by the leader's monotonic clock.
 ///
-/// A new leader knows only what the log says is left, and counts down from there. That must never
-/// be less than what the claim was promised, and must shrink while its owner is silent, or a dead
-/// one would keep its lock as long as leaders change. So whenever half of what is noted has passed,
-/// the rest is noted; and before such a claim is kept alive, the log must have its full lease
-/// again.
+/// A new leader counts down from the remaining time that the log records. That time must never be
+/// less than the claim was guaranteed. It must also shrink while the owner does not renew, or a
+/// dead owner would keep its lock for as long as leaders keep changing. The leader therefore logs
+/// the remainder whenever half of the logged time has passed, and logs the full lease again before
+/// it renews such a claim.
 final class LeaseCountdown {
   private static final long MILLI = 1_000_000;
 
-  /// Nothing shorter is noted but the end: a few changes of the leader more do not matter.
+  /// Below this fraction of a lease, only the expiration is logged. The extra time that leader
+  /// changes can then add is negligible.
   private static final Limit PARTS_MAX = new Limit("lock.lease-parts", 8, 4, 64);
 
   private final Map<ClaimId, Lease> leases = new HashMap<>();
 
-  /// @param endsNanos by the monotonic clock
-  /// @param notedMillis the least that the log says, or will once its entries are applied
-  /// @param isEnding whether the end has been proposed
-  private record Lease(long endsNanos, long notedMillis, boolean isEnding) {}
+  /// @param expiresNanos the expiration time on the monotonic clock
+  /// @param loggedMillis the least remaining time in the log, including unapplied entries
+  /// @param isEnding whether the expiration has been proposed
+  private record Lease(long expiresNanos, long loggedMillis, boolean isEnding) {}
 
   void clear() {
     leases.clear();
@@ -38,20 +39,20 @@ final class LeaseCountdown {
     leases.remove(claim.claim.id());
   }
 
-  /// An entry about the claim was applied, perhaps one of an earlier leader.
+  /// Records that an entry for the claim was applied, possibly one from an earlier leader.
   void applied(ClaimState claim, long nowNanos) {
     Lease old = leases.get(claim.claim.id());
     long ends = nowNanos + claim.leftMillis * MILLI;
     if (old == null) {
       leases.put(claim.claim.id(), new Lease(ends, claim.leftMillis, false));
     } else if (!old.isEnding) {
-      // An earlier leader's note may say less than this one knows of.
-      long noted = Math.min(old.notedMillis, claim.leftMillis);
-      leases.put(claim.claim.id(), new Lease(Math.max(ends, old.endsNanos), noted, false));
+      // An earlier leader's entry may record less time than this leader has counted.
+      long logged = Math.min(old.loggedMillis, claim.leftMillis);
+      leases.put(claim.claim.id(), new Lease(Math.max(ends, old.expiresNanos), logged, false));
     }
   }
 
-  private Lease of(ClaimState claim, long nowNanos) {
+  private Lease leaseOf(ClaimState claim, long nowNanos) {
     return leases.computeIfAbsent(
         claim.claim.id(),
         _ -> {
@@ -60,62 +61,63 @@ final class LeaseCountdown {
         });
   }
 
-  /// Whether the claim may end at any moment: nobody may be told any more that it is alive.
+  /// Returns whether the claim's expiration has been proposed, so that it must not be confirmed.
   boolean isEnding(ClaimState claim, long nowNanos) {
-    return of(claim, nowNanos).isEnding;
+    return leaseOf(claim, nowNanos).isEnding;
   }
 
-  /// Whether the log says that less is left than a full lease.
+  /// Returns whether the log records less than a full lease.
   boolean isShortened(ClaimState claim, long nowNanos) {
-    return of(claim, nowNanos).notedMillis < claim.claim.leaseMillis();
+    return leaseOf(claim, nowNanos).loggedMillis < claim.claim.leaseMillis();
   }
 
-  /// Its owner is alive, and the log says that all of its lease is left.
+  /// Restarts the lease. The log must record the full lease time.
   void renewed(ClaimState claim, long nowNanos) {
     long lease = claim.claim.leaseMillis();
     leases.put(claim.claim.id(), new Lease(nowNanos + lease * MILLI, lease, false));
   }
 
-  /// What the claim certainly has, if its owner is silent: whoever leads next may know of less than
-  /// this leader counts.
+  /// Returns the time that the claim is guaranteed without a renewal. It is capped by the logged
+  /// time, which is all that the next leader knows.
   long leftMillis(ClaimState claim, long nowNanos) {
-    Lease lease = of(claim, nowNanos);
-    return Math.clamp((lease.endsNanos - nowNanos) / MILLI, 0, lease.notedMillis);
+    Lease lease = leaseOf(claim, nowNanos);
+    return Math.clamp((lease.expiresNanos - nowNanos) / MILLI, 0, lease.loggedMillis);
   }
 
-  /// What the log says is left, or will say once the notes under way are applied.
-  long notedMillis(ClaimState claim, long nowNanos) {
-    return of(claim, nowNanos).notedMillis;
+  /// Returns the remaining time that the log records, including entries in flight.
+  long loggedMillis(ClaimState claim, long nowNanos) {
+    return leaseOf(claim, nowNanos).loggedMillis;
   }
 
-  /// What has to be noted by now. A note that is not taken to the log must be [#forget] again.
+  /// Returns the lease updates that are due. Call [#updateFailed] for any that fails to reach the
+  /// log.
   List<LockRequest.NoteLease> due(Collection<ClaimState> claims, long nowNanos) {
-    List<LockRequest.NoteLease> notes = new ArrayList<>();
+    List<LockRequest.NoteLease> updates = new ArrayList<>();
     for (ClaimState claim : claims) {
-      Lease lease = of(claim, nowNanos);
+      Lease lease = leaseOf(claim, nowNanos);
       if (!lease.isEnding && nowNanos >= nextNanos(claim, lease)) {
-        long left = Math.max(0, (lease.endsNanos - nowNanos + MILLI - 1) / MILLI);
-        leases.put(claim.claim.id(), new Lease(lease.endsNanos, left, left == 0));
-        notes.add(new LockRequest.NoteLease(claim.claim.id(), left));
+        long left = Math.max(0, (lease.expiresNanos - nowNanos + MILLI - 1) / MILLI);
+        leases.put(claim.claim.id(), new Lease(lease.expiresNanos, left, left == 0));
+        updates.add(new LockRequest.NoteLease(claim.claim.id(), left));
       }
     }
-    return notes;
+    return updates;
   }
 
-  /// A note may not be in the log: it is made again.
-  void forget(ClaimState claim) {
+  /// Records that a lease update may not have reached the log, so that it is proposed again.
+  void updateFailed(ClaimState claim) {
     Lease lease = leases.get(claim.claim.id());
     if (lease != null) {
       leases.put(
-          claim.claim.id(), new Lease(lease.endsNanos, claim.claim.leaseMillis() - 1, false));
+          claim.claim.id(), new Lease(lease.expiresNanos, claim.claim.leaseMillis() - 1, false));
     }
   }
 
-  /// When something has to be noted next; [Long#MAX_VALUE] for never.
+  /// Returns when the next lease update is due, or [Long#MAX_VALUE] if none is.
   long nextNanos(Collection<ClaimState> claims, long nowNanos) {
     long next = Long.MAX_VALUE;
     for (ClaimState claim : claims) {
-      Lease lease = of(claim, nowNanos);
+      Lease lease = leaseOf(claim, nowNanos);
       if (!lease.isEnding) {
         next = Math.min(next, nextNanos(claim, lease));
       }
@@ -124,9 +126,9 @@ final class LeaseCountdown {
   }
 
   private static long nextNanos(ClaimState claim, Lease lease) {
-    long half = lease.endsNanos - lease.notedMillis * MILLI / 2;
-    return lease.notedMillis > claim.claim.leaseMillis() / PARTS_MAX.getInt()
+    long half = lease.expiresNanos - lease.loggedMillis * MILLI / 2;
+    return lease.loggedMillis > claim.claim.leaseMillis() / PARTS_MAX.getInt()
         ? half
-        : lease.endsNanos;
+        : lease.expiresNanos;
   }
 }

@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/formats/store.md`.
 public final class LockReplica extends WrappedReplica {
-  /// Leases are looked at no more often than this, however many there are.
+  /// The minimum interval between lease checks, regardless of the number of leases.
   private static final Limit TICK_NANOS_MIN =
       new Limit("lock.tick", ofMillis(5), ofMillis(10), ofMillis(100));
 
@@ -65,18 +65,18 @@ public final class LockReplica extends WrappedReplica {
   /// The claims that ended under any leader. A request that is sent later may reuse their ids.
   private final WithdrawnClaims ended = new WithdrawnClaims();
 
-  /// The term in which this node leads; 0 while it does not.
+  /// The current term if this replica is the leader, and otherwise 0.
   private long term;
 
-  /// Whether everything that earlier leaders had in the log is applied.
+  /// Whether all entries of earlier leaders are applied.
   private boolean isReady;
 
   private Loop.@Nullable Timer timer;
   private long timerNanos = Long.MAX_VALUE;
   private boolean isClosed;
 
-  /// @param log takes what the log orders, and reads that it confirms
-  /// @param leadingTerm the term in which that leads; 0 while it does not
+  /// @param log the consensus replica that orders changes and confirms reads
+  /// @param leadingTerm returns its term while it is the leader, and otherwise 0
   public LockReplica(
       ReplicaHost host, Replica log, LongSupplier leadingTerm, LockStateMachine machine) {
     super(log);
@@ -103,9 +103,10 @@ public final class LockReplica extends WrappedReplica {
       case LockRequest.Acquire(var claim, _) -> acquire(call, claim);
       case LockRequest.Release(ClaimId claim) -> release(call, claim);
       case LockRequest.Renew renew when Defect.RENEW_UNCONFIRMED.isPlanted() -> renew(call, renew);
-      case LockRequest.Renew renew -> confirmed(call, () -> renew(call, renew));
+      case LockRequest.Renew renew -> afterConfirmation(call, () -> renew(call, renew));
       case LockRequest.List list ->
-          confirmed(call, () -> call.answer(new Result.LocksResult(views.page(list, now())), null));
+          afterConfirmation(
+              call, () -> call.answer(new Result.LocksResult(views.page(list, now())), null));
     }
   }
 
@@ -118,7 +119,7 @@ public final class LockReplica extends WrappedReplica {
       call.refuseForNow(Result.Reason.RECOVERING, "the claim ended after this request was sent");
     } else if (transitNanos > 0 && term != 0 && !isReady) {
       // The release may be among the entries that this new leader has yet to apply.
-      confirmed(call, () -> acquire(call, claim));
+      afterConfirmation(call, () -> acquire(call, claim));
     } else {
       log.handle(
           OwnCall.of(call, (result, _) -> call.answer(views.explain(result, claim, now()), null)));
@@ -140,9 +141,9 @@ public final class LockReplica extends WrappedReplica {
     return host.monotonicNanos();
   }
 
-  /// Goes on once it is sure that this node leads, and that all entries before are applied.
-  private void confirmed(NodeCall call, Runnable next) {
-    long asked = term;
+  /// Runs `next` once leadership is confirmed and all earlier entries are applied.
+  private void afterConfirmation(NodeCall call, Runnable next) {
+    long requestTerm = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
     log.handle(
         OwnCall.instead(
@@ -151,7 +152,7 @@ public final class LockReplica extends WrappedReplica {
             (result, _) -> {
               if (result instanceof Result.Refused) {
                 call.answer(result, null);
-              } else if (asked != leadingTerm.getAsLong()) {
+              } else if (requestTerm != leadingTerm.getAsLong()) {
                 call.answer(Refusals.notLeader(null), null);
               } else {
                 isReady = true;
@@ -170,27 +171,28 @@ public final class LockReplica extends WrappedReplica {
       call.answer(LockViews.ENDING, null);
     } else if (leases.isShortened(claim, now)) {
       DefensiveBranch.RENEWAL_AWAITS_LOG.taken();
-      restore(call, renew, claim);
+      logFullLease(call, renew, claim);
     } else {
       keepAlive(call, renew, claim);
     }
     schedule();
   }
 
-  /// Has the log say that the whole lease is left. Meanwhile the claim may have ended, its end may
-  /// have been proposed, another note may have followed, or another node may lead.
-  private void restore(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
-    long asked = term;
-    long noted = leases.notedMillis(claim, now());
-    note(
+  /// Logs the full lease time, and then renews the claim. Before that entry is applied, the claim
+  /// may end, its expiration or a shorter time may be proposed, or the leader may change.
+  private void logFullLease(NodeCall call, LockRequest.Renew renew, ClaimState claim) {
+    long requestTerm = term;
+    long loggedMillis = leases.loggedMillis(claim, now());
+    logLease(
         new LockRequest.NoteLease(renew.claim(), claim.claim.leaseMillis()),
         result -> {
           long now = now();
-          if (!(result instanceof Result.LockResult) || asked != leadingTerm.getAsLong()) {
+          if (!(result instanceof Result.LockResult) || requestTerm != leadingTerm.getAsLong()) {
             call.answer(Refusals.notLeader(null), null);
           } else if (locks.find(renew.claim()) != claim) {
             call.answer(new Result.LockResult(LockAnswer.of(LockAnswer.State.GONE)), null);
-          } else if (leases.isEnding(claim, now) || leases.notedMillis(claim, now) < noted) {
+          } else if (leases.isEnding(claim, now)
+              || leases.loggedMillis(claim, now) < loggedMillis) {
             call.answer(LockViews.ENDING, null);
           } else {
             keepAlive(call, renew, claim);
@@ -207,47 +209,48 @@ public final class LockReplica extends WrappedReplica {
     }
 
     if (claim.isHolding() || renew.waitMillis() == 0) {
-      Result stands = new Result.LockResult(claim.answer());
-      call.answer(views.explain(stands, claim.claim, now), null);
+      Result currentState = new Result.LockResult(claim.answer());
+      call.answer(views.explain(currentState, claim.claim, now), null);
     } else {
       NodeCall displaced = parked.park(renew.claim(), call, now + renew.waitMillis() * 1_000_000L);
       if (displaced != null) {
-        // Unlike the answer at the end of a wait, this one shows the lock: see LockRequest.Renew.
+        // Unlike the response to a timed-out wait, this one describes the lock: see
+        // LockRequest.Renew.
         displaced.answer(views.explain(ParkedCalls.stillWaiting(), claim.claim, now), null);
       }
       schedule();
     }
   }
 
-  private void note(LockRequest.NoteLease note, Consumer<Result> done) {
-    log.handle(OwnCall.of(host, log.descriptor(), new Operation.OfLocks(note), done));
+  private void logLease(LockRequest.NoteLease update, Consumer<Result> done) {
+    log.handle(OwnCall.of(host, log.descriptor(), new Operation.OfLocks(update), done));
   }
 
-  /// Claims have changed, and the store says so.
+  /// Handles claims whose changes have been written to the store.
   private void changed(List<ClaimState> claims) {
     long now = now();
     for (ClaimState claim : claims) {
       ClaimId id = claim.claim.id();
-      ClaimState there = locks.find(id);
-      if (there != claim) {
+      ClaimState current = locks.find(id);
+      if (current != claim) {
         leases.remove(claim);
         ended.add(id, now);
       } else if (term != 0) {
         leases.applied(claim, now);
       }
-      parked.changed(id, there);
+      parked.changed(id, current);
     }
     schedule();
   }
 
-  /// Leadership comes and goes in the log's replica; this one notices soon after. Leases only
-  /// become longer by that.
+  /// Resets the leader's state if the term has changed. Noticing a change late only lengthens
+  /// leases.
   private void followLeadership() {
-    long leads = leadingTerm.getAsLong();
-    if (leads == term || isClosed) {
+    long currentTerm = leadingTerm.getAsLong();
+    if (currentTerm == term || isClosed) {
       return;
     }
-    term = leads;
+    term = currentTerm;
     isReady = false;
     leases.clear();
     parked.endAll(call -> call.answer(Refusals.notLeader(null), null));
@@ -256,9 +259,9 @@ public final class LockReplica extends WrappedReplica {
     }
   }
 
-  /// Reads once, only to learn when all that earlier leaders had in the log is applied here.
+  /// Issues a linearizable read, to learn when all entries of earlier leaders are applied.
   private void catchUp() {
-    long asked = term;
+    long requestTerm = term;
     Operation read = new Operation.Get(Bytes.EMPTY);
     log.handle(
         OwnCall.of(
@@ -266,7 +269,7 @@ public final class LockReplica extends WrappedReplica {
             log.descriptor(),
             read,
             result -> {
-              if (asked == term && !(result instanceof Result.Refused)) {
+              if (requestTerm == term && !(result instanceof Result.Refused)) {
                 isReady = true;
                 schedule();
               }
@@ -298,16 +301,16 @@ public final class LockReplica extends WrappedReplica {
     }
     long now = now();
     parked.tick(now);
-    for (LockRequest.NoteLease note : leases.due(locks.claims(), now)) {
-      note(note, result -> noted(note, result));
+    for (LockRequest.NoteLease update : leases.due(locks.claims(), now)) {
+      logLease(update, result -> leaseLogged(update, result));
     }
     schedule();
   }
 
-  private void noted(LockRequest.NoteLease note, Result result) {
-    ClaimState claim = locks.find(note.claim());
+  private void leaseLogged(LockRequest.NoteLease update, Result result) {
+    ClaimState claim = locks.find(update.claim());
     if (claim != null && !(result instanceof Result.LockResult)) {
-      leases.forget(claim);
+      leases.updateFailed(claim);
       schedule();
     }
   }
@@ -348,8 +351,8 @@ public final class LockReplica extends WrappedReplica {
     log.close();
   }
 
-  /// The calls of claims that wait for their lock: one for each, answered once it is granted or
-  /// after a while. Whoever is next is told, and nobody else wakes.
+  /// The long-polling requests of waiting claims, at most one for each. A request completes when
+  /// its claim is granted or ends, or when it times out. A grant wakes only the next waiter.
   private static final class ParkedCalls {
     private final Map<ClaimId, Parked> calls = new HashMap<>();
 
@@ -361,9 +364,9 @@ public final class LockReplica extends WrappedReplica {
       return before == null ? null : before.call;
     }
 
-    /// The claim has changed, or is gone.
+    /// Responds to a claim's request if the claim was granted or has ended.
     ///
-    /// @param now how it stands; null when it is gone
+    /// @param now the state of the claim; null if it has ended
     void changed(ClaimId claim, @Nullable ClaimState now) {
       if (now != null && !now.isHolding()) {
         return;
@@ -375,14 +378,14 @@ public final class LockReplica extends WrappedReplica {
       }
     }
 
-    /// Answers those whose time is up.
+    /// Responds to the requests that have timed out.
     void tick(long nowNanos) {
       List<NodeCall> late = new ArrayList<>();
       calls.values().removeIf(parked -> parked.untilNanos <= nowNanos && late.add(parked.call));
       late.forEach(call -> call.answer(stillWaiting(), null));
     }
 
-    /// When the first one's time is up; [Long#MAX_VALUE] for never.
+    /// Returns the earliest timeout, or [Long#MAX_VALUE] if there is none.
     long nextNanos() {
       long next = Long.MAX_VALUE;
       for (Parked parked : calls.values()) {

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the log of the locks. All claims are in memory, and each has a record in the store.
+/// Applies the log of the lock table. All claims are in memory, and each has a record in the store.
 ///
-/// Requests are repeated by the id of their claim, so no outcomes are kept beside them.
+/// A retry is recognized by its claim ID, so no outcomes are stored for deduplication.
 public final class LockStateMachine implements StateMachine {
   private static final int PAGE_COUNT = 1_000;
   private static final int PAGE_SIZE = 1 << 20;
@@ -33,11 +33,11 @@ public final class LockStateMachine implements StateMachine {
   private final PartitionDescriptor descriptor;
   private final Bytes records;
 
-  /// What the store lacks, by the place of a claim: null for one that is gone.
+  /// Changes that are not in a batch yet, by [ClaimState#createdIndex]; null for a removed claim.
   private final Map<Long, @Nullable ClaimState> unsaved = new LinkedHashMap<>();
 
   /// Claims that changed since the store was last written.
-  private final List<ClaimState> news = new ArrayList<>();
+  private final List<ClaimState> changedClaims = new ArrayList<>();
 
   private final LockTable locks;
 
@@ -52,14 +52,14 @@ public final class LockStateMachine implements StateMachine {
             new LockTable.Changes() {
               @Override
               public void changed(ClaimState claim) {
-                unsaved.put(claim.place, claim);
-                news.add(claim);
+                unsaved.put(claim.createdIndex, claim);
+                changedClaims.add(claim);
               }
 
               @Override
               public void removed(ClaimState claim) {
-                unsaved.put(claim.place, null);
-                news.add(claim);
+                unsaved.put(claim.createdIndex, null);
+                changedClaims.add(claim);
               }
             },
             LocksTable.tokensFrom(descriptor.origin()));
@@ -69,7 +69,7 @@ public final class LockStateMachine implements StateMachine {
     return locks;
   }
 
-  /// @param next hears of claims that changed, some no longer there, once that is in the store
+  /// Sets the listener for changed and removed claims. It is called after the store is written.
   void onChange(Consumer<List<ClaimState>> next) {
     listener = next;
   }
@@ -93,26 +93,26 @@ public final class LockStateMachine implements StateMachine {
   @Override
   public void save(Store.Batch batch) {
     unsaved.forEach(
-        (place, claim) -> {
+        (createdIndex, claim) -> {
           if (claim == null) {
-            batch.delete(key(place));
+            batch.delete(key(createdIndex));
           } else {
-            batch.put(key(place), claim.encode());
+            batch.put(key(createdIndex), claim.encode());
           }
         });
     unsaved.clear();
   }
 
-  /// In the order of the places.
-  private Bytes key(long place) {
-    return StoreKeys.state(descriptor, Text.format("claim/%016x", place));
+  /// Returns a claim's store key. Keys sort in creation order.
+  private Bytes key(long createdIndex) {
+    return StoreKeys.state(descriptor, Text.format("claim/%016x", createdIndex));
   }
 
   @Override
   public void written() {
-    if (!news.isEmpty()) {
-      List<ClaimState> changed = List.copyOf(news);
-      news.clear();
+    if (!changedClaims.isEmpty()) {
+      List<ClaimState> changed = List.copyOf(changedClaims);
+      changedClaims.clear();
       listener.accept(changed);
     }
   }
@@ -121,7 +121,7 @@ public final class LockStateMachine implements StateMachine {
   public void load(Runnable done) {
     locks.clear();
     unsaved.clear();
-    news.clear();
+    changedClaims.clear();
     StateLoader.page(
         store,
         new Store.Range(records, StoreKeys.behind(records), PAGE_COUNT, PAGE_SIZE),

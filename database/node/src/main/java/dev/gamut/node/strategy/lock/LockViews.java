@@ -14,17 +14,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Shows who holds the locks and who waits.
+/// Builds the descriptions of lock holders and waiters that responses contain.
 final class LockViews {
-  /// The answer about a claim that may end at any moment. Soon it is certain whether it has.
+  /// The response for a claim whose expiration has been proposed. A retry gets a definite result.
   static final Result ENDING =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the lease is about to expire");
 
-  /// Holders, and as many waiters, that are shown of a lock.
+  /// The maximum number of holders, and of waiters, that are listed for a lock.
   private static final int MEMBERS_MAX = 16;
 
-  /// Knowing a claim's id is sufficient to release or renew it, so those of the nodes are not
-  /// shown.
+  /// A claim's ID is sufficient to release or renew it, so the IDs of the nodes' claims are hidden.
   private static final ClaimId HIDDEN = new ClaimId(0, 0);
 
   private final LockTable locks;
@@ -35,20 +34,20 @@ final class LockViews {
     this.leases = leases;
   }
 
-  /// Adds to an answer who holds the lock, and for how long still if that is the claim itself. It
-  /// may have ended since the log said that it holds it.
-  Result explain(Result result, Claim asked, long nowNanos) {
-    ClaimQueue lock = locks.locks().get(asked.lock());
+  /// Adds the lock's holders to a response, or the remaining lease if the claim is a holder. The
+  /// claim may have ended since the log granted it.
+  Result explain(Result result, Claim requested, long nowNanos) {
+    ClaimQueue lock = locks.locks().get(requested.lock());
     if (!(result instanceof Result.LockResult(LockAnswer answer))) {
       return result;
     }
     return switch (answer.state()) {
-      case HELD -> held(answer, locks.find(asked.id()), nowNanos);
+      case HELD -> held(answer, locks.find(requested.id()), nowNanos);
       case BUSY, WAITING ->
           lock == null
               ? result
               : new Result.LockResult(
-                  new LockAnswer(answer.state(), 0, view(asked.lock(), lock, nowNanos)));
+                  new LockAnswer(answer.state(), 0, view(requested.lock(), lock, nowNanos)));
       case GONE, RELEASED -> result;
     };
   }
@@ -60,20 +59,20 @@ final class LockViews {
     if (leases.isEnding(claim, nowNanos)) {
       return ENDING;
     }
-    LockView alone =
+    LockView ownView =
         new LockView(
             claim.claim.lock(),
             claim.claim.permits(),
             members(List.of(claim), false, nowNanos),
             List.of(),
             0);
-    return new Result.LockResult(new LockAnswer(answer.state(), answer.token(), alone));
+    return new Result.LockResult(new LockAnswer(answer.state(), answer.token(), ownView));
   }
 
-  LockPage page(LockRequest.List asked, long nowNanos) {
-    int countMax = Math.clamp(asked.countMax(), 1, Limits.LOCK_PAGE_COUNT_MAX);
+  LockPage page(LockRequest.List requested, long nowNanos) {
+    int countMax = Math.clamp(requested.countMax(), 1, Limits.LOCK_PAGE_COUNT_MAX);
     List<LockView> found = new ArrayList<>();
-    for (Map.Entry<String, ClaimQueue> lock : locks.locks().tailMap(asked.from()).entrySet()) {
+    for (Map.Entry<String, ClaimQueue> lock : locks.locks().tailMap(requested.from()).entrySet()) {
       if (found.size() == countMax) {
         return new LockPage(found, false);
       }

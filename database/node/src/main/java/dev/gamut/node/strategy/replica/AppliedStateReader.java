@@ -32,16 +32,17 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Serves reads from applied state, once a strategy has made sure that the state is what the
-/// caller's level asks for.
+/// Serves reads from a replica's applied state, after the strategy has established that this state
+/// satisfies the requested consistency level.
 public final class AppliedStateReader {
-  /// Items looked at for one page, so that a prefix that matches little cannot hold the loop.
+  /// The maximum number of items examined for a page, so that a selective prefix cannot block the
+  /// loop.
   private static final int EXAMINED_MAX = 2_000;
 
   /// A scan that finds only tombstones and expired items reads again, this many times as far.
   private static final int WIDENING = 16;
 
-  private static final Result GONE =
+  private static final Result DATA_DISCARDED =
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "the replica discarded its data during the read");
 
@@ -49,17 +50,17 @@ public final class AppliedStateReader {
   private PartitionDescriptor descriptor;
   private final Expiry expiry;
   private final @Nullable IndexReader indexes;
-  private final @Nullable ChangeFeedReader changes;
+  private final @Nullable ChangeFeedReader readChanges;
   private final Applied applied;
   private final ViewOpener views;
   private @Nullable RecentRemovals removals;
 
-  /// The state as it is now.
+  /// Provides access to the current applied state.
   ///
-  /// @param position up to where the partition's log is applied; 0 where there is none
-  /// @param present the present state, as [Given#isGone] asks for it
-  /// @param shown an item as callers see it
-  /// @param copied an item as a migration reads it
+  /// @param position returns the last applied log index; 0 if there is no log
+  /// @param present returns a [Given#isGone] test for the current state
+  /// @param shown converts a stored item to the form that clients see
+  /// @param copied converts a stored item to the form that a migration reads
   public record Applied(
       LongSupplier position,
       Supplier<BooleanSupplier> present,
@@ -70,8 +71,8 @@ public final class AppliedStateReader {
     }
   }
 
-  /// @param indexes null where there are no items
-  /// @param feed null where no changes are kept
+  /// @param indexes null if the partition does not store items
+  /// @param feed null if the partition has no change feed
   public AppliedStateReader(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -88,7 +89,7 @@ public final class AppliedStateReader {
         indexes == null
             ? null
             : new IndexReader(host.store(), descriptor, indexes, expiry, applied.shown());
-    this.changes =
+    this.readChanges =
         feed == null
             ? null
             : new ChangeFeedReader(host, feed, FeedProgress.ofLog(applied.position()));
@@ -103,19 +104,19 @@ public final class AppliedStateReader {
     return views;
   }
 
-  /// Receipts name the replicas of the time.
+  /// Adopts a new descriptor, so that receipts list the current replicas.
   public void reconfigure(PartitionDescriptor next) {
     descriptor = next;
   }
 
-  /// The facts that a strategy vouches for.
+  /// What a strategy guarantees about a read.
   ///
-  /// @param answered the replicas that had answered by now; asked only for a receipt
-  /// @param seen what a session has seen of the partition by it; asked only for one
-  /// @param isGone whether the state that is read has been given up since: for a snapshot, or
-  ///   because the replica ended. Then what the store gives may lack items
-  /// @param known of a replica whose writes may be concurrent, what it had seen when the read
-  ///   began: items show it as their context; empty for others
+  /// @param answered the replicas that have responded; evaluated only for a receipt
+  /// @param seen what the read adds to a session; evaluated only for a session
+  /// @param isGone whether the state has since been discarded, for a snapshot or because the
+  ///   replica was closed. The store may then be missing items
+  /// @param known if writes can be concurrent, what the replica had seen when the read started,
+  ///   which becomes the causal context of the items; otherwise empty
   public record Given(
       Level.Kind level,
       Supplier<List<NodeId>> answered,
@@ -124,7 +125,7 @@ public final class AppliedStateReader {
       BooleanSupplier isGone,
       Frontier known) {}
 
-  /// The facts that a replica vouches for whose partition one log keeps.
+  /// Returns the guarantee for a read of a partition that has a single log.
   public Given given(Level.Kind level, Supplier<List<NodeId>> answered, long position) {
     return new Given(
         level,
@@ -135,48 +136,47 @@ public final class AppliedStateReader {
         Frontier.EMPTY);
   }
 
-  public void serve(NodeCall call, Operation.Read read, Given promised) {
-    // A store that reads from its disk may show what is applied meanwhile.
-    Given given =
+  public void serve(NodeCall call, Operation.Read read, Given initial) {
+    // A read from disk may also return writes that are applied while it is in flight.
+    Given guarantee =
         new Given(
-            promised.level(),
-            promised.answered(),
-            promised.position(),
+            initial.level(),
+            initial.answered(),
+            initial.position(),
             () ->
-                promised
+                initial
                     .seen()
                     .get()
                     .and(SessionMark.of(descriptor.origin(), applied.position().getAsLong())),
-            promised.isGone(),
-            promised.known());
+            initial.isGone(),
+            initial.known());
     switch (read) {
-      case Operation.Get(Bytes encodedKey) -> get(call, encodedKey, given);
-      case Operation.Scan scan -> scan(call, scan, given);
-      case Operation.ScanStored scan -> stored(call, scan, given);
-      case Operation.ScanReplica scan -> replica(call, scan, given);
-      case ReadChangedKeys asked -> allKeys(call, asked, given);
-      case Operation.Query query -> query(call, query, given);
-      case Operation.ReadChanges asked -> changes(call, asked, given);
-      case Operation.SnapshotOperation of -> views.serve(call, of, descriptor);
+      case Operation.Get(Bytes encodedKey) -> get(call, encodedKey, guarantee);
+      case Operation.Scan scan -> scan(call, scan, guarantee);
+      case Operation.ScanStored scan -> scanStored(call, scan, guarantee);
+      case Operation.ScanReplica scan -> scanReplica(call, scan, guarantee);
+      case ReadChangedKeys request -> allKeys(call, request, guarantee);
+      case Operation.Query query -> query(call, query, guarantee);
+      case Operation.ReadChanges request -> readChanges(call, request, guarantee);
+      case Operation.SnapshotOperation snapshot -> views.serve(call, snapshot, descriptor);
     }
   }
 
-  /// @param expired an item that the caller is not shown because its time is up; of several the one
-  ///   whose time was up last
+  /// @param expired the omitted item that expired last; null if no expired item was omitted
   private void answer(
-      NodeCall call, Given given, Result result, Result.@Nullable EncodedItem expired) {
-    if (given.isGone().getAsBoolean()) {
-      call.answer(GONE, null);
+      NodeCall call, Given guarantee, Result result, Result.@Nullable EncodedItem expired) {
+    if (guarantee.isGone().getAsBoolean()) {
+      call.answer(DATA_DISCARDED, null);
       return;
     }
-    if (expired == null || given.level() != Level.Kind.LINEARIZABLE) {
-      call.answer(result, receipt(call, given, result, expired));
+    if (expired == null || guarantee.level() != Level.Kind.LINEARIZABLE) {
+      call.answer(result, receipt(call, guarantee, result, expired));
       return;
     }
     Runnable respond =
         () -> {
           expiry.reportOmitted(expired.encodedKey(), expired.item());
-          call.answer(result, receipt(call, given, result, expired));
+          call.answer(result, receipt(call, guarantee, result, expired));
         };
     if (expiry.isSettled(expired.item())) {
       respond.run();
@@ -194,7 +194,7 @@ public final class AppliedStateReader {
         });
   }
 
-  private void query(NodeCall call, Operation.Query query, Given given) {
+  private void query(NodeCall call, Operation.Query query, Given guarantee) {
     IndexReader reader = indexes;
     if (reader == null) {
       call.refuse(Result.Reason.BAD_REQUEST, "this partition has no indexes");
@@ -207,35 +207,37 @@ public final class AppliedStateReader {
       reader.read(
           query,
           new ReadDeadline(host, call),
-          found -> answer(call, given, filled(found.matches(), given.known()), found.expired()));
+          found ->
+              answer(call, guarantee, filled(found.matches(), guarantee.known()), found.expired()));
     }
   }
 
-  private void changes(NodeCall call, Operation.ReadChanges asked, Given given) {
-    if (changes == null) {
+  private void readChanges(NodeCall call, Operation.ReadChanges request, Given guarantee) {
+    if (readChanges == null) {
       call.refuse(Result.Reason.BAD_REQUEST, "this partition has no change feed");
     } else {
-      changes.read(asked, call.deadlineNanos(), result -> answer(call, given, result, null));
+      readChanges.read(
+          request, call.deadlineNanos(), result -> answer(call, guarantee, result, null));
     }
   }
 
   boolean isAwaited() {
-    return changes != null && changes.isAwaited();
+    return readChanges != null && readChanges.isAwaited();
   }
 
-  /// More of the log is applied.
+  /// Notifies this reader that more entries have been applied.
   void applied() {
     if (removals != null && !applied.present().get().getAsBoolean()) {
       removals.reached(applied.position().getAsLong());
     }
-    if (changes != null) {
-      changes.applied();
+    if (readChanges != null) {
+      readChanges.applied();
     }
   }
 
   void close() {
-    if (changes != null) {
-      changes.close();
+    if (readChanges != null) {
+      readChanges.close();
     }
   }
 
@@ -252,29 +254,33 @@ public final class AppliedStateReader {
             found.examined());
   }
 
-  private void get(NodeCall call, Bytes encodedKey, Given given) {
+  private void get(NodeCall call, Bytes encodedKey, Given guarantee) {
     host.store()
         .get(
             StoreKeys.item(descriptor.table(), encodedKey),
             new ReadDeadline(host, call),
             found -> {
-              Item held = found == null ? null : ItemWriter.decode(found);
-              if (held == null) {
-                answer(call, given, new Result.Missing(), null);
-              } else if (held.deadlineMillis() <= expiry.now()) {
-                answer(call, given, new Result.Missing(), new Result.EncodedItem(encodedKey, held));
+              Item storedItem = found == null ? null : ItemWriter.decode(found);
+              if (storedItem == null) {
+                answer(call, guarantee, new Result.Missing(), null);
+              } else if (storedItem.deadlineMillis() <= expiry.now()) {
+                answer(
+                    call,
+                    guarantee,
+                    new Result.Missing(),
+                    new Result.EncodedItem(encodedKey, storedItem));
               } else {
-                answer(call, given, new Result.Found(held), null);
+                answer(call, guarantee, new Result.Found(storedItem), null);
               }
             });
   }
 
-  private void scan(NodeCall call, Operation.Scan scan, Given given) {
+  private void scan(NodeCall call, Operation.Scan scan, Given guarantee) {
     Bytes from = max(scan.from(), descriptor.from());
     Bytes to = min(scan.to(), descriptor.to());
     if (to != null && from.compareTo(to) >= 0) {
       Result empty = new Result.Page(List.of(), null);
-      call.answer(empty, receipt(call, given, empty));
+      call.answer(empty, receipt(call, guarantee, empty));
       return;
     }
     int countMax = scan.prefix().isEmpty() ? scan.countMax() : host.limits().page(EXAMINED_MAX);
@@ -285,20 +291,21 @@ public final class AppliedStateReader {
             end,
             Math.min(countMax, Limits.PAGE_COUNT_MAX),
             Math.min(scan.sizeMax(), Limits.PAGE_SIZE_MAX));
-    scan(call, scan, given, range);
+    scan(call, scan, guarantee, range);
   }
 
-  private void scan(NodeCall call, Operation.Scan scan, Given given, Store.Range range) {
+  private void scan(NodeCall call, Operation.Scan scan, Given guarantee, Store.Range range) {
     host.store()
-        .scan(range, new ReadDeadline(host, call), page -> page(call, scan, given, range, page));
+        .scan(
+            range, new ReadDeadline(host, call), page -> page(call, scan, guarantee, range, page));
   }
 
-  private void stored(NodeCall call, Operation.ScanStored scan, Given given) {
+  private void scanStored(NodeCall call, Operation.ScanStored scan, Given guarantee) {
     host.store()
         .scan(
             range(scan.from(), scan.countMax(), scan.sizeMax()),
             new ReadDeadline(host, call),
-            page -> answer(call, given, decoded(page, this::liveOrNothing), null));
+            page -> answer(call, guarantee, decoded(page, this::liveOrNothing), null));
   }
 
   private Item liveOrNothing(Item stored) {
@@ -306,12 +313,12 @@ public final class AppliedStateReader {
     return shown.siblings().isEmpty() ? Item.NOTHING : shown;
   }
 
-  private void replica(NodeCall call, Operation.ScanReplica scan, Given given) {
+  private void scanReplica(NodeCall call, Operation.ScanReplica scan, Given guarantee) {
     long now = expiry.now();
     Consumer<Store.Page> respond =
         page -> {
           Result.Page items = decoded(page, item -> item.at(now));
-          answer(call, given, new Result.ReplicaPage(items, given.known(), false), null);
+          answer(call, guarantee, new Result.ReplicaPage(items, guarantee.known(), false), null);
         };
     if (scan.keys().isEmpty()) {
       host.store()
@@ -330,10 +337,10 @@ public final class AppliedStateReader {
   }
 
   /// A handoff node has no change feed. Everything that it stores is a recent change.
-  private void allKeys(NodeCall call, ReadChangedKeys asked, Given given) {
+  private void allKeys(NodeCall call, ReadChangedKeys request, Given guarantee) {
     host.store()
         .scan(
-            range(asked.after(), asked.countMax(), asked.sizeMax()),
+            range(request.after(), request.countMax(), request.sizeMax()),
             new ReadDeadline(host, call),
             page -> {
               List<Bytes> keys =
@@ -346,7 +353,7 @@ public final class AppliedStateReader {
                       ? TrackedChanges.ofKeys(TrackedChanges.State.END, keys, Bytes.EMPTY)
                       : TrackedChanges.ofKeys(
                           TrackedChanges.State.MORE, keys, StoreKeys.encodedKeyOf(next));
-              answer(call, given, result, null);
+              answer(call, guarantee, result, null);
             });
   }
 
@@ -371,12 +378,12 @@ public final class AppliedStateReader {
   }
 
   private void page(
-      NodeCall call, Operation.Scan scan, Given given, Store.Range range, Store.Page page) {
+      NodeCall call, Operation.Scan scan, Given guarantee, Store.Range range, Store.Page page) {
     long now = expiry.now();
     Result.EncodedItem expired = null;
     List<Result.EncodedItem> items = new ArrayList<>();
     long sizeLeft = scan.sizeMax();
-    // Only hash tables are asked for a prefix: on a range table it is a range.
+    // Only scans of hash tables have a prefix. On a range table, a prefix is a key range.
     Bytes prefix = Key.encodedPrefix(scan.prefix());
     for (Store.Entry entry : page.entries()) {
       Bytes encodedKey = StoreKeys.encodedKeyOf(entry.key());
@@ -385,13 +392,13 @@ public final class AppliedStateReader {
       }
       int size = entry.key().length() + entry.value().length();
       if (items.size() == scan.countMax() || (!items.isEmpty() && size > sizeLeft)) {
-        answer(call, given, new Result.Page(items, encodedKey), expired);
+        answer(call, guarantee, new Result.Page(items, encodedKey), expired);
         return;
       }
-      Item held = ItemWriter.decode(entry.value());
-      Item shown = applied.shown().apply(held.fill(given.known()).at(now));
+      Item storedItem = ItemWriter.decode(entry.value());
+      Item shown = applied.shown().apply(storedItem.fill(guarantee.known()).at(now));
       if (shown.siblings().isEmpty()) {
-        expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, held));
+        expired = IndexReader.later(expired, new Result.EncodedItem(encodedKey, storedItem));
       } else {
         sizeLeft -= size;
         items.add(
@@ -400,13 +407,13 @@ public final class AppliedStateReader {
     }
     Bytes next = page.next();
     Store.Range wider = items.isEmpty() && next != null ? widen(range, page) : null;
-    if (wider != null && !given.isGone().getAsBoolean()) {
+    if (wider != null && !guarantee.isGone().getAsBoolean()) {
       // From the start again, so that the page reflects a single state.
-      scan(call, scan, given, wider);
+      scan(call, scan, guarantee, wider);
       return;
     }
-    Bytes behind = next == null ? null : StoreKeys.encodedKeyOf(next);
-    answer(call, given, new Result.Page(items, behind), expired);
+    Bytes nextKey = next == null ? null : StoreKeys.encodedKeyOf(next);
+    answer(call, guarantee, new Result.Page(items, nextKey), expired);
   }
 
   /// Returns the range with higher limits, or null if the one that ended the page is at its
@@ -430,43 +437,46 @@ public final class AppliedStateReader {
   }
 
   @Nullable
-  public Receipt receipt(NodeCall call, Given given, Result result) {
-    return receipt(call, given, result, null);
+  public Receipt receipt(NodeCall call, Given guarantee, Result result) {
+    return receipt(call, guarantee, result, null);
   }
 
   private @Nullable Receipt receipt(
-      NodeCall call, Given given, Result result, Result.@Nullable EncodedItem expired) {
+      NodeCall call, Given guarantee, Result result, Result.@Nullable EncodedItem expired) {
     if (!call.request().envelope().receiptWanted()) {
       return null;
     }
     return new Receipt(
-            given.level(),
+            guarantee.level(),
             0,
             host.self(),
             descriptor.id(),
             descriptor.replicas(),
-            given.answered().get(),
+            guarantee.answered().get(),
             List.of(),
-            given.position(),
-            result instanceof Result.Missing && removals != null && !given.isGone().getAsBoolean()
+            guarantee.position(),
+            result instanceof Result.Missing
+                    && removals != null
+                    && !guarantee.isGone().getAsBoolean()
                 ? ReceiptVersions.ofMissing(
                     call.request(), expired, removals, applied.position().getAsLong())
                 : ReceiptVersions.of(result))
-        .seeing(seen(call, given))
+        .seeing(seen(call, guarantee))
         .expiringIn(
             result instanceof Result.Found(Item item) ? item.deadlineMillis() - expiry.now() : 0);
   }
 
   /// A stale log position must not replace a mark that the token has dropped, which may be later.
   /// Only partitions without a single log have peer origins.
-  private SessionMark seen(NodeCall call, Given given) {
+  private SessionMark seen(NodeCall call, Given guarantee) {
     SessionNeed need = call.sessionNeed();
     boolean mayBeStale =
         descriptor.peers().origins().isEmpty()
-            && (given.level() == Level.Kind.EVENTUAL || given.level() == Level.Kind.BOUNDED);
+            && (guarantee.level() == Level.Kind.EVENTUAL
+                || guarantee.level() == Level.Kind.BOUNDED);
     return need == null || (need.mark() == null && mayBeStale)
         ? SessionMark.NONE
-        : given.seen().get();
+        : guarantee.seen().get();
   }
 
   private static Bytes max(Bytes a, Bytes b) {
@@ -478,5 +488,18 @@ public final class AppliedStateReader {
       return a == null ? b : a;
     }
     return a.compareTo(b) <= 0 ? a : b;
+  }
+
+  /// Lets the store drop a request's read once the request has timed out, and then rejects it.
+  private record ReadDeadline(ReplicaHost host, NodeCall call) implements Store.Caller {
+    @Override
+    public boolean isWaiting() {
+      return host.monotonicNanos() < call.deadlineNanos();
+    }
+
+    @Override
+    public void dropped() {
+      call.refuse(Result.Reason.TOO_LATE, "the request timed out while it waited for the disk");
+    }
   }
 }

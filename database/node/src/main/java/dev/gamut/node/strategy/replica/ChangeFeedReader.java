@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Answers those who follow the changes of a partition, from what this replica has applied. Whoever
-/// has all of them waits here for the next, up to the time that it gives.
+/// Serves a partition's change feed from this replica's applied state. A consumer that has read all
+/// changes waits for the next one, up to the timeout that it specifies.
 public final class ChangeFeedReader {
   private static final long MILLI = 1_000_000L;
 
@@ -31,7 +31,7 @@ public final class ChangeFeedReader {
   /// Only the old and new siblings of a key can exceed this together.
   private static final int RECORD_SIZE_MAX = (4 << 20) - (32 << 10);
 
-  private static final Result NOT_YET =
+  private static final Result FEED_STARTING =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the partition's change feed is starting");
 
   private static final RarePath SHORT_PAGE = new RarePath("replica.short-feed-page");
@@ -44,40 +44,40 @@ public final class ChangeFeedReader {
   private Loop.@Nullable Timer timer;
   private long timerNanos;
 
-  /// @param position in this replica's log
+  /// A read in progress, whose `position` refers to this replica's log.
   private record Waiting(
-      ReadChanges asked,
+      ReadChanges request,
       PartitionPosition position,
       FeedFloor floor,
       long untilNanos,
-      Consumer<Result> answer) {
+      Consumer<Result> callback) {
     /// The index up to which everything is read.
     long after() {
       return position.index();
     }
   }
 
-  /// How far a replica is, as far as it is in the store, for those who follow its changes.
+  /// How far a replica's change feed has been written to the store.
   public interface FeedProgress {
-    /// Up to where the log is applied.
+    /// Returns the last applied log index.
     long index();
 
-    /// Whose log it is; 0 where the partition has one.
+    /// Returns the origin that owns the log; 0 if the partition has a single log.
     default long origin() {
       return 0;
     }
 
-    /// What a replica with a log of its own has seen.
+    /// Returns the writes that a replica with its own log has seen.
     default Frontier seen() {
       return Frontier.EMPTY;
     }
 
-    /// Where the partition has one log.
+    /// Returns the progress of a partition that has a single log.
     static FeedProgress ofLog(LongSupplier index) {
       return index::getAsLong;
     }
 
-    /// Behind all that is applied.
+    /// Returns the position after all applied entries.
     default PartitionPosition position() {
       return new PartitionPosition(index(), 0, origin(), seen());
     }
@@ -89,57 +89,58 @@ public final class ChangeFeedReader {
     this.progress = progress;
   }
 
-  /// @param deadlineNanos of the caller
-  public void read(ReadChanges asked, long deadlineNanos, Consumer<Result> answer) {
+  /// Reads a page of changes.
+  ///
+  /// @param deadlineNanos the request's deadline
+  public void read(ReadChanges request, long deadlineNanos, Consumer<Result> callback) {
     // The state of the feed includes the batch that is being applied. No position may be past the
     // store, or a reader would find a write neither in the table nor in the changes after it.
     if (!feed.isKept() || feed.from() > progress.index()) {
-      answer.accept(NOT_YET);
-    } else if (asked.after().equals(ReadChanges.FROM_START)) {
-      // Others are to be asked for older ones.
-      answerWithStart(answer, feed.isYoung());
-    } else if (asked.after().equals(ReadChanges.FROM_NOW)) {
-      // Not behind entries without changes: who waits until a position is reached waits for
-      // nothing.
+      callback.accept(FEED_STARTING);
+    } else if (request.after().equals(ReadChanges.FROM_START)) {
+      // If this replica's feed started late, the consumer must get older changes from another.
+      answerWithStart(callback, feed.isYoung());
+    } else if (request.after().equals(ReadChanges.FROM_NOW)) {
+      // Omit trailing entries without changes: a consumer would wait in vain to reach them.
       long index = Math.clamp(feed.last(), feed.from(), progress.index());
       PartitionPosition end = at(index, 0, progress.seen());
       Frontier seen = progress.seen();
       Bytes next =
-          asked.equals(FeedEnd.REQUEST) ? end.encode(seen) : FeedFloor.NONE.encode(end, seen);
-      answer.accept(nothingBehind(next, false));
-    } else if (asked.after().equals(ReadChanges.FROM_FIRST) && feed.hasBackfill()) {
-      answerWithStart(answer, true);
+          request.equals(FeedEnd.REQUEST) ? end.encode(seen) : FeedFloor.NONE.encode(end, seen);
+      callback.accept(emptyPage(next, false));
+    } else if (request.after().equals(ReadChanges.FROM_FIRST) && feed.hasBackfill()) {
+      answerWithStart(callback, true);
     } else {
-      readBehind(asked, deadlineNanos, answer);
+      readAfter(request, deadlineNanos, callback);
     }
   }
 
-  private void readBehind(ReadChanges asked, long deadlineNanos, Consumer<Result> answer) {
+  private void readAfter(ReadChanges request, long deadlineNanos, Consumer<Result> callback) {
     PartitionPosition position;
     FeedFloor floor;
     try {
       position =
-          asked.after().equals(ReadChanges.FROM_FIRST)
+          request.after().equals(ReadChanges.FROM_FIRST)
               ? at(feed.begin(), 0, Frontier.EMPTY)
-              : PartitionPosition.read(asked.after());
+              : PartitionPosition.read(request.after());
       if (position.isOfReplica() != (progress.origin() != 0)) {
         throw new MalformedException("it belongs to a table with another strategy");
       }
-      floor = floor(asked.after(), position);
+      floor = floor(request.after(), position);
     } catch (MalformedException e) {
-      answer.accept(
+      callback.accept(
           Result.Refused.of(
               Result.Reason.BAD_REQUEST, "invalid position for this partition: " + e.getMessage()));
       return;
     }
     long now = host.monotonicNanos();
-    // It is to hear that there is nothing before its time is up.
-    long waitNanos = Math.min(asked.waitMillis() * MILLI, (deadlineNanos - now) / 2);
-    Waiting reader = new Waiting(asked, position, floor, now + waitNanos, answer);
+    // Leave time for an empty response to arrive before the deadline.
+    long waitNanos = Math.min(request.waitMillis() * MILLI, (deadlineNanos - now) / 2);
+    Waiting reader = new Waiting(request, position, floor, now + waitNanos, callback);
     if (position.origin() == progress.origin() || Defect.TRUST_POSITION_OF_ANOTHER.isPlanted()) {
       read(reader);
     } else {
-      find(reader);
+      translateAndRead(reader);
     }
   }
 
@@ -156,31 +157,36 @@ public final class ChangeFeedReader {
     return isExpired ? FeedFloor.NONE : floor;
   }
 
-  /// Goes on here with a reader of another replica.
-  private void find(Waiting reader) {
+  /// Translates a position from another replica's feed, and reads from there.
+  private void translateAndRead(Waiting reader) {
     PartitionPosition all = progress.position();
-    PartitionPosition there = reader.position();
+    PartitionPosition foreign = reader.position();
     Consumer<@Nullable Long> found =
         index -> {
           if (index == null) {
-            gone(reader);
+            answerChangesGone(reader);
           } else {
-            PartitionPosition here = at(index, 0, there.seen());
+            PartitionPosition local = at(index, 0, foreign.seen());
             read(
                 new Waiting(
-                    reader.asked(), here, reader.floor(), reader.untilNanos(), reader.answer()));
+                    reader.request(),
+                    local,
+                    reader.floor(),
+                    reader.untilNanos(),
+                    reader.callback()));
           }
         };
-    Frontier since = there.origin() == PartitionPosition.ANY_BACKFILL ? feed.backfillSince() : null;
-    if (since != null && there.seen().reaches(since)) {
+    Frontier since =
+        foreign.origin() == PartitionPosition.ANY_BACKFILL ? feed.backfillSince() : null;
+    if (since != null && foreign.seen().reaches(since)) {
       found.accept(feed.hasBackfill() ? 0 : feed.from());
-    } else if (there.seen().isEmpty() && feed.begin() >= feed.from()) {
+    } else if (foreign.seen().isEmpty() && feed.begin() >= feed.from()) {
       // The changes that a migration announced have no dots.
       found.accept(feed.begin());
-    } else if (there.seen().reaches(progress.seen())) {
+    } else if (foreign.seen().reaches(progress.seen())) {
       found.accept(Math.max(all.index(), feed.from()));
     } else {
-      PositionSearch.run(host.store(), feed, feed.start(), there.seen(), found);
+      PositionSearch.run(host.store(), feed, feed.start(), foreign.seen(), found);
     }
   }
 
@@ -188,23 +194,24 @@ public final class ChangeFeedReader {
     return new PartitionPosition(index, records, progress.origin(), seen);
   }
 
-  private static Result nothingBehind(Bytes position, boolean isGone) {
-    return new Result.ChangesResult(List.of(), position, isGone);
+  private static Result emptyPage(Bytes position, boolean isTruncated) {
+    return new Result.ChangesResult(List.of(), position, isTruncated);
   }
 
-  private void gone(Waiting reader) {
-    answerWithStart(reader.answer(), true);
+  private void answerChangesGone(Waiting reader) {
+    answerWithStart(reader.callback(), true);
   }
 
-  private void answerWithStart(Consumer<Result> answer, boolean isGone) {
+  private void answerWithStart(Consumer<Result> callback, boolean isTruncated) {
     if (feed.start() > progress.index()) {
-      answer.accept(NOT_YET);
+      callback.accept(FEED_STARTING);
     } else {
       long from = feed.hasBackfill() ? 0 : feed.start();
       seenAfter(
           from,
           seen ->
-              answer.accept(nothingBehind(FeedFloor.NONE.encode(at(from, 0, seen), seen), isGone)));
+              callback.accept(
+                  emptyPage(FeedFloor.NONE.encode(at(from, 0, seen), seen), isTruncated)));
     }
   }
 
@@ -232,24 +239,24 @@ public final class ChangeFeedReader {
   private void read(Waiting reader) {
     long after = reader.after();
     if (isTrimmed(after)) {
-      gone(reader);
+      answerChangesGone(reader);
       return;
     }
     PartitionPosition reached = progress.position();
     if (Math.min(feed.last(), reached.index()) <= after) {
-      nothing(reader, reached);
+      awaitChanges(reader, reached);
       return;
     }
-    ReadChanges asked = reader.asked();
+    ReadChanges request = reader.request();
     Frontier applied = progress.seen();
     host.store()
         .scan(
             feed.after(
                 reader.position(),
-                Math.min(asked.countMax(), host.limits().page(Limits.PAGE_COUNT_MAX)),
-                SHORT_PAGE.isTaken() ? 1 : Math.min(asked.sizeMax(), Limits.PAGE_SIZE_MAX)),
+                Math.min(request.countMax(), host.limits().page(Limits.PAGE_COUNT_MAX)),
+                SHORT_PAGE.isTaken() ? 1 : Math.min(request.sizeMax(), Limits.PAGE_SIZE_MAX)),
             page -> {
-              // What is deleted while the store is read may be missing.
+              // Retention may have deleted records during the scan.
               if (isTrimmed(after)) {
                 read(reader);
               } else {
@@ -262,17 +269,17 @@ public final class ChangeFeedReader {
       Waiting reader, Store.Page page, PartitionPosition reached, Frontier applied) {
     List<Store.Entry> entries = page.entries();
     long last = entries.isEmpty() ? reader.after() : StoreKeys.changeIndex(entries.getLast().key());
-    // What was applied while the store was read may be on the page, or not.
+    // The page may or may not contain changes that were applied during the scan.
     if (page.next() == null && last <= reached.index()) {
-      reader.answer().accept(result(reader, entries, reached, applied));
+      reader.callback().accept(result(reader, entries, reached, applied));
     } else {
       seenAfter(
           last,
           later -> {
             if (isTrimmed(last)) {
-              gone(reader);
+              answerChangesGone(reader);
             } else {
-              reader.answer().accept(result(reader, entries, null, later));
+              reader.callback().accept(result(reader, entries, null, later));
             }
           });
     }
@@ -287,15 +294,15 @@ public final class ChangeFeedReader {
       Frontier applied) {
     FeedFloor floor = reader.floor();
     ArrayDeque<Result.EncodedChange> records = new ArrayDeque<>();
-    // Who has read a change has what was seen before the next one.
+    // After a change, the consumer has everything that the replica had seen before the next one.
     Frontier after = applied;
     for (Store.Entry entry : entries.reversed()) {
       Frontier before = PositionSearch.seen(entry);
-      PartitionPosition behind =
-          behind(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
+      PartitionPosition resumeAt =
+          positionAfter(entry, ChangeRecord.hasMore(entry.value()) ? before : after);
       // Announcements and backfills record no frontier.
       Frontier highest = after.isEmpty() ? progress.seen() : after;
-      records.addFirst(new Result.EncodedChange(floor.encode(behind, highest), sendable(entry)));
+      records.addFirst(new Result.EncodedChange(floor.encode(resumeAt, highest), sendable(entry)));
       after = StoreKeys.changeNumber(entry.key()) == 0 ? before : after;
     }
     Bytes next =
@@ -313,18 +320,18 @@ public final class ChangeFeedReader {
     }
   }
 
-  private PartitionPosition behind(Store.Entry entry, Frontier seen) {
+  private PartitionPosition positionAfter(Store.Entry entry, Frontier seen) {
     long index = StoreKeys.changeIndex(entry.key());
     return ChangeRecord.hasMore(entry.value())
         ? at(index - 1, StoreKeys.changeNumber(entry.key()) + 1, seen)
         : at(index, 0, seen);
   }
 
-  private void nothing(Waiting reader, PartitionPosition reached) {
+  private void awaitChanges(Waiting reader, PartitionPosition reached) {
     if (host.monotonicNanos() >= reader.untilNanos() || EARLY_TIMEOUT.isTaken()) {
       boolean isBehind = reached.index() < reader.position().lastRead();
       Bytes next = reader.floor().encode(isBehind ? reader.position() : reached, progress.seen());
-      reader.answer().accept(nothingBehind(next, false));
+      reader.callback().accept(emptyPage(next, false));
       return;
     }
     waiting.add(reader);
@@ -338,29 +345,29 @@ public final class ChangeFeedReader {
       timer.cancel();
     }
     timerNanos = atNanos;
-    timer = host.loop().schedule(atNanos, this::timeIsUp);
+    timer = host.loop().schedule(atNanos, this::onTimeout);
   }
 
-  private void timeIsUp() {
+  private void onTimeout() {
     timer = null;
-    again();
+    retryWaiting();
   }
 
   boolean isAwaited() {
     return !waiting.isEmpty();
   }
 
-  /// Something more is applied, and in the store.
+  /// Wakes the waiting consumers if new changes are in the store.
   public void applied() {
     if (!waiting.isEmpty()) {
       long last = feed.last();
       if (waiting.stream().anyMatch(reader -> reader.after() < last)) {
-        again();
+        retryWaiting();
       }
     }
   }
 
-  private void again() {
+  private void retryWaiting() {
     List<Waiting> all = waiting;
     waiting = new ArrayList<>();
     all.forEach(this::read);
@@ -375,7 +382,7 @@ public final class ChangeFeedReader {
     all.forEach(
         reader ->
             reader
-                .answer()
+                .callback()
                 .accept(Result.Refused.of(Result.Reason.DRAINING, "the replica is stopping")));
   }
 }

@@ -23,14 +23,14 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Finds items of a partition by an index: reads a stretch of its entries, then the item of each,
-/// which it returns only if it still has that entry when it is read.
+/// Queries a partition's local index. It scans a range of index entries and reads the item of each.
+/// An item is returned only if it still matches the entry.
 final class IndexReader {
-  /// Entries looked at for one page, and those read at once: what a document with a long list has
-  /// must not hold the loop.
+  /// The maximum number of entries examined for a page, so that a document with a long list cannot
+  /// block the loop.
   private static final int ENTRIES_MAX = 10_000;
 
-  private static final Limit STRETCH_COUNT = new Limit("replica.index-read-entries", 1_000, 1, 4);
+  private static final Limit SCAN_COUNT = new Limit("replica.index-read-entries", 1_000, 1, 4);
 
   private static final long RETRY_MILLIS = 50;
 
@@ -43,7 +43,7 @@ final class IndexReader {
   private final Expiry expiry;
   private final UnaryOperator<Item> shown;
 
-  /// @param shown an item as callers see it
+  /// @param shown converts a stored item to the form that clients see
   IndexReader(
       Store store,
       PartitionDescriptor partition,
@@ -57,7 +57,7 @@ final class IndexReader {
     this.expiry = expiry;
   }
 
-  /// Why an index cannot be asked yet; null when it can.
+  /// Returns the error for an index that cannot be queried, or null if it can.
   Result.@Nullable Refused refusal(long id) {
     DerivedEntries index = indexes.find(id);
     if (index != null && index.isBuilt()) {
@@ -66,16 +66,16 @@ final class IndexReader {
     if (indexes.isDropped(id)) {
       return Result.Refused.of(Result.Reason.NOT_FOUND, "the index was dropped");
     }
-    String why =
+    String reason =
         index == null
             ? "the index is not known to this node yet"
             : Text.format(
                 "index '%s' is being built: %d items of %s so far",
                 index.spec().name(), index.itemCount(), partition.id());
-    return new Result.Refused(Result.Reason.RECOVERING, why, RETRY_MILLIS, null);
+    return new Result.Refused(Result.Reason.RECOVERING, reason, RETRY_MILLIS, null);
   }
 
-  void read(Operation.Query query, Store.Caller caller, Consumer<Found> answer) {
+  void read(Operation.Query query, Store.Caller caller, Consumer<Found> callback) {
     DerivedEntries index = indexes.find(query.index());
     if (index == null) {
       throw new IllegalStateException("no index " + query.index());
@@ -83,64 +83,67 @@ final class IndexReader {
     Consumer<Found> complete =
         found -> {
           if (index.mayHaveMarkers() && !query.from().isEmpty()) {
-            UnaryOperator<Item> visible = held -> shown.apply(held.at(expiry.now()));
+            UnaryOperator<Item> visible = stored -> shown.apply(stored.at(expiry.now()));
             new OverflowReader(store, partition, index, query, visible)
-                .addTo(found, caller, answer);
+                .addTo(found, caller, callback);
           } else {
-            answer.accept(found);
+            callback.accept(found);
           }
         };
-    new Reading(query, index, caller, complete).run();
+    new PageRead(query, index, caller, complete).run();
   }
 
-  /// The matches that were found.
+  /// A page of matches.
   ///
-  /// @param expired the item that was left out because its time is up, of several the one whose
-  ///   time was up last; null for none
+  /// @param expired the omitted item that expired last; null if no expired item was omitted
   record Found(Result.Matches matches, Result.@Nullable EncodedItem expired) {}
 
-  /// A page on its way.
-  private final class Reading {
+  /// The state of reading one page.
+  private final class PageRead {
     private final Operation.Query query;
     private final DerivedEntries index;
     private final Store.Caller caller;
-    private final Consumer<Found> answer;
+    private final Consumer<Found> callback;
     private final List<Result.Match> matches = new ArrayList<>();
     private final int countMax;
     private List<Store.Entry> entries = List.of();
     private int entriesRead;
     private ReadAhead readAhead = new ReadAhead(store, 0, this::itemKey);
 
-    /// Where the entries go on; null for the end.
+    /// The position of the next scan; null at the end of the range.
     private @Nullable Bytes next;
 
     private Result.@Nullable EncodedItem expired;
     private int entriesLeft = SHORT_PAGE.isTaken() ? 1 : ENTRIES_MAX;
     private long examined;
-    private long room;
-    private boolean asked;
+    private long bytesLeft;
+    private boolean isReadPending;
     private boolean running;
 
-    Reading(
-        Operation.Query query, DerivedEntries index, Store.Caller caller, Consumer<Found> answer) {
+    PageRead(
+        Operation.Query query,
+        DerivedEntries index,
+        Store.Caller caller,
+        Consumer<Found> callback) {
       this.caller = caller.onDropped(() -> readAhead.close());
       this.query = query;
       this.index = index;
-      this.answer = answer;
+      this.callback = callback;
       this.next = query.start().isEmpty() ? query.from() : query.start();
       this.countMax = Math.min(query.countMax(), Limits.PAGE_COUNT_MAX);
-      this.room = FULL_PAGE.isTaken() ? 1 : Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
+      this.bytesLeft = FULL_PAGE.isTaken() ? 1 : Math.min(query.sizeMax(), Limits.PAGE_SIZE_MAX);
     }
 
-    /// One entry after the other, in a loop as long as they are in memory.
+    /// Processes entries in a loop until a read has to wait for the disk. Its callback resumes the
+    /// loop.
     void run() {
       if (running) {
         return;
       }
       running = true;
-      while (!asked && room > 0 && matches.size() < countMax) {
+      while (!isReadPending && bytesLeft > 0 && matches.size() < countMax) {
         if (entriesRead < entries.size()) {
-          look(entriesRead++);
+          examine(entriesRead++);
         } else if (next != null && entriesLeft > 0) {
           readEntries(next);
         } else {
@@ -148,28 +151,28 @@ final class IndexReader {
         }
       }
       running = false;
-      if (!asked) {
+      if (!isReadPending) {
         readAhead.close();
         Bytes position = entriesRead < entries.size() ? positionOf(entriesRead) : next;
-        answer.accept(new Found(new Result.Matches(matches, position, examined), expired));
+        callback.accept(new Found(new Result.Matches(matches, position, examined), expired));
       }
     }
 
     private void readEntries(Bytes from) {
-      int count = STRETCH_COUNT.cap(countMax);
+      int count = SCAN_COUNT.cap(countMax);
       readAhead.close();
-      asked = true;
+      isReadPending = true;
       entriesLeft -= count;
       store.scan(
           indexes.entries(query.index(), from, query.to(), count),
           caller,
           page -> {
-            asked = false;
+            isReadPending = false;
             entries = page.entries();
             entriesRead = 0;
             readAhead = new ReadAhead(store, entries.size(), this::itemKey);
-            Bytes behind = page.next();
-            next = behind == null ? null : StoreKeys.positionOf(behind);
+            Bytes nextKey = page.next();
+            next = nextKey == null ? null : StoreKeys.positionOf(nextKey);
             run();
           });
     }
@@ -189,7 +192,7 @@ final class IndexReader {
       return StoreKeys.item(partition.table(), position.slice(end, position.length()));
     }
 
-    private void look(int number) {
+    private void examine(int number) {
       Bytes key = itemKey(number);
       if (key == null) {
         return;
@@ -197,35 +200,36 @@ final class IndexReader {
       Bytes position = positionOf(number);
       Bytes encodedKey = StoreKeys.encodedKeyOf(key);
       Bytes entry = position.slice(0, position.length() - encodedKey.length());
-      asked = true;
+      isReadPending = true;
       store.get(
           key,
           caller,
           item -> {
-            asked = false;
+            isReadPending = false;
             examined++;
-            room -= position.length();
+            bytesLeft -= position.length();
             if (item != null) {
-              room -= item.length();
-              take(entry, encodedKey, ItemWriter.decode(item));
+              bytesLeft -= item.length();
+              addIfMatching(entry, encodedKey, ItemWriter.decode(item));
             }
             run();
           });
-      if (asked) {
+      if (isReadPending) {
         readAhead.waitingFor(number);
       }
     }
 
-    private void take(Bytes entry, Bytes encodedKey, Item held) {
-      Item item = shown.apply(held.at(expiry.now()));
+    private void addIfMatching(Bytes entry, Bytes encodedKey, Item stored) {
+      Item item = shown.apply(stored.at(expiry.now()));
       if (item.siblings().isEmpty()) {
-        expired = later(expired, new Result.EncodedItem(encodedKey, held));
+        expired = later(expired, new Result.EncodedItem(encodedKey, stored));
       } else if (isFirst(entry, index.spec().entriesOf(item))) {
         matches.add(new Result.Match(entry, encodedKey, item));
       }
     }
 
-    /// An item with several entries in the stretch is returned with the first.
+    /// Returns whether an entry is the item's first in the range, so that the item is returned
+    /// once.
     private boolean isFirst(Bytes entry, Set<Bytes> all) {
       for (Bytes each : all) {
         if (each.compareTo(query.from()) >= 0) {
@@ -236,12 +240,12 @@ final class IndexReader {
     }
   }
 
-  /// The one whose time is up later.
+  /// Returns the item that expires later.
   static Result.@Nullable EncodedItem later(
       Result.@Nullable EncodedItem one, Result.EncodedItem other) {
     long deadline = other.item().deadlineMillis();
     if (deadline == Long.MAX_VALUE) {
-      // Deleted, and so settled.
+      // The item was deleted, so its absence does not depend on the clock.
       return one;
     }
     return one == null || one.item().deadlineMillis() < deadline ? other : one;

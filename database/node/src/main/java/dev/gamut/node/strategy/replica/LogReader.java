@@ -6,8 +6,7 @@ import dev.gamut.base.MalformedException;
 import dev.gamut.node.statemachine.LogEntry;
 import java.util.function.Consumer;
 
-/// Reads the log of a strategy that keeps plain entries in the journal ([LogEntry#write]), from its
-/// start to its end.
+/// Reads a log of plain entries ([LogEntry#write]) from the journal, in order.
 public final class LogReader {
   private static final Limit LOAD_SIZE = new Limit("replica.log-read-bytes", 1 << 20, 1, 1000);
 
@@ -15,16 +14,16 @@ public final class LogReader {
   private final long last;
   private final Consumer<LogEntry> sink;
 
-  /// @param last the last entry to read
-  /// @param sink takes them in their order
+  /// @param last the index of the last entry to read
+  /// @param sink receives the entries in order
   public LogReader(ReplicaHost host, long last, Consumer<LogEntry> sink) {
     this.host = host;
     this.last = last;
     this.sink = sink;
   }
 
-  /// @param lost called instead of `done` when entries that should be there are not
-  public void read(long from, Runnable done, Runnable lost) {
+  /// @param onMissing called instead of `done` if entries are missing
+  public void read(long from, Runnable done, Runnable onMissing) {
     if (from > last) {
       done.run();
       return;
@@ -35,14 +34,14 @@ public final class LogReader {
         LOAD_SIZE.getInt(),
         records -> {
           if (records.isEmpty()) {
-            lost.run();
+            onMissing.run();
             return;
           }
           long index = from;
           for (Bytes record : records) {
             sink.accept(decode(index++, record));
           }
-          read(index, done, lost);
+          read(index, done, onMissing);
         });
   }
 

@@ -14,18 +14,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The items of a replica whose strategy puts writes in one order: how they are read, and what is
-/// done with them beside applying the log.
+/// Combines the reads and background work on the items of a replica whose writes are totally
+/// ordered: expiration, index builds, change feed retention and migration progress.
 public final class OrderedItems {
   private final AppliedStateReader reader;
   private final @Nullable ItemMaintenance maintenance;
   private final @Nullable ChangeRetention retention;
-  private final @Nullable MigrationSteps copying;
+  private final @Nullable MigrationSteps migration;
   private final Runnable reportState;
 
-  /// @param appliers the applier of the time
-  /// @param writes takes a write to the log
-  /// @param isLeader whether this replica's writes can be taken
+  /// @param appliers returns the current applier
+  /// @param writes submits a write to the log
+  /// @param isLeader whether this replica can accept writes
   public OrderedItems(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -34,8 +34,8 @@ public final class OrderedItems {
       Consumer<NodeCall> writes,
       BooleanSupplier isLeader) {
     ChangeFeed changes = machine.changes();
-    MigrationSteps copying = machine.copying();
-    this.copying = copying;
+    MigrationSteps migration = machine.copying();
+    this.migration = migration;
     this.reportState = () -> reportState(host, descriptor, machine, appliers.get());
     this.retention =
         changes == null
@@ -75,7 +75,8 @@ public final class OrderedItems {
                 ItemMaintenance.throughLog(
                     expiry,
                     () ->
-                        isLeader.getAsBoolean() && (copying == null || !copying.isBeingFilled())));
+                        isLeader.getAsBoolean()
+                            && (migration == null || !migration.isBeingFilled())));
   }
 
   /// Unless the applier is idle, the state machine may be ahead of the applied position.
@@ -113,44 +114,44 @@ public final class OrderedItems {
   }
 
   /// See [MigrationSteps#answers].
-  public boolean isWholeFor(Operation.Read read) {
-    return copying == null || copying.answers(read);
+  public boolean isCompleteFor(Operation.Read read) {
+    return migration == null || migration.answers(read);
   }
 
-  /// Adds how far a copy is.
-  public void addFigures(Map<String, Long> figures) {
-    if (copying != null) {
-      copying.addFigures(figures);
+  /// Adds the progress of an online migration to the metrics.
+  public void addFigures(Map<String, Long> metrics) {
+    if (migration != null) {
+      migration.addFigures(metrics);
     }
   }
 
   public boolean hasDroppedItems() {
-    return copying != null && copying.hasDroppedItems();
+    return migration != null && migration.hasDroppedItems();
   }
 
-  /// The table is altered.
+  /// Applies changed table settings.
   public void alter(TableSpec table) {
     if (retention != null) {
       retention.want(table.changesMillis());
     }
-    if (copying != null) {
-      copying.follow(table);
+    if (migration != null) {
+      migration.follow(table);
     }
   }
 
-  /// Called before each write that the leader takes.
-  public void keepChanges() {
+  /// Logs the change feed's retention period if necessary. The leader calls this before each write.
+  public void syncRetention() {
     if (retention != null) {
       retention.check();
     }
   }
 
-  /// Whether somebody waits here for the next change.
+  /// Returns whether a change feed consumer is waiting for the next change.
   public boolean isAwaited() {
     return reader.isAwaited();
   }
 
-  /// More of the log is applied.
+  /// Called after more entries have been applied.
   public void applied() {
     reportState.run();
     reader.applied();
@@ -161,7 +162,7 @@ public final class OrderedItems {
   }
 
   public void runMaintenance() {
-    keepChanges();
+    syncRetention();
     if (maintenance != null) {
       maintenance.run();
     }

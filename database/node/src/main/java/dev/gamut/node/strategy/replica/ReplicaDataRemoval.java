@@ -14,12 +14,13 @@ import java.util.function.BooleanSupplier;
 public final class ReplicaDataRemoval {
   private ReplicaDataRemoval() {}
 
-  /// Goes on once that is done for every later look and write: a store that stalls takes it later.
+  /// Deletes a replica's data, and calls `done` once later reads and writes see the deletion. It
+  /// waits while the store is stalled.
   ///
   /// If a repair of the store has lost some of these keys, it also waits for a flush. A crash would
   /// otherwise mark them as lost again, and the next replica here would be considered damaged.
   ///
-  /// @param isWanted asked before each attempt: another replica may have begun in the meantime
+  /// @param isWanted checked before each attempt, because another replica may have started
   public static void remove(
       Store store, PartitionDescriptor partition, BooleanSupplier isWanted, Runnable done) {
     remove(store, partition, false, isWanted, done);
@@ -39,11 +40,11 @@ public final class ReplicaDataRemoval {
     boolean isRetained = retainsConflicts && store.isWhole(protocol, StoreKeys.behind(protocol));
     Store.Batch batch = new Store.Batch();
     addTo(batch, partition, isRetained ? ConflictLedger.ranges(partition).reversed() : List.of());
-    boolean isWhole = batch.changes().stream().allMatch(change -> isWhole(store, change));
-    write(store, batch, isWanted, isWhole ? done : () -> store.flush(done));
+    boolean isIntact = batch.changes().stream().allMatch(change -> isIntact(store, change));
+    write(store, batch, isWanted, isIntact ? done : () -> store.flush(done));
   }
 
-  private static boolean isWhole(Store store, Store.Batch.Change change) {
+  private static boolean isIntact(Store store, Store.Batch.Change change) {
     Bytes end = change.end();
     return store.isWhole(change.key(), end == null ? change.key().successor() : end);
   }

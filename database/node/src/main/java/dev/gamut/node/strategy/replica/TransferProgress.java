@@ -95,14 +95,14 @@ public final class TransferProgress {
     end("aborted");
   }
 
-  /// Adds this transfer to the figures of a node's status.
-  public void addFigures(Map<String, Long> figures) {
+  /// Adds this transfer to the metrics in a node's status.
+  public void addFigures(Map<String, Long> metrics) {
     if (waiting) {
-      figures.merge(NodeStatus.TRANSFERS_WAITING, 1L, Long::sum);
+      metrics.merge(NodeStatus.TRANSFERS_WAITING, 1L, Long::sum);
     }
     if (source != null) {
-      figures.merge(NodeStatus.TRANSFERS_RUNNING, 1L, Long::sum);
-      figures.merge(NodeStatus.TRANSFERS_RUNNING_BYTES, bytes, Long::sum);
+      metrics.merge(NodeStatus.TRANSFERS_RUNNING, 1L, Long::sum);
+      metrics.merge(NodeStatus.TRANSFERS_RUNNING_BYTES, bytes, Long::sum);
     }
   }
 

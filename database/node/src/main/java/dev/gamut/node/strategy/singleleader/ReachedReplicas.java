@@ -10,9 +10,9 @@ import dev.gamut.wire.NodeStatus;
 import java.util.List;
 import java.util.Map;
 
-/// How many replicas a leader reaches, and whether that is enough for what the table wants.
+/// Tracks whether a leader can reach as many replicas as the table requires for an acknowledgment.
 final class ReachedReplicas {
-  /// A follower that was silent for longer is not waited for.
+  /// A follower that has not responded for this long counts as unreachable.
   private static final long SILENCE_NANOS = 1_000_000_000L;
 
   private final ReplicaHost host;
@@ -20,25 +20,25 @@ final class ReachedReplicas {
   private final SingleLeaderReplica.LogView view;
   private final Acknowledgement acknowledgement;
 
-  /// How many have to have a write before it is acknowledged.
-  private final int wanted;
+  /// The number of replicas that must have a write before it is acknowledged.
+  private final int required;
 
-  private boolean isShort;
+  private boolean hasTooFew;
 
   ReachedReplicas(
       ReplicaHost host,
       PartitionId partition,
       SingleLeaderReplica.LogView view,
       Acknowledgement acknowledgement,
-      int wanted) {
+      int required) {
     this.host = host;
     this.partition = partition;
     this.view = view;
     this.acknowledgement = acknowledgement;
-    this.wanted = wanted;
+    this.required = required;
   }
 
-  /// Those that have been heard lately, this one among them.
+  /// Returns the number of voters that have responded recently, including the leader.
   int count() {
     int count = 1;
     for (FollowerStatus follower : view.followers()) {
@@ -64,48 +64,49 @@ final class ReachedReplicas {
       return false;
     }
     long full = view.followers().stream().filter(this::isReached).filter(this::isReadOnly).count();
-    return count() >= wanted && count() - full < wanted;
+    return count() >= required && count() - full < required;
   }
 
-  /// Why a write is refused.
-  String shortage() {
-    List<String> silent =
+  /// Returns the error message for a write that is rejected because too few replicas are reachable.
+  String shortageMessage() {
+    List<String> unresponsive =
         view.followers().stream()
             .filter(follower -> follower.voter() && !isReached(follower))
             .map(follower -> follower.node().toString())
             .toList();
     return Text.format(
         "%s not respond, and the table requires %d replicas to acknowledge a write",
-        String.join(" and ", silent) + (silent.size() == 1 ? " does" : " do"), wanted);
+        String.join(" and ", unresponsive) + (unresponsive.size() == 1 ? " does" : " do"),
+        required);
   }
 
-  /// Says once when there are too few, and when there are enough again.
-  void look() {
+  /// Logs an event when the number of reachable replicas becomes insufficient, or sufficient again.
+  void reportChange() {
     if (view.leadingTerm() == 0) {
-      isShort = false;
+      hasTooFew = false;
       return;
     }
-    if (isShort == count() < wanted) {
+    if (hasTooFew == count() < required) {
       return;
     }
-    isShort = !isShort;
-    String what =
+    hasTooFew = !hasTooFew;
+    String consequence =
         acknowledgement.goesOn() ? "writes continue with fewer replicas" : "writes are rejected";
     host.event(
         LogLine.of(
-            isShort ? "too-few-replicas" : "enough-replicas",
+            hasTooFew ? "too-few-replicas" : "enough-replicas",
             "partition",
             partition,
             "wanted",
-            wanted,
+            required,
             "reason",
-            isShort ? what : "enough replicas acknowledge writes again"));
+            hasTooFew ? consequence : "enough replicas acknowledge writes again"));
   }
 
-  void addFigures(Map<String, Long> figures) {
-    int count = view.leadingTerm() == 0 ? wanted : count();
-    if (count < wanted) {
-      figures.put(NodeStatus.tooFewFigure(partition), (long) count);
+  void addFigures(Map<String, Long> metrics) {
+    int count = view.leadingTerm() == 0 ? required : count();
+    if (count < required) {
+      metrics.put(NodeStatus.tooFewFigure(partition), (long) count);
     }
   }
 }

@@ -55,16 +55,16 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   private final SingleLeaderStateMachine machine;
   private Acknowledgement acknowledgement;
 
-  /// How many replicas have a write before it is acknowledged.
+  /// The number of replicas that must have a write before it is acknowledged.
   private int copies;
 
-  /// In the order of the log: what may be answered once it is durable here.
+  /// Writes to acknowledge as soon as they are durable on this node, in log order.
   private final ArrayDeque<PendingWrite> undurable = new ArrayDeque<>();
 
-  /// In the order of the log: committed, and held back until more replicas have it.
+  /// Committed writes whose response waits for more replicas, in log order.
   private final ArrayDeque<PendingWrite> heldBack = new ArrayDeque<>();
 
-  /// Reads that wait for what was acknowledged before them.
+  /// Reads that wait until the writes acknowledged before them are applied.
   private final ArrayDeque<WaitingRead> reads = new ArrayDeque<>();
 
   /// The last write that was acknowledged before it was committed.
@@ -72,8 +72,8 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private long acknowledgedTerm;
 
-  /// The last write for whose sync somebody waits.
-  private @Nullable PendingWrite awaited;
+  /// The last write for which a durability callback is registered.
+  private @Nullable PendingWrite lastSyncAwaited;
 
   private final UnappliedWrites unapplied;
 
@@ -82,20 +82,20 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   /// Unanswered requests that lock keys. A write behind one of them may be rejected.
   private int locking;
 
-  /// Noted as lost since people were told last.
-  private int untoldLosses;
+  /// The number of lost writes since the last log event.
+  private int unreportedLosses;
 
   private record WaitingRead(long index, NodeCall call, Runnable serve) {}
 
-  /// What this replica sees of the other one.
+  /// The state of the wrapped consensus replica that this class needs.
   public interface LogView {
-    /// The term in which it leads; 0 while it does not.
+    /// Returns the current term if the replica is the leader, and otherwise 0.
     long leadingTerm();
 
-    /// Of a leader: how far the others are.
+    /// Returns the progress of the followers, if the replica is the leader.
     List<FollowerStatus> followers();
 
-    /// The index of the last entry that says what another replica had.
+    /// Returns the index of the last entry that records a write lost in a failover.
     long lastNoteIndex();
 
     /// Asks the followers to stop batching their syncs, because a read is waiting for a commit.
@@ -116,20 +116,20 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     machine.onLost(this::lost);
   }
 
-  /// What waits for replicas is answered by what holds now. Whether a failover can lose a write
-  /// does not change with a table in use.
+  /// The new acknowledgment rule also applies to writes that are already waiting. Whether a
+  /// failover can lose writes does not change while a table is in use.
   @Override
   public void alter(TableSpec changed) {
     log.alter(changed);
     Acknowledgement next = acknowledgement(changed);
     if (!next.equals(acknowledgement)) {
       acknowledgement = next;
-      count();
+      updateRequiredCopies();
     }
   }
 
-  /// When writes of a table are acknowledged. Half of the replicas are half of those that there
-  /// are, also while the table gets another number of them.
+  /// Returns a table's acknowledgment rule. "Half of the replicas" follows their actual number,
+  /// even while that number is changing.
   public static Acknowledgement acknowledgement(TableSpec table) {
     return table.acknowledgement().resized(table.replicaCount());
   }
@@ -138,20 +138,21 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   public void reconfigure(PartitionDescriptor next) {
     super.reconfigure(next);
     if (copies() != copies) {
-      count();
+      updateRequiredCopies();
     }
   }
 
-  /// While the table gets more replicas, no more are waited for than there are.
+  /// Returns the required number of replicas, capped at those that exist while more are being
+  /// added.
   private int copies() {
     int replicas = descriptor().replicas().size();
     return Math.min(replicas, acknowledgement.copies(replicas));
   }
 
-  private void count() {
+  private void updateRequiredCopies() {
     copies = copies();
     reached = new ReachedReplicas(host, descriptor().id(), view, acknowledgement, copies);
-    look();
+    releaseAcknowledged();
   }
 
   @Override
@@ -165,9 +166,10 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       case Operation.OfTransaction(TransactionRequest request)
           when view.leadingTerm() != 0 && acknowledgement.canLose() && isTwoPhase(request) ->
           write(countLocking(call));
-      case Operation.OfTransaction of
-          when view.leadingTerm() != 0 && of.kind() == OperationKind.TRANSACT ->
-          // What ends one waits for no replicas: others wait for it.
+      case Operation.OfTransaction transaction
+          when view.leadingTerm() != 0 && transaction.kind() == OperationKind.TRANSACT ->
+          // Only this kind waits for more replicas. Ending a transaction must not, as it blocks
+          // others.
           write(call);
       case Operation.Get _ when isEventual(call) -> log.handle(call);
       case Operation.Read _ when mustDeferReads() -> defer(call, () -> log.handle(call));
@@ -233,7 +235,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
 
   private void write(NodeCall call) {
     if (!acknowledgement.canLose() && !acknowledgement.goesOn() && reached.count() < copies) {
-      call.refuse(Result.Reason.QUORUM_NOT_REACHED, reached.shortage());
+      call.refuse(Result.Reason.QUORUM_NOT_REACHED, reached.shortageMessage());
       return;
     }
     Outcome.Unknown refusal =
@@ -247,7 +249,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  // Sooner than it is committed.
+  // Acknowledgment before the commit.
 
   @Override
   public void appended(PendingWrite write) {
@@ -268,16 +270,16 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   public void endTurn() {
     log.endTurn();
     if (view.leadingTerm() == 0) {
-      endLeading();
+      leadershipLost();
     }
     PendingWrite last = undurable.peekLast();
-    if (last != null && last != awaited) {
-      awaited = last;
+    if (last != null && last != lastSyncAwaited) {
+      lastSyncAwaited = last;
       host.onceDurable(() -> durable(last));
     }
   }
 
-  /// A deposed leader does not acknowledge any more; one that does not know yet may.
+  /// Acknowledges the writes up to `last`, unless this replica knows that it has been deposed.
   private void durable(PendingWrite last) {
     while (!undurable.isEmpty() && undurable.getFirst().index <= last.index) {
       PendingWrite write = undurable.remove();
@@ -316,7 +318,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  // Later than it is committed.
+  // Acknowledgment after the commit.
 
   @Override
   public boolean holdsBack(PendingWrite write) {
@@ -336,12 +338,12 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   }
 
   private boolean hasEnough(PendingWrite write) {
-    int having = holding(write).size();
-    return having >= copies
-        || (acknowledgement.goesOn() && having >= Math.min(copies, reached.count()));
+    int replicaCount = holding(write).size();
+    return replicaCount >= copies
+        || (acknowledgement.goesOn() && replicaCount >= Math.min(copies, reached.count()));
   }
 
-  /// Who has a write durably. A replica that is still to join may leave again.
+  /// Returns the replicas that have a write durably. Learners do not count, because they may leave.
   private List<NodeId> holding(PendingWrite write) {
     List<NodeId> nodes = new ArrayList<>(List.of(host.self()));
     for (FollowerStatus follower : view.followers()) {
@@ -352,9 +354,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     return nodes;
   }
 
-  private void look() {
+  private void releaseAcknowledged() {
     if (view.leadingTerm() == 0) {
-      endLeading();
+      leadershipLost();
       return;
     }
     while (!heldBack.isEmpty() && hasEnough(heldBack.getFirst())) {
@@ -364,9 +366,9 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
   }
 
-  /// Another one leads, perhaps, and this one does not hear how far the others are.
-  private void endLeading() {
-    awaited = null;
+  /// Ends all waits, because a deposed leader no longer learns the progress of the followers.
+  private void leadershipLost() {
+    lastSyncAwaited = null;
     undurable.clear();
     while (!heldBack.isEmpty()) {
       heldBack
@@ -382,16 +384,16 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   @Override
   public void receive(NodeId from, ByteReader message) throws MalformedException {
     log.receive(from, message);
-    look();
+    releaseAcknowledged();
   }
 
   @Override
   public void runMaintenance() {
     log.runMaintenance();
-    look();
+    releaseAcknowledged();
     expireHeldBack();
-    reached.look();
-    tellLosses();
+    reached.reportChange();
+    reportLosses();
   }
 
   /// Requests would otherwise occupy the node's budget for as long as a replica is down.
@@ -404,15 +406,15 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
   }
 
   @Override
-  public void addFigures(Map<String, Long> figures) {
-    super.addFigures(figures);
-    reached.addFigures(figures);
+  public void addFigures(Map<String, Long> metrics) {
+    super.addFigures(metrics);
+    reached.addFigures(metrics);
     machine
         .lossRanges(host.wallMillis())
-        .forEach(range -> range.by(host::timeOfDay).putInto(figures));
+        .forEach(range -> range.by(host::timeOfDay).putInto(metrics));
   }
 
-  /// The leader that noted it tells people, who hear of some together.
+  /// Counts a lost write on the leader that recorded it. Losses are logged in batches.
   private void lost(Version version, long term, boolean wasExpected) {
     ReplicaObserver probe = host.probe();
     if (probe != null) {
@@ -420,14 +422,15 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
     }
     if (view.leadingTerm() == term) {
       host.count(ReplicaEvent.WRITE_LOST);
-      untoldLosses++;
+      unreportedLosses++;
     }
   }
 
-  private void tellLosses() {
-    if (untoldLosses > 0) {
-      host.event(LogLine.of("writes-lost", "partition", descriptor().id(), "count", untoldLosses));
-      untoldLosses = 0;
+  private void reportLosses() {
+    if (unreportedLosses > 0) {
+      host.event(
+          LogLine.of("writes-lost", "partition", descriptor().id(), "count", unreportedLosses));
+      unreportedLosses = 0;
     }
   }
 
@@ -442,7 +445,7 @@ public final class SingleLeaderReplica extends WrappedReplica implements Pending
       reads.remove().call().refuseForNow(Result.Reason.RECOVERING, "the replica has stopped");
     }
     log.close();
-    endLeading();
+    leadershipLost();
   }
 
   @Override

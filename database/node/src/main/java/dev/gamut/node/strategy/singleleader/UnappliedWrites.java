@@ -10,24 +10,24 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The writes of a leader that are in its log and not applied yet. Whoever answers a write before
-/// it is applied must know what it will come to then, and that depends on those before it: they may
-/// be the same write, use up what is remembered of its client, or let its client id expire.
+/// Predicts the outcome of writes that are in a leader's log but not yet applied. A write may be
+/// acknowledged early only if its outcome is certain, and that depends on the preceding writes: one
+/// may be a duplicate, exhaust the client's deduplication slots, or cause its client ID to expire.
 final class UnappliedWrites {
   private final SingleLeaderStateMachine machine;
   private final ArrayDeque<Unapplied> writes = new ArrayDeque<>();
 
-  /// Only looked up.
-  private final Map<Long, OfClient> clients = new HashMap<>();
+  /// By client ID. Never iterated.
+  private final Map<Long, ClientWrites> clients = new HashMap<>();
 
   private long term;
   private long grantedMillis;
 
-  /// Without what it writes: the last ones stay here until others come.
+  /// Omits the payload, because the last writes stay in the queue until further ones arrive.
   private record Unapplied(long index, OperationId id) {}
 
-  private static final class OfClient {
-    /// How many there are of each number.
+  private static final class ClientWrites {
+    /// The number of unapplied writes for each sequence number.
     final Map<Long, Integer> sequences = new HashMap<>();
 
     long lowestUnfinished;
@@ -37,24 +37,25 @@ final class UnappliedWrites {
     this.machine = machine;
   }
 
-  /// Why a write will not take effect that is proposed now; null if it may.
+  /// Returns the outcome of a write that would have no effect if proposed now, or null if it may
+  /// succeed.
   Outcome.@Nullable Unknown refusal(OperationId id, long leadingTerm) {
-    forget(leadingTerm);
-    return !contains(id) && foresee(id, machine.logTime()) instanceof Outcome.Unknown unknown
+    prune(leadingTerm);
+    return !contains(id) && predict(id, machine.logTime()) instanceof Outcome.Unknown unknown
         ? unknown
         : null;
   }
 
-  /// A write is in the log.
+  /// Records a write that was appended to the log.
   ///
-  /// @return whether it will certainly take effect if the log is kept
+  /// @return whether it will certainly take effect if its entry is committed
   boolean add(PendingWrite write) {
-    forget(write.term);
+    prune(write.term);
     OperationId id = write.request().envelope().operation();
-    boolean isNew = !contains(id) && foresee(id, write.time) == null;
+    boolean isNew = !contains(id) && predict(id, write.time) == null;
     if (id.client() != 0) {
       writes.add(new Unapplied(write.index, id));
-      OfClient client = clients.computeIfAbsent(id.client(), _ -> new OfClient());
+      ClientWrites client = clients.computeIfAbsent(id.client(), _ -> new ClientWrites());
       client.sequences.merge(id.sequence(), 1, Integer::sum);
       client.lowestUnfinished = Math.max(client.lowestUnfinished, id.lowestUnfinished());
       grantedMillis =
@@ -66,12 +67,12 @@ final class UnappliedWrites {
   }
 
   private boolean contains(OperationId id) {
-    OfClient client = clients.get(id.client());
+    ClientWrites client = clients.get(id.client());
     return client != null && client.sequences.containsKey(id.sequence());
   }
 
-  private @Nullable Outcome foresee(OperationId id, HybridTime time) {
-    OfClient client = clients.get(id.client());
+  private @Nullable Outcome predict(OperationId id, HybridTime time) {
+    ClientWrites client = clients.get(id.client());
     return machine.foresee(
         id,
         time,
@@ -81,8 +82,8 @@ final class UnappliedWrites {
                 grantedMillis, client.lowestUnfinished, client.sequences.size()));
   }
 
-  /// Lets go of what is applied, and of what an earlier term left.
-  private void forget(long leadingTerm) {
+  /// Removes the applied writes, and all writes of an earlier term.
+  private void prune(long leadingTerm) {
     if (term != leadingTerm) {
       term = leadingTerm;
       writes.clear();
@@ -91,7 +92,7 @@ final class UnappliedWrites {
     }
     while (!writes.isEmpty() && writes.getFirst().index() <= machine.writtenIndex()) {
       OperationId id = writes.remove().id();
-      OfClient client = clients.get(id.client());
+      ClientWrites client = clients.get(id.client());
       if (client != null) {
         client.sequences.computeIfPresent(
             id.sequence(), (_, count) -> count == 1 ? null : count - 1);

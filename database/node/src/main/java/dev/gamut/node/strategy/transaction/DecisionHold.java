@@ -37,7 +37,7 @@ import java.util.function.Function;
 /// A viewed partition also delays its own writes from the hold until the view opens ([WritePause]).
 ///
 /// A hold belongs to one term: another leader does not know it, and rejects the next step.
-final class DecisionHold implements ViewOpener.Cuts {
+final class DecisionHold implements ViewOpener.SnapshotBarrier {
   /// A hold expires in case its client has failed. Within these limits, its duration is
   /// proportional to the timeout of its request, which the client derives from measured round
   /// trips.
@@ -49,7 +49,7 @@ final class DecisionHold implements ViewOpener.Cuts {
       Result.Refused.of(
           Result.Reason.BAD_REQUEST, "the partition's leader changed or responded too slowly");
 
-  private static final Result.Refused LATER =
+  private static final Result.Refused RETRY_LATER =
       Result.Refused.forNow(
           Result.Reason.RECOVERING, "transactions are paused for another consistent snapshot");
 
@@ -57,12 +57,12 @@ final class DecisionHold implements ViewOpener.Cuts {
   private final Transactions state;
   private final Function<CommitRecord, Collection<PartitionId>> unfinished;
 
-  /// By the number of the cut.
+  /// By snapshot ID.
   private final Map<Long, Hold> holds = new TreeMap<>();
 
   final WritePause writes = new WritePause();
 
-  /// After this time no cut may join while a decision waits, so that overlapping holds end too.
+  /// While a decision is waiting, no hold may start after this time, so that overlapping holds end.
   private long joinUntilNanos;
 
   private List<Decision> heldBack = new ArrayList<>();
@@ -89,16 +89,16 @@ final class DecisionHold implements ViewOpener.Cuts {
   /// time left, and the client may have waited for other homes. Only a client that is more distant
   /// than the nodes extends it beyond their [PauseLimit].
   private final class Expiry {
-    private final long cut;
+    private final long snapshotId;
     private final long startNanos = host.monotonicNanos();
     private final long firstNanos;
     private Loop.Timer timer;
     private boolean isExtended;
 
-    Expiry(long cut, long atNanos) {
-      this.cut = cut;
+    Expiry(long snapshotId, long atNanos) {
+      this.snapshotId = snapshotId;
       firstNanos = atNanos;
-      timer = host.loop().schedule(atNanos, () -> release(cut));
+      timer = host.loop().schedule(atNanos, () -> release(snapshotId));
     }
 
     void extendOnce(long holdNanos) {
@@ -108,7 +108,7 @@ final class DecisionHold implements ViewOpener.Cuts {
       if (!isExtended && atNanos > firstNanos) {
         isExtended = true;
         timer.cancel();
-        timer = host.loop().schedule(atNanos, () -> release(cut));
+        timer = host.loop().schedule(atNanos, () -> release(snapshotId));
       }
     }
   }
@@ -123,36 +123,37 @@ final class DecisionHold implements ViewOpener.Cuts {
     this.host = host;
     this.state = state;
     this.unfinished = unfinished;
-    state.locks().onPrepared(this::noteHomes);
+    state.locks().onPrepared(this::recordHomes);
   }
 
-  /// A step has reached the leader. What is proposed from now on is behind what it will see.
-  void arrived(NodeCall call, Operation.SnapshotOperation of) {
+  /// Called when a snapshot step reaches the leader, before leadership is confirmed. A hold starts
+  /// here, so that all decisions that it does not delay precede the state that the step sees.
+  void arrived(NodeCall call, Operation.SnapshotOperation snapshot) {
     long now = host.monotonicNanos();
     long timeoutNanos = call.deadlineNanos() - call.arrivedNanos();
     long holdNanos = Math.clamp(timeoutNanos / 3 * 5, HOLD_NANOS_MIN, HOLD_NANOS_MAX);
-    Hold hold = holds.get(of.cut());
-    if (hold != null && of.step().opensView()) {
+    Hold hold = holds.get(snapshot.cut());
+    if (hold != null && snapshot.step().opensView()) {
       hold.expiry().extendOnce(holdNanos);
     }
-    if (hold != null || of.step() != SnapshotStep.HOLD) {
+    if (hold != null || snapshot.step() != SnapshotStep.HOLD) {
       return;
     }
     if (heldBack.isEmpty()) {
       joinUntilNanos = now + holdNanos / 2;
     }
     if (now < joinUntilNanos) {
-      Expiry expiry = new Expiry(of.cut(), now + holdNanos);
-      Set<PartitionId> scope = new TreeSet<>(of.scope());
+      Expiry expiry = new Expiry(snapshot.cut(), now + holdNanos);
+      Set<PartitionId> scope = new TreeSet<>(snapshot.scope());
       // The view of a single partition shows one moment in any case.
       boolean pauses = scope.size() > 1 && scope.contains(call.request().envelope().partition());
-      long mark = pauses ? writes.start(of.cut()) : Long.MAX_VALUE;
-      holds.put(of.cut(), new Hold(scope, expiry, new TreeSet<>(), new ArrayList<>(), mark));
-      noteHomes();
+      long mark = pauses ? writes.start(snapshot.cut()) : Long.MAX_VALUE;
+      holds.put(snapshot.cut(), new Hold(scope, expiry, new TreeSet<>(), new ArrayList<>(), mark));
+      recordHomes();
     }
   }
 
-  private void noteHomes() {
+  private void recordHomes() {
     for (Hold hold : holds.values()) {
       state.prepared().stream()
           .filter(this::mayWriteOutsideHome)
@@ -171,22 +172,22 @@ final class DecisionHold implements ViewOpener.Cuts {
 
   @Override
   public void serve(
-      NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
-    Hold hold = holds.get(of.cut());
+      NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view) {
+    Hold hold = holds.get(snapshot.cut());
     if (hold == null) {
-      if (of.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
-        call.answer(of.step() == SnapshotStep.HOLD ? LATER : ENDED, null);
-      } else if (of.step().opensView()) {
+      if (snapshot.cut() != 0 && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
+        call.answer(snapshot.step() == SnapshotStep.HOLD ? RETRY_LATER : ENDED, null);
+      } else if (snapshot.step().opensView()) {
         view.accept(List.of());
       } else {
         call.answer(new Result.Missing(), null);
       }
       return;
     }
-    switch (of.step()) {
+    switch (snapshot.step()) {
       case HOLD -> {
         hold.waiting().add(call);
-        look();
+        answerSettledHolds();
       }
       case OPEN, OPEN_FOR_BACKUP -> {
         if (writes.hasAdmittedSince(hold.pauseMark())) {
@@ -194,19 +195,19 @@ final class DecisionHold implements ViewOpener.Cuts {
           call.answer(ENDED, null);
         } else {
           view.accept(List.copyOf(hold.homes()));
-          writes.end(of.cut());
+          writes.end(snapshot.cut());
         }
       }
       case RELEASE -> {
-        release(of.cut());
+        release(snapshot.cut());
         call.answer(new Result.Missing(), null);
       }
     }
   }
 
-  /// Proposes a decision, now or after the holds that it concerns.
+  /// Proposes a decision, immediately or after the holds that affect it.
   ///
-  /// @param partitions those in which the transaction has keys
+  /// @param partitions the partitions in which the transaction has keys
   void decide(Set<PartitionId> partitions, Runnable propose) {
     if (isHeld(partitions) && !Defect.CUT_WITHOUT_HOLD.isPlanted()) {
       DefensiveBranch.DECISION_HELD_FOR_SNAPSHOT.taken();
@@ -221,14 +222,14 @@ final class DecisionHold implements ViewOpener.Cuts {
     return !holds.isEmpty() && holds.values().stream().anyMatch(hold -> hold.views(partitions));
   }
 
-  /// A decision is applied, or never will be in this term.
+  /// Records that a decision is applied, or will not be applied in this term.
   void decided(Set<PartitionId> partitions) {
     proposed.remove(partitions);
-    look();
+    answerSettledHolds();
   }
 
   /// Responds to the holds whose viewed partitions have finished everything that is decided.
-  void look() {
+  void answerSettledHolds() {
     if (holds.isEmpty()) {
       return;
     }
@@ -251,20 +252,20 @@ final class DecisionHold implements ViewOpener.Cuts {
     calls.forEach(call -> call.answer(result, null));
   }
 
-  private void release(long cut) {
-    Hold hold = holds.remove(cut);
+  private void release(long snapshotId) {
+    Hold hold = holds.remove(snapshotId);
     if (hold == null) {
       return;
     }
     hold.expiry().timer.cancel();
     answer(hold, ENDED);
-    writes.end(cut);
+    writes.end(snapshotId);
     List<Decision> decisions = heldBack;
     heldBack = new ArrayList<>();
     decisions.forEach(each -> decide(each.partitions(), each.propose()));
   }
 
-  /// Another term has begun, or the replica ends: nothing is held any more.
+  /// Releases all holds, because the term has changed or the replica is closing.
   void end() {
     List.copyOf(holds.keySet()).forEach(this::release);
   }

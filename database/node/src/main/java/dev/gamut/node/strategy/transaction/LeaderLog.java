@@ -17,13 +17,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// The log of a partition as its leader uses it to end transactions: each entry once at a time.
-/// What ends one is asked for again and again until it is applied, and a node whose disk is full
-/// has little room for that.
+/// Submits a leader's transaction entries to its partition's log. Requests that end a transaction
+/// are retried until they are applied, so duplicates of an entry in flight are rejected. A node
+/// whose disk is full would have no space for them.
 final class LeaderLog {
-  private static final long ANSWER_NANOS = 1_000_000_000;
+  private static final long TIMEOUT_NANOS = 1_000_000_000;
 
-  private static final Result.Refused UNDER_WAY =
+  private static final Result.Refused IN_FLIGHT =
       Result.Refused.forNow(Result.Reason.RECOVERING, "the transaction is completing");
 
   private final ReplicaHost host;
@@ -31,12 +31,12 @@ final class LeaderLog {
   private final LongSupplier leadingTerm;
   private final Consumer<NodeCall> log;
 
-  /// In the log, and not applied.
-  private final Set<Entry> underWay = new HashSet<>();
+  /// The entries that were submitted but are not yet applied.
+  private final Set<Entry> inFlight = new HashSet<>();
 
   private record Entry(OperationId operation, Operation request) {}
 
-  /// @param leadingTerm the term in which the replica leads; 0 while it does not
+  /// @param leadingTerm returns the term while the replica is the leader, and otherwise 0
   LeaderLog(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -49,8 +49,8 @@ final class LeaderLog {
   }
 
   /// Returns how long the leader of another partition may take to log a step.
-  long answerNanos() {
-    return host.withRoundTrips(ANSWER_NANOS, 4);
+  long timeoutNanos() {
+    return host.withRoundTrips(TIMEOUT_NANOS, 4);
   }
 
   PartitionId partition() {
@@ -61,36 +61,36 @@ final class LeaderLog {
     return leadingTerm.getAsLong();
   }
 
-  /// Takes what begins or decides a transaction.
-  void begin(NodeCall call) {
+  /// Submits an entry that starts or decides a transaction, or a plain write.
+  void submit(NodeCall call) {
     log.accept(call);
   }
 
-  /// Takes what ends one.
-  void end(NodeCall call) {
+  /// Submits an entry that ends a transaction, unless an identical one is in flight.
+  void submitEnding(NodeCall call) {
     Entry entry = new Entry(call.request().envelope().operation(), call.request().operation());
-    if (!underWay.add(entry)) {
-      call.answer(UNDER_WAY, null);
+    if (!inFlight.add(entry)) {
+      call.answer(IN_FLIGHT, null);
       return;
     }
     log.accept(
         OwnCall.of(
             call,
             (result, receipt) -> {
-              underWay.remove(entry);
+              inFlight.remove(entry);
               call.answer(result, receipt);
             }));
   }
 
-  /// The same of the leader's own.
-  void end(OperationId operation, TransactionRequest request, Consumer<Result> done) {
+  /// Submits such an entry on behalf of the leader itself.
+  void submitEnding(OperationId operation, TransactionRequest request, Consumer<Result> done) {
     Envelope envelope =
         Envelope.own(
-            Priority.CONTROL, ANSWER_NANOS, descriptor.id(), descriptor.epoch(), operation, false);
-    end(
+            Priority.CONTROL, TIMEOUT_NANOS, descriptor.id(), descriptor.epoch(), operation, false);
+    submitEnding(
         new OwnCall(
             new Request(envelope, new Operation.OfTransaction(request)),
-            host.monotonicNanos() + ANSWER_NANOS,
+            host.monotonicNanos() + TIMEOUT_NANOS,
             (result, _) -> done.accept(result)));
   }
 }

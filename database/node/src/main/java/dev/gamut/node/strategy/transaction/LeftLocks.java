@@ -18,19 +18,19 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Ends locks that stay behind, at the leader of a participant: it asks the home. A home that knows
-/// nothing of a transaction decides against it there and then; so locks stay only as long as the
-/// home has no leader.
+/// Resolves orphaned locks on a participant's leader by querying the transaction's coordinator
+/// (home). A coordinator that does not know the transaction aborts it, so locks remain only while
+/// the coordinator has no leader.
 final class LeftLocks {
-  /// How long a home may leave locks here before it is asked.
-  private static final Limit ASK_AFTER_NANOS =
+  /// How long a transaction may stay prepared before its coordinator is queried.
+  private static final Limit RESOLVE_AFTER_NANOS =
       new Limit("transaction.resolve-delay", ofMillis(300), ofMillis(1), ofMillis(200));
 
   private final OtherPartitions others;
   private final Transactions state;
   private final LeaderLog log;
 
-  /// Since when this leader has seen what is prepared here, or last asked about it.
+  /// When this leader first saw each prepared transaction, or last queried its coordinator.
   private final TreeMap<TransactionId, Long> seenNanos = new TreeMap<>();
 
   LeftLocks(OtherPartitions others, Transactions state, LeaderLog log) {
@@ -39,47 +39,51 @@ final class LeftLocks {
     this.log = log;
   }
 
-  /// Another leader has seen nothing yet.
+  /// Resets the timeouts for a new term.
   void clear() {
     seenNanos.clear();
   }
 
-  void look(long nowNanos) {
-    Set<TransactionId> there = new HashSet<>();
+  void resolveOverdue(long nowNanos) {
+    Set<TransactionId> stillPrepared = new HashSet<>();
     for (Prepared each : List.copyOf(state.prepared())) {
-      there.add(each.id());
+      stillPrepared.add(each.id());
       Long since = seenNanos.putIfAbsent(each.id(), nowNanos);
-      if (since != null && ASK_AFTER_NANOS.isReachedBy(nowNanos - since)) {
+      if (since != null && RESOLVE_AFTER_NANOS.isReachedBy(nowNanos - since)) {
         seenNanos.put(each.id(), nowNanos);
         DefensiveBranch.ORPHANED_LOCKS_RESOLVED.taken();
-        askHome(each);
+        queryCoordinator(each);
       }
     }
-    seenNanos.keySet().retainAll(there);
+    seenNanos.keySet().retainAll(stillPrepared);
   }
 
-  private void askHome(Prepared of) {
+  private void queryCoordinator(Prepared prepared) {
     if (Defect.UNLOCK_UNDECIDED.isPlanted()) {
-      finish(of.id(), false);
+      finish(prepared.id(), false);
       return;
     }
     others.ask(
-        of.home(),
-        of.operation(),
+        prepared.home(),
+        prepared.operation(),
         new TransactionRequest.Abort(
-            of.request(), Outcome.Aborted.COLLISION, state.retries().fingerprintsOf(of)),
-        log.answerNanos(),
+            prepared.request(),
+            Outcome.Aborted.COLLISION,
+            state.retries().fingerprintsOf(prepared)),
+        log.timeoutNanos(),
         result -> {
           switch (result) {
             case Result.Written(Outcome.Unknown(Outcome.Cause cause)) when !cause.isFinal() -> {}
-            case Result.Written(Outcome outcome) -> finish(of.id(), outcome.written() != null);
-            case Result.Refused refused when isFinal(refused) -> finish(of.id(), false);
+            case Result.Written(Outcome outcome) ->
+                finish(prepared.id(), outcome.written() != null);
+            case Result.Refused refused when isFinal(refused) -> finish(prepared.id(), false);
             default -> {}
           }
         });
   }
 
-  /// Whether the home is gone, or has done another transaction by this one's operation id.
+  /// Returns whether the coordinator's table was dropped, or the operation ID belongs to another
+  /// transaction.
   private static boolean isFinal(Result.Refused refused) {
     return refused.equals(OtherPartitions.DROPPED)
         || refused.reason() == Result.Reason.OPERATION_ID_REUSED;
@@ -87,7 +91,7 @@ final class LeftLocks {
 
   private void finish(TransactionId id, boolean isCommitted) {
     if (log.leadingTerm() != 0) {
-      log.end(OperationId.NONE, new TransactionRequest.Finish(id, isCommitted), _ -> {});
+      log.submitEnding(OperationId.NONE, new TransactionRequest.Finish(id, isCommitted), _ -> {});
     }
   }
 }

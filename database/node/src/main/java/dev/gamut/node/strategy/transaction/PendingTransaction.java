@@ -46,12 +46,12 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction over several partitions at the leader of its home, from its request to its
-/// outcome.
+/// Runs two-phase commit for one multi-partition transaction on its coordinator, the leader of its
+/// home partition.
 ///
-/// Mostly it meets no other: all participants prepare at once. If its keys are contended it first
-/// waits for its turn in each partition ([LockQueue]), in the order of their ids. So no two
-/// transactions wait for each other, and none locks a key before it can have all.
+/// Without contention, all participants prepare concurrently. If its keys are contended, the
+/// transaction first waits for its turn in each partition ([LockQueue]), in partition ID order.
+/// Transactions therefore cannot deadlock, and none locks a key before it can lock all of them.
 final class PendingTransaction {
   /// The timeout of one attempt to prepare a participant.
   private static final long PREPARE_NANOS = 700_000_000;
@@ -65,26 +65,27 @@ final class PendingTransaction {
   private static final Limit RETRY_NANOS =
       new Limit("transaction.retry-delay", ofMillis(20), ofMillis(5), ofMillis(200));
 
-  private final TransactionCoordinator home;
+  private final TransactionCoordinator coordinator;
   private final List<NodeCall> callers = new ArrayList<>();
   private final NodeCall first;
   private final TransactionId id;
   private final CommitAttempt attempt;
   private SortedMap<PartitionId, List<Step>> parts = new TreeMap<>();
   private List<Integer> fingerprints = List.of();
-  private Outcome.@Nullable Aborted fault;
+  private Outcome.@Nullable Aborted abortReason;
 
-  /// Until then the present step may take, so that the caller hears in time that nothing was done.
+  /// The deadline of the current phase, early enough to report an abort before the client times
+  /// out.
   private long untilNanos;
 
-  /// Partitions that have yet to say whether they are ready.
+  /// The participants that have not responded to the prepare request.
   private final Set<PartitionId> awaited = new TreeSet<>();
 
-  /// Why a partition could not be asked, the last time.
-  private final Map<PartitionId, Result.Refused> troubles = new HashMap<>();
+  /// The latest error from each partition.
+  private final Map<PartitionId, Result.Refused> lastErrors = new HashMap<>();
 
-  /// Where each participant has locked its keys, for the session of the caller: a replica that has
-  /// applied that shows nothing of before.
+  /// The log positions of the participants' locks, for the client's session. A replica that has
+  /// applied its position cannot return a value from before the transaction.
   private SessionMark locked = SessionMark.NONE;
 
   /// Why the client must send the transaction again, unless another participant aborts it.
@@ -92,16 +93,16 @@ final class PendingTransaction {
 
   private boolean isOutdated;
   private boolean isAwaitingTurns;
-  private boolean hasMetCutover;
+  private boolean isBlockedByCutover;
   private boolean isAbandoned;
-  private Loop.@Nullable Timer timeUp;
+  private Loop.@Nullable Timer prepareTimer;
   private @Nullable TransactionEntry decision;
 
-  PendingTransaction(TransactionCoordinator home, NodeCall call, TransactionId id) {
-    this.home = home;
+  PendingTransaction(TransactionCoordinator coordinator, NodeCall call, TransactionId id) {
+    this.coordinator = coordinator;
     this.first = call;
     this.id = id;
-    this.attempt = new CommitAttempt(home, id);
+    this.attempt = new CommitAttempt(coordinator, id);
     callers.add(call);
   }
 
@@ -109,8 +110,8 @@ final class PendingTransaction {
     callers.add(call);
   }
 
-  private long halfOfTheTimeLeft() {
-    long now = home.host.monotonicNanos();
+  private long halfwayToDeadline() {
+    long now = coordinator.host.monotonicNanos();
     return now + (first.deadlineNanos() - now) / 2;
   }
 
@@ -127,39 +128,43 @@ final class PendingTransaction {
       return;
     }
     isOutdated = located.isOutdated();
-    if (isOutdated && home.markOutdated(id)) {
+    if (isOutdated && coordinator.markOutdated(id)) {
       // The client fetches the catalog from this node, and starts again with the same id.
       end(Result.Refused.ALTERED, null);
       return;
     }
     parts = located.steps();
     fingerprints = located.fingerprints();
-    if (home.state
+    if (coordinator
+        .state
         .retries()
         .isReused(operation(), new Operation.OfTransaction(abortFor(Outcome.Aborted.REUSED)))) {
       // Participants would store an outcome under the id. The log confirms the refusal.
       abort(Outcome.Aborted.REUSED);
       return;
     }
-    List<KeyUse> own = LockQueue.keys(parts.getOrDefault(home.partition(), List.of()));
-    boolean isContended = home.contended.containsAny(parts.values(), home.host.monotonicNanos());
-    isContended = isContended || home.queue.isBusy(id, own);
+    List<KeyUse> own = LockQueue.keys(parts.getOrDefault(coordinator.partition(), List.of()));
+    boolean isContended =
+        coordinator.contended.containsAny(parts.values(), coordinator.host.monotonicNanos());
+    isContended = isContended || coordinator.queue.isBusy(id, own);
     if (isContended || !located.inCutover().isEmpty()) {
-      untilNanos = halfOfTheTimeLeft();
+      untilNanos = halfwayToDeadline();
       isAwaitingTurns = true;
-      hasMetCutover = !located.inCutover().isEmpty() || home.state.locks().isAllLocked();
+      isBlockedByCutover =
+          !located.inCutover().isEmpty() || coordinator.state.locks().isAllLocked();
       awaitTurns(List.copyOf(isContended ? parts.keySet() : located.inCutover()));
     } else {
       prepareAll();
     }
   }
 
-  private void noteConflict() {
+  private void recordConflict() {
     // The retry of a distant client arrives later.
-    home.contended.add(parts.values(), home.host.withRoundTrips(home.host.monotonicNanos(), 4));
+    coordinator.contended.add(
+        parts.values(), coordinator.host.withRoundTrips(coordinator.host.monotonicNanos(), 4));
   }
 
-  // Its turns.
+  // Queue phase.
 
   private void awaitTurns(List<PartitionId> left) {
     if (!isAwaitingTurns) {
@@ -171,26 +176,27 @@ final class PendingTransaction {
       return;
     }
     PartitionId next = left.getFirst();
-    long now = home.host.monotonicNanos();
+    long now = coordinator.host.monotonicNanos();
     if (now >= untilNanos) {
-      stopWaiting(missing(next));
+      stopWaiting(abortAsUnavailable(next));
       return;
     }
     List<Step> steps = parts.getOrDefault(next, List.of());
-    if (next.equals(home.partition())) {
-      home.queue.await(id, LockQueue.keys(steps), untilNanos, result -> tookTurn(left, result));
-      home.schedule();
+    if (next.equals(coordinator.partition())) {
+      coordinator.queue.await(
+          id, LockQueue.keys(steps), untilNanos, result -> onTurnResponse(left, result));
+      coordinator.schedule();
     } else {
-      home.others.ask(
+      coordinator.others.ask(
           next,
           operation(),
           attempt.awaitTurn(next, steps),
           untilNanos - now,
-          result -> tookTurn(left, result));
+          result -> onTurnResponse(left, result));
     }
   }
 
-  private void tookTurn(List<PartitionId> left, Result result) {
+  private void onTurnResponse(List<PartitionId> left, Result result) {
     if (!isAwaitingTurns) {
       return;
     }
@@ -198,44 +204,45 @@ final class PendingTransaction {
     if (reason != null && mayRestart(left.getFirst())) {
       restart(reason);
     } else if (result.equals(LockQueue.COLLISION)) {
-      noteConflict();
+      recordConflict();
       stopWaiting(Outcome.Aborted.COLLISION);
-    } else if (result.equals(LockQueue.FREE) || result.equals(LockQueue.FREED)) {
-      if (result.equals(LockQueue.FREED)) {
-        noteConflict();
+    } else if (result.equals(LockQueue.GRANTED) || result.equals(LockQueue.GRANTED_AFTER_WAIT)) {
+      if (result.equals(LockQueue.GRANTED_AFTER_WAIT)) {
+        recordConflict();
       }
       awaitTurns(left.subList(1, left.size()));
     } else if (result instanceof Result.Refused refused && isFinal(refused)) {
       abort(rejected(refused));
     } else if (result.equals(Refusals.REPLACED)) {
       // A replaced table stays locked, so waiting would only use up the caller's time.
-      note(left.getFirst(), result);
-      abort(missing(left.getFirst()));
+      recordError(left.getFirst(), result);
+      abort(abortAsUnavailable(left.getFirst()));
     } else {
-      note(left.getFirst(), result);
-      home.host
+      recordError(left.getFirst(), result);
+      coordinator
+          .host
           .loop()
-          .schedule(home.host.monotonicNanos() + RETRY_NANOS.get(), () -> awaitTurns(left));
+          .schedule(coordinator.host.monotonicNanos() + RETRY_NANOS.get(), () -> awaitTurns(left));
     }
   }
 
-  private boolean mayRestart(PartitionId gone) {
+  private boolean mayRestart(PartitionId removed) {
     return !isOutdated
         && !hasOutcome()
-        && attempt.canRestart(holder -> tableOf(holder).equals(tableOf(gone)));
+        && attempt.canRestart(holder -> tableOf(holder).equals(tableOf(removed)));
   }
 
   private boolean hasOutcome() {
     return Stream.concat(Stream.of(id.request()), fingerprints.stream())
-        .anyMatch(each -> home.state.retries().hasFingerprint(operation(), each));
+        .anyMatch(each -> coordinator.state.retries().hasFingerprint(operation(), each));
   }
 
   /// Rejects this attempt without storing an abort, so that a retry with its ID can commit.
-  private void restart(Result.Refused why) {
+  private void restart(Result.Refused abortCause) {
     isAwaitingTurns = false;
     decision = null;
-    home.queue.leave(id);
-    attempt.restart(() -> end(why, null));
+    coordinator.queue.leave(id);
+    attempt.restart(() -> end(abortCause, null));
   }
 
   private TableId tableOf(PartitionId partition) {
@@ -243,32 +250,33 @@ final class PendingTransaction {
   }
 
   /// Stores no abort because of a cutover, so that a retry can commit if the cutover fails.
-  private void stopWaiting(Outcome.Aborted why) {
-    if ((hasMetCutover || home.state.locks().isAllLocked()) && !hasOutcome()) {
+  private void stopWaiting(Outcome.Aborted abortCause) {
+    if ((isBlockedByCutover || coordinator.state.locks().isAllLocked()) && !hasOutcome()) {
       restart(IN_CUTOVER);
     } else {
-      abort(why);
+      abort(abortCause);
     }
   }
 
-  // What the participants have to do first.
+  // Prepare phase.
 
   private void prepareAll() {
-    // Keys in the other partitions stay locked meanwhile, so a lasting outage gets one attempt.
-    boolean isOutage = !Collections.disjoint(home.unavailable, parts.keySet());
+    // Keys in the other partitions stay locked while waiting, so a lasting outage gets one attempt.
+    boolean isOutage = !Collections.disjoint(coordinator.unavailable, parts.keySet());
     long budgetNanos = isOutage ? PREPARE_NANOS : FAILOVER_NANOS;
     untilNanos =
         Math.min(
-            home.host.monotonicNanos() + home.host.withRoundTrips(budgetNanos, isOutage ? 6 : 12),
+            coordinator.host.monotonicNanos()
+                + coordinator.host.withRoundTrips(budgetNanos, isOutage ? 6 : 12),
             Math.max(
-                halfOfTheTimeLeft(),
-                first.deadlineNanos() - home.host.withRoundTrips(DECISION_NANOS, 4)));
+                halfwayToDeadline(),
+                first.deadlineNanos() - coordinator.host.withRoundTrips(DECISION_NANOS, 4)));
     awaited.addAll(parts.keySet());
-    // One that is led here may answer much later: once all replicas have what a table wants so.
-    timeUp = home.host.loop().schedule(untilNanos, this::timeIsUp);
+    // A participant on this node can exceed its timeout while it waits for all required replicas.
+    prepareTimer = coordinator.host.loop().schedule(untilNanos, this::onPrepareTimeout);
     parts.forEach(
         (partition, steps) -> {
-          if (partition.equals(home.partition())) {
+          if (partition.equals(coordinator.partition())) {
             answered(partition, null);
           } else {
             prepare(partition, attempt.prepare(partition, steps, fingerprints));
@@ -276,20 +284,20 @@ final class PendingTransaction {
         });
   }
 
-  private void timeIsUp() {
+  private void onPrepareTimeout() {
     DefensiveBranch.PREPARE_TIMED_OUT.taken();
-    home.unavailable.addAll(awaited);
-    List.copyOf(awaited).forEach(each -> answered(each, missing(each)));
+    coordinator.unavailable.addAll(awaited);
+    List.copyOf(awaited).forEach(each -> answered(each, abortAsUnavailable(each)));
   }
 
   private void prepare(PartitionId partition, TransactionRequest.Prepare request) {
-    long left = untilNanos - home.host.monotonicNanos();
+    long left = untilNanos - coordinator.host.monotonicNanos();
     if (left <= 0 || isAbandoned) {
-      answered(partition, missing(partition));
+      answered(partition, abortAsUnavailable(partition));
       return;
     }
-    long timeout = Math.min(left, home.host.withRoundTrips(PREPARE_NANOS, 6));
-    home.others.ask(
+    long timeout = Math.min(left, coordinator.host.withRoundTrips(PREPARE_NANOS, 6));
+    coordinator.others.ask(
         partition, operation(), request, timeout, result -> prepared(partition, request, result));
   }
 
@@ -298,12 +306,12 @@ final class PendingTransaction {
     Result.Refused reason = restartAfter(result);
     if (reason != null) {
       restartReason = reason;
-      note(partition, result);
-      answered(partition, mayRestart(partition) ? null : missing(partition));
+      recordError(partition, result);
+      answered(partition, mayRestart(partition) ? null : abortAsUnavailable(partition));
       return;
     }
     switch (result) {
-      case Result.Written(Outcome.Aborted why) -> answered(partition, why);
+      case Result.Written(Outcome.Aborted abortCause) -> answered(partition, abortCause);
       case Result.Written(Outcome.Applied(Version version)) -> {
         locked = locked.and(version.dot());
         answered(partition, null);
@@ -317,51 +325,53 @@ final class PendingTransaction {
       case Result.Refused refused when refused.equals(RedisLocks.LOCKED) && yieldsTo(partition) ->
           answered(partition, Outcome.Aborted.COLLISION);
       default -> {
-        note(partition, result);
-        home.host
+        recordError(partition, result);
+        coordinator
+            .host
             .loop()
             .schedule(
-                home.host.monotonicNanos() + RETRY_NANOS.get(), () -> prepare(partition, request));
+                coordinator.host.monotonicNanos() + RETRY_NANOS.get(),
+                () -> prepare(partition, request));
       }
     }
   }
 
   /// Prevents deadlocks: a large Redis command that holds locks waits only for later partitions.
   private boolean yieldsTo(PartitionId participant) {
-    return participant.compareTo(home.partition()) < 0
-        && RedisItems.advancesCommit(parts.getOrDefault(home.partition(), List.of()));
+    return participant.compareTo(coordinator.partition()) < 0
+        && RedisItems.advancesCommit(parts.getOrDefault(coordinator.partition(), List.of()));
   }
 
-  private void note(PartitionId partition, Result result) {
+  private void recordError(PartitionId partition, Result result) {
     if (result instanceof Result.Refused refused && refused.reason() != Result.Reason.TOO_LATE) {
-      troubles.put(partition, refused);
+      lastErrors.put(partition, refused);
     }
   }
 
-  private Outcome.Aborted missing(PartitionId partition) {
+  private Outcome.Aborted abortAsUnavailable(PartitionId partition) {
     return TransactionResults.missing(
-        partition, parts.getOrDefault(partition, List.of()), troubles.get(partition));
+        partition, parts.getOrDefault(partition, List.of()), lastErrors.get(partition));
   }
 
-  /// @param why the participant aborts the transaction; null if it does not
-  private void answered(PartitionId partition, Outcome.@Nullable Aborted why) {
+  /// @param abortCause the participant aborts the transaction; null if it does not
+  private void answered(PartitionId partition, Outcome.@Nullable Aborted abortCause) {
     if (!awaited.remove(partition)) {
       return;
     }
-    if (why == null) {
-      home.unavailable.remove(partition);
-    } else if (why.isCollision()) {
-      noteConflict();
+    if (abortCause == null) {
+      coordinator.unavailable.remove(partition);
+    } else if (abortCause.isCollision()) {
+      recordConflict();
     }
-    if (fault == null || (why != null && why.isCollision())) {
-      fault = why == null ? fault : why;
+    if (abortReason == null || (abortCause != null && abortCause.isCollision())) {
+      abortReason = abortCause == null ? abortReason : abortCause;
     }
     if (awaited.isEmpty()) {
-      if (timeUp != null) {
-        timeUp.cancel();
+      if (prepareTimer != null) {
+        prepareTimer.cancel();
       }
-      if (fault != null) {
-        abort(fault);
+      if (abortReason != null) {
+        abort(abortReason);
       } else if (restartReason != null) {
         restart(restartReason);
       } else {
@@ -370,69 +380,69 @@ final class PendingTransaction {
     }
   }
 
-  // What becomes of it.
+  // Decision phase.
 
   private void decide() {
     List<PartitionId> participants = new ArrayList<>(parts.keySet());
-    participants.remove(home.partition());
-    List<Step> own = parts.getOrDefault(home.partition(), List.of());
+    participants.remove(coordinator.partition());
+    List<Step> own = parts.getOrDefault(coordinator.partition(), List.of());
     TransactionEntry next =
         new TransactionEntry(
             first,
             new TransactionRequest.Decide(own, participants, id.request(), fingerprints),
             this::decided);
     decision = next;
-    home.hold.decide(
+    coordinator.hold.decide(
         parts.keySet(),
         () -> {
-          home.log.begin(next);
-          // What is proposed here from now on is applied after it.
-          home.queue.leave(id);
+          coordinator.log.submit(next);
+          // Anything proposed from here on is applied after the decision.
+          coordinator.queue.leave(id);
         });
   }
 
   private void decided(Result result, @Nullable Receipt receipt) {
-    home.hold.decided(parts.keySet());
+    coordinator.hold.decided(parts.keySet());
     Result.Refused reason = restartAfter(result);
     if (reason != null && attempt.canRestart(_ -> false)) {
       restart(reason);
     } else if (result instanceof Result.Refused refused && !isReused(result)) {
       abort(Outcome.Aborted.unavailable(-1, refused.message()));
     } else if (TOO_MANY.equals(result)) {
-      // That is not remembered: asked for again later, it could be committed without those who
-      // have been told to forget it.
+      // This outcome is not stored. Without an abort, a retry could commit after the participants
+      // had rolled back.
       abort(TOO_MANY_UNFINISHED);
     } else {
       if (result.equals(LockQueue.COLLISION)) {
-        noteConflict();
+        recordConflict();
       }
       settled(
           result, receipt != null && isCommitted(result) ? receipt.seeingAlso(locked) : receipt);
     }
   }
 
-  /// Only the log can say that it is not committed: another leader may have decided it before.
-  private void abort(Outcome.Aborted why) {
+  /// Logs an abort. Only the log determines the outcome, because another leader may have committed.
+  private void abort(Outcome.Aborted abortCause) {
     isAwaitingTurns = false;
-    home.queue.leave(id);
-    home.log.end(
+    coordinator.queue.leave(id);
+    coordinator.log.submitEnding(
         operation(),
-        abortFor(why),
+        abortFor(abortCause),
         result -> {
           if (result instanceof Result.Refused
               ? !isReused(result)
               : result.equals(TransactionCoordinator.LEADER_CHANGED)) {
             // This attempt cannot commit, but a retry can, so the participants must not abort.
             attempt.release();
-            end(home.isClosed() ? TransactionCoordinator.CLOSED : UNDECIDED, null);
+            end(coordinator.isClosed() ? TransactionCoordinator.CLOSED : UNDECIDED, null);
           } else {
             settled(result, null);
           }
         });
   }
 
-  private TransactionRequest abortFor(Outcome.Aborted why) {
-    return new TransactionRequest.Abort(id.request(), why, fingerprints);
+  private TransactionRequest abortFor(Outcome.Aborted abortCause) {
+    return new TransactionRequest.Abort(id.request(), abortCause, fingerprints);
   }
 
   private void settled(Result result, @Nullable Receipt receipt) {
@@ -440,35 +450,37 @@ final class PendingTransaction {
     boolean isOpen =
         result instanceof Result.Written(Outcome.Unknown(Outcome.Cause cause)) && !cause.isFinal();
     if (isOpen) {
-      // The participants will ask.
+      // The participants will query the coordinator.
       return;
     }
     TreeSet<PartitionId> participants = new TreeSet<>(parts.keySet());
-    participants.remove(home.partition());
+    participants.remove(coordinator.partition());
     // A stored outcome may be that of an earlier attempt, with other participants.
-    home.settled(id, participants, isCommitted(result) && home.state.mayAwaitCommit(id));
+    coordinator.settled(
+        id, participants, isCommitted(result) && coordinator.state.mayAwaitCommit(id));
   }
 
-  /// Replaces a result that is not the last word on the operation id with one that causes a retry.
+  /// Replaces a result that is not final for the operation ID with one that causes a retry.
   private Result forCallers(Result result) {
-    if (isReused(result) && isDecidedInOtherFormat(first.request(), id, home.state.retries())) {
+    if (isReused(result)
+        && isDecidedInOtherFormat(first.request(), id, coordinator.state.retries())) {
       // The next retry adopts the id of the stored outcome, and receives that outcome.
       return TransactionCoordinator.LEADER_CHANGED;
     }
     if (!(result instanceof Result.Written(Outcome.Aborted _))) {
       return result;
     }
-    // The copy may have taken over the outcomes before this abort, and may commit another attempt,
-    // or have done so. If the cutover is canceled, the retry receives the stored abort.
-    if (home.queue.isReplaced()) {
+    // The migration's target may have copied the outcomes before this abort, and may commit another
+    // attempt, or have done so. If the cutover is canceled, the retry receives the stored abort.
+    if (coordinator.queue.isReplaced()) {
       return Refusals.REPLACED;
     }
-    return home.state.locks().isAllLocked() ? IN_CUTOVER : result;
+    return coordinator.state.locks().isAllLocked() ? IN_CUTOVER : result;
   }
 
   /// Rejects this attempt because its replica no longer leads, unless it has passed a decision to
   /// the log, which then responds. A rejected attempt never continues, even in a later term.
-  void abandon(Result.Refused why) {
+  void abandon(Result.Refused abortCause) {
     if (decision != null) {
       return;
     }
@@ -476,16 +488,16 @@ final class PendingTransaction {
     attempt.release();
     isAwaitingTurns = false;
     awaited.clear();
-    if (timeUp != null) {
-      timeUp.cancel();
+    if (prepareTimer != null) {
+      prepareTimer.cancel();
     }
-    end(why, null);
+    end(abortCause, null);
   }
 
   void end(Result result, @Nullable Receipt receipt) {
-    if (home.isOver(id, this)) {
+    if (coordinator.unregister(id, this)) {
       if (decision != null) {
-        callers.subList(1, callers.size()).forEach(decision::tellPlace);
+        callers.subList(1, callers.size()).forEach(decision::reportPosition);
       }
       callers.forEach(call -> call.answer(result, receipt));
     }

@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 /// a transaction that it does not know ([LeftLocks]).
 public final class TransactionCoordinator {
   private static final RarePath EARLY_RESEND = new RarePath("transaction.finish-resent");
-  private static final Limit LOOK_NANOS =
+  private static final Limit CHECK_INTERVAL_NANOS =
       new Limit("transaction.maintenance-interval", ofMillis(100), ofMillis(10), ofMillis(300));
   private static final int OUTDATED_COUNT_MAX = 10_000;
 
@@ -88,20 +88,20 @@ public final class TransactionCoordinator {
   final Transactions state;
   final LockQueue queue;
   final LeaderLog log;
-  private final LeftLocks leftLocks;
+  private final LeftLocks orphanedLocks;
   final DecisionHold hold;
   final ContendedKeys contended = new ContendedKeys();
 
   /// The participants that were not prepared in time for their latest transaction.
   final Set<PartitionId> unavailable = new TreeSet<>();
 
-  /// Those that are being decided here.
+  /// The undecided transactions that this leader coordinates.
   private final Map<TransactionId, PendingTransaction> deciding = new HashMap<>();
 
-  /// What was committed and participants have yet to finish.
+  /// The committed transactions that some participants have yet to finish.
   private final Map<TransactionId, Finishing> finishing = new HashMap<>();
 
-  /// All have finished, and the home's log does not say so yet.
+  /// The transactions that all participants have finished, but whose commit record still exists.
   private final TreeSet<TransactionId> finished = new TreeSet<>();
 
   /// The latest transactions that were rejected because they address a replaced table.
@@ -116,11 +116,11 @@ public final class TransactionCoordinator {
   private long termStartNanos;
   private boolean isClosed;
 
-  private record Finishing(Set<PartitionId> left, long askedNanos) {}
+  private record Finishing(Set<PartitionId> remaining, long sentNanos) {}
 
-  /// @param queue of those who wait for what is prepared here
-  /// @param leadingTerm the term in which the replica leads; 0 while it does not
-  /// @param log takes what the log orders
+  /// @param queue the requests that wait for this partition's locks
+  /// @param leadingTerm returns the term while the replica is the leader, and otherwise 0
+  /// @param log submits an entry to the partition's log
   public TransactionCoordinator(
       ReplicaHost host,
       PartitionDescriptor descriptor,
@@ -134,7 +134,7 @@ public final class TransactionCoordinator {
     this.state = state;
     this.queue = queue;
     this.log = new LeaderLog(host, descriptor, leadingTerm, log);
-    this.leftLocks = new LeftLocks(others, state, this.log);
+    this.orphanedLocks = new LeftLocks(others, state, this.log);
     this.hold = new DecisionHold(host, state, this::unfinished);
   }
 
@@ -143,21 +143,21 @@ public final class TransactionCoordinator {
     confirmLeadership = confirm;
   }
 
-  /// Takes a request to the leader.
+  /// Handles a transaction request on the leader.
   public void handle(NodeCall call, TransactionRequest request) {
     followLeadership();
     OperationId operation = call.request().envelope().operation();
     switch (request) {
       case TransactionRequest.Submitted submitted -> commit(call, submitted);
-      case TransactionRequest.Abort(int of, _, _)
-          when deciding.containsKey(TransactionId.of(operation, of)) -> {
+      case TransactionRequest.Abort(int checksum, _, _)
+          when deciding.containsKey(TransactionId.of(operation, checksum)) -> {
         DefensiveBranch.ABORT_DURING_DECISION.taken();
         call.answer(UNDECIDED, null);
       }
       case TransactionRequest.Abort _ when awaitsRetries() -> call.answer(UNDECIDED, null);
-      case TransactionRequest.AwaitTurn(int of, List<KeyUse> keys) -> {
+      case TransactionRequest.AwaitTurn(int checksum, List<KeyUse> keys) -> {
         queue.await(
-            TransactionId.of(operation, of),
+            TransactionId.of(operation, checksum),
             keys,
             call.deadlineNanos(),
             result -> call.answer(result, null));
@@ -167,14 +167,14 @@ public final class TransactionCoordinator {
       case TransactionRequest.Finish(TransactionId id, boolean isCommitted) ->
           finish(call, id, isCommitted);
       case TransactionRequest.Release release -> {
-        log.end(call);
+        log.submitEnding(call);
         queue.release(release.transaction());
       }
       case TransactionRequest.Abort abort ->
           resolve(call, TransactionId.of(operation, abort.request()));
       case TransactionRequest.Close _ when state.isClosed() -> call.answer(closed(), null);
       case TransactionRequest.Close _ ->
-          log.end(
+          log.submitEnding(
               OwnCall.of(
                   call,
                   (result, _) ->
@@ -185,23 +185,23 @@ public final class TransactionCoordinator {
     }
   }
 
-  /// A step towards a cut has come, and is served once the replica has applied what was
-  /// acknowledged.
-  public void arrived(NodeCall call, Operation.SnapshotOperation of) {
+  /// Registers a snapshot step on arrival. [#serve] executes it once all acknowledged writes are
+  /// applied.
+  public void arrived(NodeCall call, Operation.SnapshotOperation snapshot) {
     followLeadership();
-    hold.arrived(call, of);
+    hold.arrived(call, snapshot);
   }
 
   /// Passes a write to the log, after any [WritePause].
   public void write(NodeCall call) {
-    hold.writes.admit(() -> log.begin(call));
+    hold.writes.admit(() -> log.submit(call));
   }
 
-  /// Serves it, see [ViewOpener.Cuts].
+  /// Executes a snapshot step. See [ViewOpener.SnapshotBarrier].
   public void serve(
-      NodeCall call, Operation.SnapshotOperation of, Consumer<List<PartitionId>> view) {
+      NodeCall call, Operation.SnapshotOperation snapshot, Consumer<List<PartitionId>> view) {
     followLeadership();
-    hold.serve(call, of, view);
+    hold.serve(call, snapshot, view);
   }
 
   /// Returns the participants that are not known to have finished a committed transaction.
@@ -209,8 +209,8 @@ public final class TransactionCoordinator {
     if (finished.contains(transaction.id())) {
       return List.of();
     }
-    Finishing asked = finishing.get(transaction.id());
-    return asked == null ? transaction.others() : asked.left();
+    Finishing progress = finishing.get(transaction.id());
+    return progress == null ? transaction.others() : progress.remaining();
   }
 
   private Result closed() {
@@ -226,7 +226,7 @@ public final class TransactionCoordinator {
       return;
     }
     queue.locking(id, keys);
-    log.begin(
+    log.submit(
         new TransactionEntry(
             call,
             prepare,
@@ -236,8 +236,9 @@ public final class TransactionCoordinator {
             }));
   }
 
-  /// Whether a stored "prepared" may stem from an attempt with another home, before a conversion.
-  /// That attempt may have been rolled back, so this home must not commit on the strength of it.
+  /// Returns whether a stored "prepared" result may come from an attempt with another coordinator,
+  /// before a migration. That attempt may have been rolled back, so this coordinator must not rely
+  /// on it.
   private boolean isOfEarlierAttempt(
       Result result, TransactionRequest.Prepare prepare, TransactionId id) {
     Version written = result instanceof Result.Written(Outcome outcome) ? outcome.written() : null;
@@ -246,10 +247,10 @@ public final class TransactionCoordinator {
         && (!prepare.fingerprints().isEmpty() || written.dot().origin() != descriptor.origin());
   }
 
-  /// Tells a participant the decision on a transaction that it has prepared. A commit counts only
-  /// if it was decided for this very [TransactionId], and not merely under its operation id.
+  /// Reports to a participant the decision on a transaction that it has prepared. A commit counts
+  /// only if it was decided for this exact [TransactionId], and not merely under its operation ID.
   private void resolve(NodeCall call, TransactionId id) {
-    log.end(
+    log.submitEnding(
         OwnCall.of(
             call,
             (result, receipt) -> {
@@ -260,13 +261,13 @@ public final class TransactionCoordinator {
 
   private void finish(NodeCall call, TransactionId id, boolean isCommitted) {
     if (!isCommitted && !queue.isLocking(id) && !state.isPrepared(id)) {
-      // It has only waited here, or not even that.
+      // The transaction holds no locks here; at most it is queued.
       queue.leave(id);
       call.answer(new Result.Missing(), null);
       return;
     }
     queue.ending(id);
-    log.end(
+    log.submitEnding(
         OwnCall.of(
             call,
             (result, receipt) -> {
@@ -341,63 +342,66 @@ public final class TransactionCoordinator {
     return isClosed;
   }
 
-  /// Whether nobody has answered the callers of a transaction yet; from now on somebody has.
-  boolean isOver(TransactionId id, PendingTransaction transaction) {
+  /// Unregisters a transaction. Returns true only once, to the caller that must respond to its
+  /// clients.
+  boolean unregister(TransactionId id, PendingTransaction transaction) {
     return deciding.remove(id, transaction);
   }
 
-  /// Tells the participants what a transaction has come to.
+  /// Sends a transaction's outcome to its participants.
   void settled(TransactionId id, Set<PartitionId> participants, boolean isCommitted) {
     if (isCommitted) {
       finish(id, participants);
     } else {
-      participants.forEach(each -> askToFinish(each, id, false, _ -> {}));
+      participants.forEach(each -> sendFinish(each, id, false, _ -> {}));
     }
   }
 
   private void finish(TransactionId id, Set<PartitionId> participants) {
     finishing.put(id, new Finishing(participants, host.monotonicNanos()));
     for (PartitionId each : List.copyOf(participants)) {
-      askToFinish(each, id, true, result -> finished(id, each, result));
+      sendFinish(each, id, true, result -> finished(id, each, result));
     }
   }
 
-  private void askToFinish(
+  private void sendFinish(
       PartitionId participant, TransactionId id, boolean isCommitted, Consumer<Result> done) {
     TransactionRequest request = new TransactionRequest.Finish(id, isCommitted);
-    others.ask(participant, OperationId.NONE, request, log.answerNanos(), done);
+    others.ask(participant, OperationId.NONE, request, log.timeoutNanos(), done);
   }
 
   private void finished(TransactionId id, PartitionId participant, Result result) {
-    Finishing of = finishing.get(id);
+    Finishing progress = finishing.get(id);
     boolean isDone = result instanceof Result.Missing || result.equals(OtherPartitions.DROPPED);
-    if (of != null && (isDone || Defect.FORGET_UNFINISHED_COMMIT.isPlanted())) {
-      of.left().remove(participant);
-      if (of.left().isEmpty()) {
+    if (progress != null && (isDone || Defect.FORGET_UNFINISHED_COMMIT.isPlanted())) {
+      progress.remaining().remove(participant);
+      if (progress.remaining().isEmpty()) {
         finishing.remove(id);
         finished.add(id);
       }
     }
-    hold.look();
+    hold.answerSettledHolds();
     schedule();
   }
 
-  /// Entries were applied, or leadership may have changed.
+  /// Called when entries were applied, or leadership may have changed.
   public void applied() {
     if (!state.prepared().isEmpty() || !state.decided().isEmpty() || !queue.isEmpty()) {
       schedule();
     }
-    hold.look();
+    hold.answerSettledHolds();
   }
 
-  /// Looks after what waits, in a moment.
+  /// Schedules a check of waiting requests and unfinished transactions.
   void schedule() {
     if (timer == null && !isClosed && log.leadingTerm() != 0) {
-      timer = host.loop().schedule(host.monotonicNanos() + LOOK_NANOS.get(), this::look);
+      timer =
+          host.loop()
+              .schedule(host.monotonicNanos() + CHECK_INTERVAL_NANOS.get(), this::checkPending);
     }
   }
 
-  private void look() {
+  private void checkPending() {
     timer = null;
     followLeadership();
     if (isClosed || term == 0) {
@@ -406,18 +410,18 @@ public final class TransactionCoordinator {
     long now = host.monotonicNanos();
     queue.expire();
     for (CommitRecord each : List.copyOf(state.decided())) {
-      Finishing asked = finishing.get(each.id());
-      if (asked != null
-          && (now - asked.askedNanos() >= log.answerNanos() || EARLY_RESEND.isTaken())) {
-        finish(each.id(), asked.left());
-      } else if (asked == null && !finished.contains(each.id())) {
+      Finishing progress = finishing.get(each.id());
+      if (progress != null
+          && (now - progress.sentNanos() >= log.timeoutNanos() || EARLY_RESEND.isTaken())) {
+        finish(each.id(), progress.remaining());
+      } else if (progress == null && !finished.contains(each.id())) {
         finish(each.id(), new TreeSet<>(each.others()));
       }
     }
     if (!finished.isEmpty() && !isForgetting) {
       isForgetting = true;
       List<TransactionId> all = List.copyOf(finished);
-      log.end(
+      log.submitEnding(
           OperationId.NONE,
           new TransactionRequest.Forget(all),
           _ -> {
@@ -425,7 +429,7 @@ public final class TransactionCoordinator {
             finished.removeAll(all);
           });
     }
-    leftLocks.look(now);
+    orphanedLocks.resolveOverdue(now);
     applied();
   }
 
@@ -435,27 +439,27 @@ public final class TransactionCoordinator {
         && host.monotonicNanos() < host.withRoundTrips(termStartNanos + RESEND_NANOS, 4);
   }
 
-  /// What is known only here belongs to one term.
+  /// Discards the in-memory state of the previous term if the term has changed.
   private void followLeadership() {
-    long leads = log.leadingTerm();
-    if (leads != term) {
-      term = leads;
+    long currentTerm = log.leadingTerm();
+    if (currentTerm != term) {
+      term = currentTerm;
       termStartNanos = host.monotonicNanos();
       finishing.clear();
       finished.clear();
-      leftLocks.clear();
+      orphanedLocks.clear();
       hold.end();
     }
   }
 
   /// Rejects the requests that wait for a lock, a snapshot or a participant.
-  public void leadershipLost(Result.Refused why) {
-    queue.leadershipLost(why);
+  public void leadershipLost(Result.Refused error) {
+    queue.leadershipLost(error);
     followLeadership();
-    List.copyOf(deciding.values()).forEach(each -> each.abandon(why));
+    List.copyOf(deciding.values()).forEach(each -> each.abandon(error));
   }
 
-  /// Called now and then.
+  /// Performs periodic work.
   public void runMaintenance() {
     followLeadership();
     // A retried commit can add an entry just before its commit record is deleted.
@@ -465,14 +469,14 @@ public final class TransactionCoordinator {
     applied();
   }
 
-  /// Adds which keys have been locked here for long, and by which home.
-  public void addFigures(Map<String, Long> figures) {
+  /// Adds the long-held locks and their coordinators to the metrics.
+  public void addFigures(Map<String, Long> metrics) {
     if (log.leadingTerm() == 0) {
       return;
     }
     for (Prepared each : state.prepared()) {
       long millis = host.wallMillis() - each.time().millis();
-      new LongLock(descriptor.id(), each.home(), millis).putInto(figures);
+      new LongLock(descriptor.id(), each.home(), millis).putInto(metrics);
     }
   }
 
