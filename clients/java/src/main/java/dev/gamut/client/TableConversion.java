@@ -8,6 +8,7 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.CatalogChange;
 import dev.gamut.wire.Intent;
 import java.time.Duration;
@@ -90,10 +91,10 @@ final class TableConversion {
       return false;
     }
     boolean isSame = found.id().equals(before);
-    if (!isSame && TableCopy.switchedMillis(found.spec()) != 0) {
+    if (!isSame && TableState.of(found).cutoverMillis() != 0) {
       return true;
     }
-    if (!isSame || TableCopy.copy(found.spec()) == null) {
+    if (!isSame || !TableState.of(found).isMigrating()) {
       throw new GamutException.BadRequestException(
           "table "
               + table.name()

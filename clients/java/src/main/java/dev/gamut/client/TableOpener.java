@@ -1,8 +1,8 @@
 package dev.gamut.client;
 
 import dev.gamut.model.TableAlteration;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 
 /// Opens a table: creates it if it is not there, and otherwise compares it with what is wanted.
 final class TableOpener {
@@ -56,7 +56,7 @@ final class TableOpener {
     try {
       missing.of(found);
     } catch (IllegalArgumentException e) {
-      if (TableCopy.wasConverted(found)) {
+      if (TableState.of(found).wasMigrated()) {
         // It was converted on purpose, and programs that name what it was have to start.
         return;
       }

@@ -2,6 +2,7 @@ package dev.gamut.client;
 
 import static dev.gamut.base.Invariant.requireGiven;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.base.Version;
 import dev.gamut.client.core.Call;
@@ -150,7 +151,9 @@ public final class Transaction {
       // It is still changed where it is kept: only there is known for how long it has yet to stay.
       case Call.Update update -> Optional.of(changed(update, read(table, key, item)));
       case null -> Optional.ofNullable(read(table, key, item)).map(Item.Sibling::value);
-      default -> Optional.empty();
+      case Call.Delete unused -> Optional.empty();
+      case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
+      case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + item.write);
     };
   }
 
@@ -178,8 +181,17 @@ public final class Transaction {
 
   void put(Table table, Key key, Value value, Condition condition) {
     Touched item = replace(table, key, condition);
-    boolean isThere = item.write instanceof Call.Put || item.write instanceof Call.Update;
-    if (condition instanceof Condition.Absent && isThere) {
+    boolean hasWrittenValue =
+        switch (item.write) {
+          case null -> false;
+          case Call.Put unused -> true;
+          case Call.Update unused -> true;
+          case Call.Delete unused -> false;
+          case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
+          case Call.Transact unused ->
+              throw Invariant.unreachable("not of one item: " + item.write);
+        };
+    if (condition instanceof Condition.Absent && hasWrittenValue) {
       throw refused(table.name(), key, "the transaction has already written this key");
     }
     item.write = new Call.Put(table.name(), key, value, item.condition, terms());
@@ -200,7 +212,10 @@ public final class Transaction {
               new Call.Update(table.name(), key, joined(before.change(), change), ALWAYS, terms());
           case Call.Put put ->
               put(item, update, changed(update, new Item.Sibling(Version.NONE, put.value())));
-          default -> put(item, update, changed(update, null));
+          case Call.Delete unused -> put(item, update, changed(update, null));
+          case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + item.write);
+          case Call.Transact unused ->
+              throw Invariant.unreachable("not of one item: " + item.write);
         };
   }
 

@@ -5,8 +5,8 @@ import dev.gamut.model.Key;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -41,7 +41,7 @@ final class PublishedKeys {
   }
 
   private static int previous(Table table, Offset.Start start) {
-    TableId replaced = TableCopy.replaced(table.spec());
+    TableId replaced = TableState.of(table).predecessor();
     return start == Offset.Start.RESNAPSHOT && replaced != null ? replaced.value() : 0;
   }
 

@@ -11,9 +11,9 @@ import dev.gamut.client.core.TableBoundCall;
 import dev.gamut.connector.Upserts;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableLineage;
+import dev.gamut.model.internal.TableState;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -138,7 +138,7 @@ final class TableFollower {
     }
     Table next =
         lineage.tables().stream()
-            .filter(each -> latest.table().equals(TableCopy.replaced(each.spec())))
+            .filter(each -> latest.table().equals(TableState.of(each).predecessor()))
             .findFirst()
             .orElse(null);
     boolean isComplete =

@@ -33,30 +33,39 @@ record TracedCall(
 
   /// Null for what gets no span: changes of the catalog, and what the client does by itself.
   static @Nullable TracedCall of(Call call) {
+    String operation = call.operationName();
+    if (operation == null) {
+      return null;
+    }
     return switch (call) {
       case Call.Get(var table, var key, var terms) ->
-          new TracedCall("get", table, 1, terms.level(), Subject.key(key));
+          new TracedCall(operation, table, 1, terms.level(), Subject.key(key));
       case Call.GetMany(var table, var keys, var terms) ->
-          new TracedCall("get", table, keys.size(), terms.level(), null);
-      case Call.Scan scan -> new TracedCall("scan", scan.table(), 1, scan.terms().level(), null);
-      case Call.Query query ->
-          new TracedCall("query", query.table(), 1, query.terms().level(), null);
-      case Call.Put put -> write("put", put.table(), put.key());
-      case Call.Delete delete -> write("delete", delete.table(), delete.key());
-      case Call.Update update -> write("change", update.table(), update.key());
-      case Call.PutMany(var table, var entries, var unused) ->
-          new TracedCall("put", table, entries.size(), null, null);
-      case Call.Transact(var parts, var unused) -> commit(parts);
+          new TracedCall(operation, table, keys.size(), terms.level(), null);
+      case Call.ItemRead read ->
+          new TracedCall(operation, read.table(), 1, read.terms().level(), null);
+      case Call.ItemWrite write -> write(operation, write);
       case Call.Named named -> of(named.write());
       case TableBoundCall bound -> of(bound.call());
-      case LockCall.Acquire acquire -> lock("lock", acquire.claim().lock());
-      case LockCall.Release unused -> lock("unlock", null);
+      case LockCall.Acquire acquire -> lock(operation, acquire.claim().lock());
+      case LockCall.Release unused -> lock(operation, null);
       case LockCall.Renew unused -> null;
       case LockCall.ListLocks unused -> null;
       case Call.OfTable unused -> null;
       case Call.OfCatalog unused -> null;
       case Call.OfCluster unused -> null;
       case BackupCall unused -> null;
+    };
+  }
+
+  private static TracedCall write(String operation, Call.ItemWrite write) {
+    return switch (write) {
+      case Call.Put put -> write(operation, put.table(), put.key());
+      case Call.Delete delete -> write(operation, delete.table(), delete.key());
+      case Call.Update update -> write(operation, update.table(), update.key());
+      case Call.PutMany(var table, var entries, var unused) ->
+          new TracedCall(operation, table, entries.size(), null, null);
+      case Call.Transact(var parts, var unused) -> commit(operation, parts);
     };
   }
 
@@ -69,10 +78,10 @@ record TracedCall(
     return new TracedCall(operation, null, 1, null, subject);
   }
 
-  private static TracedCall commit(List<Call.Part> parts) {
+  private static TracedCall commit(String operation, List<Call.Part> parts) {
     List<String> tables = parts.stream().map(Call.Part::table).distinct().toList();
     String table = tables.size() == 1 ? tables.getFirst() : null;
-    return new TracedCall("commit", table, parts.size(), null, null);
+    return new TracedCall(operation, table, parts.size(), null, null);
   }
 
   /// Whether one partition carries it out.

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// Records the timer `gamut.client.calls`, with the tags `operation`, `table` and `outcome`.
 final class CallTimers implements CallListener, MeterBinder {
   private static final String NONE = "none";
+  private static final String BATCH_SUFFIX = "_many";
 
   private final CompositeMeterRegistry registries = new CompositeMeterRegistry();
   private final Map<Labels, Timer> timers = new ConcurrentHashMap<>();
@@ -34,19 +35,29 @@ final class CallTimers implements CallListener, MeterBinder {
 
   @Override
   public @Nullable CallObserver begin(Call call) {
+    String operation = call.operationName();
+    if (operation == null) {
+      return null;
+    }
     return switch (call) {
       case Call.Named named -> begin(named.write());
       case TableBoundCall bound -> begin(bound.call());
-      case Call.Get get -> start("get", get.table());
-      case Call.GetMany get -> start("get_many", get.table());
-      case Call.Put put -> start("put", put.table());
-      case Call.PutMany put -> start("put_many", put.table());
-      case Call.Delete delete -> start("delete", delete.table());
-      case Call.Update update -> start("change", update.table());
-      case Call.Scan scan -> start("scan", scan.table());
-      case Call.Query query -> start("query", query.table());
-      case LockCall.Acquire unused -> start("lock", NONE);
+      case Call.GetMany many -> start(operation + BATCH_SUFFIX, many.table());
+      case Call.ItemRead read -> start(operation, read.table());
+      case Call.ItemWrite write -> beginWrite(operation, write);
+      case LockCall.Acquire unused -> start(operation, NONE);
       default -> null;
+    };
+  }
+
+  private @Nullable CallObserver beginWrite(String operation, Call.ItemWrite write) {
+    return switch (write) {
+      case Call.Put put -> start(operation, put.table());
+      case Call.Delete delete -> start(operation, delete.table());
+      case Call.Update update -> start(operation, update.table());
+      case Call.PutMany many -> start(operation + BATCH_SUFFIX, many.table());
+      // A commit is included in the timer of its transaction.
+      case Call.Transact unused -> null;
     };
   }
 

@@ -26,6 +26,40 @@ public sealed interface Call
   /// Time from the submission to the reply, retries included.
   long timeoutNanos();
 
+  /// Returns the name of this call in traces and timers, or null if it is not reported, as for
+  /// catalog changes and background work. A batch has the name of the operation on its items.
+  default @Nullable String operationName() {
+    return switch (this) {
+      case Get unused -> "get";
+      case GetMany unused -> "get";
+      case Scan unused -> "scan";
+      case Query unused -> "query";
+      case SliceScan unused -> null;
+      case Put unused -> "put";
+      case PutMany unused -> "put";
+      case Delete unused -> "delete";
+      case Update unused -> "change";
+      case Transact unused -> "commit";
+      case Named named -> named.write().operationName();
+      case TableBoundCall bound -> bound.call().operationName();
+      case LockCall.Acquire unused -> "lock";
+      case LockCall.Release unused -> "unlock";
+      case LockCall.Renew unused -> null;
+      case LockCall.ListLocks unused -> null;
+      case ReadChanges unused -> null;
+      case Explain unused -> null;
+      case GetConflicts unused -> null;
+      case CutTable unused -> null;
+      case ChooseLeader unused -> null;
+      case GetTable unused -> null;
+      case RecallTable unused -> null;
+      case OfNodes unused -> null;
+      case OfCatalog unused -> null;
+      case OfCluster unused -> null;
+      case BackupCall unused -> null;
+    };
+  }
+
   /// Is for one table, which must be there.
   sealed interface OfTable extends Call {
     String table();
@@ -177,10 +211,15 @@ public sealed interface Call
       requireGiven(key, "key");
       requireGiven(read, "read");
       if (write != null) {
-        Invariant.require(
-            write instanceof Put || write instanceof Delete || write instanceof Update,
-            "no write of one item: %s",
-            write);
+        boolean isSingleItem =
+            switch (write) {
+              case Put unused -> true;
+              case Delete unused -> true;
+              case Update unused -> true;
+              case PutMany unused -> false;
+              case Transact unused -> false;
+            };
+        Invariant.require(isSingleItem, "no write of one item: %s", write);
       }
       Invariant.require(
           !(read instanceof Condition.Fenced), "only writes are fenced, not what was read%s", "");

@@ -12,8 +12,8 @@ import dev.gamut.model.Member;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -109,8 +109,7 @@ public final class SiteScope {
     return table.strategy().hasQuorums()
         && (table.strategy().isOfSites() || table.quorums().write() == 1)
         && !table.quorums().sloppy()
-        && !TableCopy.isCopy(table)
-        && !TableCopy.isReplaced(table);
+        && !TableState.of(table).isTargetOrReplaced();
   }
 
   private static List<NodeId> coordinators(

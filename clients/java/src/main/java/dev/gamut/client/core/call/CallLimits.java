@@ -1,5 +1,6 @@
 package dev.gamut.client.core.call;
 
+import dev.gamut.base.Invariant;
 import dev.gamut.base.Text;
 import dev.gamut.client.core.BackupCall;
 import dev.gamut.client.core.Call;
@@ -112,7 +113,10 @@ final class CallLimits {
           switch (write) {
             case Call.Put put -> put.value().bytes().length();
             case Call.Update update -> update.change().size();
-            case null, default -> 0;
+            case null -> 0;
+            case Call.Delete unused -> 0;
+            case Call.PutMany unused -> throw Invariant.unreachable("not of one item: " + write);
+            case Call.Transact unused -> throw Invariant.unreachable("not of one item: " + write);
           };
     }
     return check(Limit.TRANSACTION_SIZE, size);

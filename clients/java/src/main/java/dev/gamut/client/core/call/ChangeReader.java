@@ -12,8 +12,8 @@ import dev.gamut.io.Loop;
 import dev.gamut.model.ChangePosition;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -176,7 +176,7 @@ public final class ChangeReader {
   }
 
   private boolean isReplaced() {
-    return table != null && TableCopy.isReplaced(table.spec());
+    return table != null && TableState.of(table).isReplaced();
   }
 
   /// Sets the time that is added to the timeout for the distance between the nodes.
@@ -273,7 +273,7 @@ public final class ChangeReader {
     if (reader != null && isBegun()) {
       takePages();
     }
-    TableId next = table != null && isReplaced() ? TableCopy.replacedBy(table.spec()) : null;
+    TableId next = table != null && isReplaced() ? TableState.of(table).successor() : null;
     if (next != null && reader != null && hasNone()) {
       continueIn(next);
       return;

@@ -21,8 +21,8 @@ import dev.gamut.model.Limits;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.PartitionPosition;
 import dev.gamut.model.Quorums;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.FeedEnd;
 import dev.gamut.wire.Operation.ReadChanges;
@@ -116,7 +116,7 @@ final class ConfirmedRead {
 
   void start() {
     if (!partition.isLeaderless()) {
-      boolean isReplaced = TableCopy.isReplaced(table.table().spec());
+      boolean isReplaced = TableState.of(table.table()).isReplaced();
       submit(spec(isReplaced ? page(ReadChanges.FROM_NOW) : FeedEnd.REQUEST), this::readUpTo);
       return;
     }

@@ -26,8 +26,8 @@ import dev.gamut.model.LostValue;
 import dev.gamut.model.PartitionBy;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.Result;
@@ -166,7 +166,7 @@ final class ConflictsRun {
   private Reply update(Reply.Conflict known) {
     long origin = known.lost().dot().origin();
     for (Table table : tables) {
-      if (TableCopy.isReplaced(table.spec())
+      if (TableState.of(table).isReplaced()
           && table.partitions().stream().anyMatch(each -> each.origin() == origin)) {
         Bytes encodedKey = known.key().encodedKey(table.spec().partitionBy());
         LostValue value =
@@ -315,7 +315,7 @@ final class ConflictsRun {
   /// Completes an entry of a replaced table. A restore lists one key, so other lists skip the
   /// lookup.
   private LostValue withLaterWrites(Table table, LostValue value) {
-    if (!TableCopy.isReplaced(table.spec())
+    if (!TableState.of(table).isReplaced()
         || LostValue.Absence.of(value.lost()) == LostValue.Absence.LATER_WRITE
         || !catalog.clusterVersion().isAtLeast(ClusterVersion.V0_6)) {
       return value;

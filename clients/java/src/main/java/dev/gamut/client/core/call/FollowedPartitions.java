@@ -8,7 +8,7 @@ import dev.gamut.model.ChangePosition;
 import dev.gamut.model.ChangeRecord;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.Operation.ReadChanges;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,7 +34,7 @@ final class FollowedPartitions {
       ChangePosition position) {
     boolean isFromNow = begin.kind() == ChangePosition.Kind.NOW;
     boolean isBehindOther =
-        position.kind() == ChangePosition.Kind.OF_TABLE && TableCopy.replaced(table.spec()) != null;
+        position.kind() == ChangePosition.Kind.OF_TABLE && TableState.of(table).hasPredecessor();
     Bytes start =
         isFromNow
             ? ReadChanges.FROM_NOW

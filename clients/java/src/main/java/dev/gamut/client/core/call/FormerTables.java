@@ -16,10 +16,10 @@ import dev.gamut.model.NameGeneration;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.FindFormerWrite;
 import dev.gamut.wire.FindFormerWrite.Verdict;
 import dev.gamut.wire.Operation;
@@ -88,7 +88,7 @@ final class FormerTables {
 
   private boolean isMigratedSince(String name, long millis) {
     Table table = view().catalog().table(name);
-    return table != null && TableCopy.switchedMillis(table.spec()) > millis;
+    return table != null && TableState.of(table).cutoverMillis() > millis;
   }
 
   private boolean hasChangedSince(String name, long millis) {

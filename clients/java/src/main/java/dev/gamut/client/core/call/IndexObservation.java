@@ -18,7 +18,7 @@ import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.SessionMark;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
+import dev.gamut.model.internal.TableState;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +50,7 @@ final class IndexObservation {
       return null;
     }
     boolean mayBeCopied =
-        TableCopy.replaced(table.spec()) != null
+        TableState.of(table).hasPredecessor()
             && (seen.isEmpty()
                 || seen.dots().stream().anyMatch(dot -> dot.origin() != partition.origin()));
     return mayBeCopied ? null : seen.dots().stream().mapToLong(Dot::sequence).max().orElse(0);

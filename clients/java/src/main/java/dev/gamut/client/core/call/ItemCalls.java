@@ -32,10 +32,10 @@ import dev.gamut.model.Level;
 import dev.gamut.model.Limits;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableOptions;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Value;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
 import dev.gamut.wire.RequestRules;
@@ -269,7 +269,7 @@ final class ItemCalls {
 
   /// Why a write is not sent; null for what may be.
   static Reply.@Nullable Failed refusal(Call.ItemWrite write, TableView table) {
-    if (TableCopy.isCopy(table.table().spec())) {
+    if (TableState.of(table.table()).isTarget()) {
       return Reply.Failed.of(
           Failure.Reason.BAD_REQUEST,
           "not sent: "

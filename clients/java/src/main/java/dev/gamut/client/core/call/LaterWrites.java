@@ -13,8 +13,8 @@ import dev.gamut.model.Level;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Receipt;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.FindLatestWrite;
 import dev.gamut.wire.Intent;
 import dev.gamut.wire.Operation;
@@ -39,7 +39,7 @@ record LaterWrites(
 
   /// Returns the version of the latest write in a table's successors, or null if it is unknown.
   @Nullable Version after(Table table) {
-    TableId id = TableCopy.replacedBy(table.spec());
+    TableId id = TableState.of(table).successor();
     if (id == null) {
       return Version.NONE;
     }
@@ -63,7 +63,7 @@ record LaterWrites(
     List<NodeId> complete =
         partition.replicas().stream().filter(node -> !partition.isRebuilding(node)).toList();
     Version latest = ask(complete, request, partition);
-    for (int i = 0; i < READS_MAX && latest == null && !TableCopy.isReplaced(table.spec()); i++) {
+    for (int i = 0; i < READS_MAX && latest == null && !TableState.of(table).isReplaced(); i++) {
       latest = ask(currentReplica(table, encodedKey), request, partition);
     }
     return latest;

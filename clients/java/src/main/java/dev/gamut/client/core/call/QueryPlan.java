@@ -12,6 +12,7 @@ import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.Token;
+import dev.gamut.model.internal.TableState;
 import org.jspecify.annotations.Nullable;
 
 /// What a query comes to in a table: a stretch of an index, of which every partition has a part.
@@ -46,7 +47,7 @@ record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
   }
 
   private boolean isConverted() {
-    return TableCopy.replaced(table.table().spec()) != null;
+    return TableState.of(table.table()).hasPredecessor();
   }
 
   private int statedOrder() {
@@ -57,7 +58,7 @@ record QueryPlan(TableView table, IndexSpec index, IndexRange range) {
     if (format != UNSTATED_ORDER) {
       return format == statedOrder();
     }
-    TableId previous = TableCopy.replaced(table.table().spec());
+    TableId previous = TableState.of(table.table()).predecessor();
     if (previous == null) {
       return true;
     }

@@ -10,8 +10,8 @@ import dev.gamut.client.core.operation.OperationDispatcher;
 import dev.gamut.model.OperationId;
 import dev.gamut.model.Outcome;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableSpec;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;
@@ -117,7 +117,7 @@ final class RepeatedWrite {
     Table table = view == null ? null : view.catalog().table(name);
     return view != null
         && table != null
-        && (TableCopy.switchedMillis(table.spec()) > millis
+        && (TableState.of(table).cutoverMillis() > millis
             || view.catalog().history().events().stream()
                 .anyMatch(event -> event.name().equals(name) && event.millis() > millis));
   }
@@ -162,13 +162,13 @@ final class RepeatedWrite {
     TableSpec spec = table.table().spec();
     if (!isRetry(age)
         || !(named.write() instanceof Call.ItemWrite write)
-        || !TableCopy.wasLeaderless(spec)
+        || !TableState.of(spec).wasLeaderless()
         || wasKnownBefore(table, age)
         || (asked.scope() != null && asked.scope().includes(table.table()))) {
       otherwise.run();
       return;
     }
-    long sinceMillis = sentMillis(age) - TableCopy.switchedMillis(spec);
+    long sinceMillis = sentMillis(age) - TableState.of(spec).cutoverMillis();
     CatalogView view = dispatcher.catalog().view();
     Table left = view == null ? null : view.catalog().replacedBy(table.table().id());
     TableView replaced = view == null || left == null ? null : view.table(left.name());

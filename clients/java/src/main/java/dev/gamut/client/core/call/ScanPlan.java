@@ -21,6 +21,7 @@ import dev.gamut.model.TableId;
 import dev.gamut.model.TableIdentity;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.Token;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.wire.RequestRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -176,7 +177,7 @@ public record ScanPlan(
   }
 
   private boolean isReorderedSince(TableId issuer) throws MalformedException {
-    if (issuer.equals(tableId()) || issuer.equals(TableCopy.replaced(table.table().spec()))) {
+    if (issuer.equals(tableId()) || issuer.equals(TableState.of(table.table()).predecessor())) {
       return !TableCopy.hasOrderOf(table.table(), issuer);
     }
     TableIdentity identity = TableIdentity.of(table.table());

@@ -15,6 +15,7 @@ import dev.gamut.model.Table;
 import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableLineage;
 import dev.gamut.model.UndoMark;
+import dev.gamut.model.internal.TableState;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -145,7 +146,7 @@ final class TableSearch {
       // The reader asks the catalog leader before it accepts this.
       done.accept(Reply.Failed.of(Failure.Reason.BAD_REQUEST, fault));
     } else if ((isOther && isNewest)
-        || (isFromStart && TableCopy.replaced(found.spec()) != null && found.isCut())) {
+        || (isFromStart && TableState.of(found).hasPredecessor() && found.isCut())) {
       findEarlier(found, position, done);
     } else if (!isNewest && (isOther || !found.isCut() || only >= found.partitions().size())) {
       isNewest = true;
@@ -258,7 +259,7 @@ final class TableSearch {
   /// @param failed what the reader was told
   /// @param later runs something after a pause
   void findAgain(Table table, Reply.Failed failed, Consumer<Runnable> later, Consumer<Reply> done) {
-    boolean wasReplaced = TableCopy.isReplaced(table.spec());
+    boolean wasReplaced = TableState.of(table).isReplaced();
     if (wasReplaced && failed.failure().reason() == Failure.Reason.NO_SUCH_TABLE) {
       done.accept(gone());
       return;

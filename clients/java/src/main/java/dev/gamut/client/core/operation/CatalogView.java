@@ -16,10 +16,10 @@ import dev.gamut.model.Member;
 import dev.gamut.model.NameGeneration;
 import dev.gamut.model.PartitionDescriptor;
 import dev.gamut.model.Table;
-import dev.gamut.model.TableCopy;
 import dev.gamut.model.TableHistory;
 import dev.gamut.model.TableId;
 import dev.gamut.model.TableRestore;
+import dev.gamut.model.internal.TableState;
 import dev.gamut.rpc.RequestChannel;
 import dev.gamut.rpc.RequestChannels;
 import dev.gamut.wire.Operation;
@@ -205,7 +205,7 @@ public final class CatalogView {
   /// Returns whether a read of the session must fetch the catalog first. A migration does not
   /// require that, because its cutover locks every replica that would serve the read.
   public boolean needsRefreshFor(SessionView session, @Nullable TableView table) {
-    boolean isMigrating = table != null && TableCopy.copy(table.table().spec()) != null;
+    boolean isMigrating = table != null && TableState.of(table.table()).isMigrating();
     return mayBeOutdatedFor(session, isMigrating ? null : table);
   }
 
@@ -244,7 +244,7 @@ public final class CatalogView {
   private @Nullable Route locateLookup(PendingOperation pending, PendingOperation.Where where) {
     Table former = catalog.table(where.id());
     if (former == null
-        || !TableCopy.isReplaced(former.spec())
+        || !TableState.of(former).isReplaced()
         || !(pending.operation instanceof Operation.Write)
         || pending.outcome.isCertain()
         || !needsLookup(pending)) {
@@ -270,7 +270,7 @@ public final class CatalogView {
         && pending.outcome.isCertain()
         && transaction.steps().stream()
             .map(Step::table)
-            .anyMatch(id -> !id.equals(home.id()) && TableCopy.isReplaced(table(id).spec()));
+            .anyMatch(id -> !id.equals(home.id()) && TableState.of(table(id)).isReplaced());
   }
 
   /// Returns whether the tables of a transaction still have the names by which it found them.
@@ -292,7 +292,7 @@ public final class CatalogView {
         || table == null
         || !(pending.operation instanceof Operation.Write write)
         || needsLookup(pending)
-        || !where.id().equals(TableCopy.replaced(table.table().spec()))) {
+        || !where.id().equals(TableState.of(table.table()).predecessor())) {
       return null;
     }
     SessionView session = pending.terms.session();

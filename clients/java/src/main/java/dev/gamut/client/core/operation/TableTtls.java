@@ -46,12 +46,21 @@ record TableTtls(CatalogView view, int undone) {
   /// Returns the table TTLs on which the fingerprint of an operation depends.
   private List<Long> defaults(@Nullable Operation operation, TableId table) {
     return switch (operation) {
-      case Operation.Put put when put.value().ttlMillis() == 0 -> List.of(ttlMillis(table));
+      case Operation.Write write ->
+          fingerprintsTableTtl(write) ? List.of(ttlMillis(table)) : List.of();
       case Operation.OfTransaction(TransactionRequest.Submitted all) ->
           all.steps().stream()
               .flatMap(step -> defaults(step.write(), step.table()).stream())
               .toList();
       case null, default -> List.of();
+    };
+  }
+
+  private static boolean fingerprintsTableTtl(Operation.Write write) {
+    return switch (write) {
+      case Operation.Put put -> put.value().ttlMillis() == 0;
+      case Operation.Delete unused -> false;
+      case Operation.Update unused -> false;
     };
   }
 
@@ -73,7 +82,8 @@ record TableTtls(CatalogView view, int undone) {
           new Operation.Put(key, condition, value.withTtl(ttlMillis(table)), expiresAt);
       case Operation.Update(var key, var condition, var change, int sizeMax) ->
           new Operation.Update(key, condition, change.createdFor(ttlMillis(table)), sizeMax);
-      default -> write;
+      case Operation.Put unused -> write;
+      case Operation.Delete unused -> write;
     };
   }
 
