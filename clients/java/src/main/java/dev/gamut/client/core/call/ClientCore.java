@@ -332,7 +332,7 @@ public final class ClientCore {
     SessionCheck.enter(call, view);
     String name = tableOf(call);
     if (name != null && table == null && !(call instanceof LockCall)) {
-      asked.answer(ErrorMessages.noSuchTable(name, view.catalog(), knowledge));
+      asked.answer(missingTable(name, view, knowledge));
       return;
     }
     for (String other : otherTablesOf(call)) {
@@ -342,7 +342,7 @@ public final class ClientCore {
         return;
       }
       if (found == null) {
-        asked.answer(ErrorMessages.noSuchTable(other, view.catalog(), knowledge));
+        asked.answer(missingTable(other, view, knowledge));
         return;
       }
       if (!found.table().isCut()) {
@@ -378,6 +378,12 @@ public final class ClientCore {
         asked.answer(new Reply.Changed(view.catalog().version()));
       }
     }
+  }
+
+  private static Reply missingTable(String name, CatalogView view, Knowledge knowledge) {
+    return knowledge == Knowledge.NEWEST
+        ? ErrorMessages.noSuchTable(name, view.catalog())
+        : ErrorMessages.unconfirmedTable(name);
   }
 
   /// Passes a reply on. A rejection may come from a table that was changed since the catalog was

@@ -5,7 +5,6 @@ import dev.gamut.base.Text;
 import dev.gamut.client.core.Failure;
 import dev.gamut.client.core.Failure.Reason;
 import dev.gamut.client.core.Reply;
-import dev.gamut.client.core.call.CatalogRefresh.Knowledge;
 import dev.gamut.model.Catalog;
 import dev.gamut.model.ConflictPolicy;
 import dev.gamut.model.IndexSpec;
@@ -216,16 +215,14 @@ public final class ErrorMessages {
         + " write";
   }
 
-  /// @param knowledge how new that catalog is
-  public static Reply noSuchTable(String name, Catalog catalog, Knowledge knowledge) {
-    return knowledge == Knowledge.NEWEST
-        ? noSuchTable(name, catalog)
-        : Reply.Failed.of(
-            Reason.UNAVAILABLE,
-            "not executed: no reachable node knows table '"
-                + name
-                + "', and the catalog has no leader to confirm whether it exists; retry"
-                + " when a majority of the catalog nodes are running");
+  /// Returns the error for a missing table whose absence the catalog leader has not confirmed.
+  public static Reply unconfirmedTable(String name) {
+    return Reply.Failed.of(
+        Reason.UNAVAILABLE,
+        "not executed: no reachable node knows table '"
+            + name
+            + "', and the catalog has no leader to confirm whether it exists; retry"
+            + " when a majority of the catalog nodes are running");
   }
 
   public static Reply noSuchTable(String name, Catalog catalog) {
