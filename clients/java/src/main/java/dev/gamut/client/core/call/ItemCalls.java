@@ -291,7 +291,16 @@ final class ItemCalls {
   static boolean isTooLarge(Call call, CatalogView view) {
     return switch (call) {
       case Call.Named named -> isTooLarge(named.write(), view);
+      case Call.ItemWrite write -> hasOversizedValue(write, view);
+      default -> false;
+    };
+  }
+
+  private static boolean hasOversizedValue(Call.ItemWrite write, CatalogView view) {
+    return switch (write) {
       case Call.Put put -> isTooLarge(put.value(), view.table(put.table()));
+      case Call.Delete unused -> false;
+      case Call.Update unused -> false;
       case Call.PutMany many ->
           many.entries().stream()
               .anyMatch(entry -> isTooLarge(entry.value(), view.table(many.table())));
@@ -301,7 +310,6 @@ final class ItemCalls {
                   part ->
                       part.write() instanceof Call.Put put
                           && isTooLarge(put.value(), view.table(part.table())));
-      default -> false;
     };
   }
 
