@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A call whose reply completes a future, on the loop.
+/// A call whose reply completes a future on the event loop.
 final class AsyncSubmission<T> extends Submission {
   final CompletableFuture<T> future;
   private final Function<Reply, T> result;
@@ -31,7 +31,7 @@ final class AsyncSubmission<T> extends Submission {
           }
         };
     if (observed != null) {
-      // Whoever cancels the future, or gives it a time limit, no longer waits for the reply.
+      // The call also ends for the observer if the caller cancels the future or lets it time out.
       var unused = future.whenComplete((unused2, failure) -> observed.ended(null, failure));
     }
   }

@@ -48,7 +48,7 @@ public final class AsyncTable {
     this(gamut, name, null, null, Intent.EXPLICIT, null);
   }
 
-  /// @param session that its calls belong to; null for none
+  /// @param session the session of its calls; null for none
   private AsyncTable(
       Gamut gamut,
       String name,

@@ -5,7 +5,7 @@ import dev.gamut.client.core.Reply;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A call whose thread waits for the reply, by parking: cheap for a virtual thread.
+/// A call whose thread parks until the reply arrives, which is cheap for a virtual thread.
 final class BlockingSubmission extends Submission {
   private final Thread caller = Thread.currentThread();
   private volatile @Nullable Reply reply;
@@ -27,7 +27,7 @@ final class BlockingSubmission extends Submission {
     LockSupport.unpark(caller);
   }
 
-  /// Waits for the reply, and says how long that took.
+  /// Waits for the reply, and reports the duration to the loop detector.
   Reply await(CallLoops loops) {
     long fromNanos = System.nanoTime();
     Reply arrived = await();
@@ -35,8 +35,8 @@ final class BlockingSubmission extends Submission {
     return arrived;
   }
 
-  /// Waits for the reply. Looks before it parks: on the way here the thread may have parked for
-  /// something else, and used up the permit that came with the reply or the failure.
+  /// Waits for the reply. It checks before parking, because the thread may have parked elsewhere
+  /// and consumed the permit that came with the reply or failure.
   Reply await() {
     while (true) {
       Reply arrived = reply;

@@ -12,27 +12,25 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds loops of single calls that a batch could replace (the N+1 problem), for any number of
-/// threads.
+/// Detects loops of single-item calls that a batch could replace (the N+1 problem). Thread-safe.
 ///
-/// Each thread counts the calls that it makes back to back, in one of a few slots that threads
-/// share by their numbers. A thread that finds another one's count there begins a new one: what is
-/// missed then is found later, and nothing is left behind by a thread that has ended. Only after
-/// fifteen calls is it looked who makes them, and again after thirty; the two must be the same
-/// place. It costs two looks at the clock and some arithmetic for each call, 0.2 µs together.
+/// Each thread counts its consecutive calls in a slot that its thread ID selects. A thread that
+/// finds another thread's count there starts a new one, so a missed loop is detected later and a
+/// terminated thread leaks nothing. The call site is captured after 15 calls and again after 30,
+/// and both must match. Each call costs two clock reads and some arithmetic, 0.2 µs in total.
 final class CallLoops {
   static final int CALLS = 30;
   static final int PLACES_MAX = 100;
   private static final int SLOTS = 256;
 
-  /// A thread that does something else for so long between two calls is in no such loop.
+  /// A longer gap between two calls means that the thread is not in such a loop.
   static final long PAUSE_NANOS = 5_000_000;
 
-  /// Looking for the caller takes some microseconds.
+  /// Limits the rate of stack walks, each of which takes several microseconds.
   static final long BETWEEN_LOOKS_NANOS = 50_000_000;
 
-  /// By so much each item makes a batch longer than the fastest single call; measured with three
-  /// nodes on one machine.
+  /// The time that each item adds to a batch, compared with the fastest single call. Measured with
+  /// three nodes on one machine.
   private static final int ITEM_NANOS = 20_000;
 
   private final Supplier<String> caller;
@@ -41,15 +39,15 @@ final class CallLoops {
   private final ConcurrentHashMap<String, CallLoop> found = new ConcurrentHashMap<>();
   private final AtomicLong nextLookNanos;
 
-  /// @param caller says where the calling thread is in the program
-  /// @param listener hears of each place once, on the thread that is there
+  /// @param caller returns the call site of the current thread
+  /// @param listener is notified once for each call site, on the calling thread
   CallLoops(Supplier<String> caller, Consumer<CallLoop> listener, long nowNanos) {
     this.caller = caller;
     this.listener = listener;
     nextLookNanos = new AtomicLong(nowNanos);
   }
 
-  /// For programs.
+  /// Returns a detector that logs each loop, for applications.
   static CallLoops logged() {
     return new CallLoops(CallLoops::place, CallLoops::log, System.nanoTime());
   }
@@ -61,7 +59,7 @@ final class CallLoops {
             () -> loop + ". ClientOptions.withLoopNotices(false) turns this notice off.");
   }
 
-  /// Calls of one thread, back to back. Only that thread changes it.
+  /// The consecutive calls of one thread. Only that thread modifies it.
   private static final class Run {
     private final long thread;
     private @Nullable Batch batch;
@@ -102,7 +100,7 @@ final class CallLoops {
     }
   }
 
-  /// The calling thread has made a call and waited for its end.
+  /// Records a blocking call that the current thread has completed.
   void ended(Call call, long fromNanos, long toNanos) {
     switch (TableBoundCall.unbound(call)) {
       case Call.Get get -> ended(Batch.GET_ALL, get.table(), fromNanos, toNanos);
@@ -162,8 +160,8 @@ final class CallLoops {
     return List.copyOf(found.values());
   }
 
-  /// The program's method that calls the client, and the one that calls it unless that is of a
-  /// framework.
+  /// Describes the application method that calls the client, and its caller unless that belongs to
+  /// a framework.
   private static String place() {
     List<StackWalker.StackFrame> frames =
         StackWalker.getInstance()
@@ -178,7 +176,7 @@ final class CallLoops {
         : line(first) + " (called at " + line(caller) + ")";
   }
 
-  /// What packages of one owner begin with, as in `com.example`.
+  /// Returns the first two components of a frame's package, such as `com.example`.
   private static String owner(StackWalker.StackFrame frame) {
     String type = frame.getClassName();
     int end = type.indexOf('.', type.indexOf('.') + 1);

@@ -78,7 +78,7 @@ public final class Gamut implements AutoCloseable, Locks {
 
   private final @Nullable CallLoops loops;
 
-  /// Null when nobody listens.
+  /// Null if the client has no call listener.
   private final @Nullable ObservedCalls observed;
 
   /// Completed when the core has stopped.
@@ -160,12 +160,12 @@ public final class Gamut implements AutoCloseable, Locks {
     return connect(ClientOptions.of(config), world);
   }
 
-  /// What a call may take that does not say so.
+  /// Returns the deadline of a call that specifies none.
   Duration deadline() {
     return options.deadline(world.dialer().clusterRoundTripNanos());
   }
 
-  /// What any call may take.
+  /// Returns the maximum deadline of a call.
   Duration longestDeadline() {
     return options.longestDeadline();
   }
@@ -496,7 +496,7 @@ public final class Gamut implements AutoCloseable, Locks {
     return observed == null ? null : observed.begin(call);
   }
 
-  /// Null when nobody listens to calls.
+  /// Returns null if the client has no call listener.
   @Nullable ObservedCalls observed() {
     return observed;
   }

@@ -7,8 +7,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/// The events that a program wants to hear of, on the client's own thread. Whatever a listener
-/// throws is logged, and harms neither the client nor other listeners.
+/// Delivers events to an application's listeners on the client's own thread. An exception from a
+/// listener is logged, and affects neither the client nor other listeners.
 final class Listeners<T> {
   private static final System.Logger LOG = System.getLogger(Gamut.class.getName());
 
@@ -28,7 +28,7 @@ final class Listeners<T> {
     }
   }
 
-  /// Events of circuit breakers, which the client's loop makes known to every thread.
+  /// Publishes the circuit breaker events of the client's loop to all threads.
   static final class ChannelEvents implements Consumer<ChannelStatus> {
     private final ConcurrentSkipListMap<String, ChannelStatus> open = new ConcurrentSkipListMap<>();
     private final Listeners<ChannelStatus> listeners = new Listeners<>();
@@ -37,7 +37,7 @@ final class Listeners<T> {
       listeners.add(listener);
     }
 
-    /// Those of which nothing better is known.
+    /// Returns the channels whose breaker is not closed.
     List<ChannelStatus> open() {
       return List.copyOf(open.values());
     }

@@ -7,13 +7,15 @@ import dev.gamut.io.Loop;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Hands calls from many threads to the loop: a stack that each pushes to with one compare-and-swap
-/// and that the loop takes whole (Treiber 1986). Only whoever finds it empty wakes the loop, so
-/// that many threads that call at once cost one wake-up, and their requests leave as one frame.
+/// Passes calls from application threads to the client's event loop.
 ///
-/// After [#close] nobody waits for ever: a call that is pushed too late for the loop's last look is
-/// answered by its own thread. Nor does anybody once the loop broke: the calls that the core has
-/// not answered are kept in a list of the loop's own, so that [#broken] can tell them.
+/// It is a lock-free stack (Treiber 1986): each thread pushes with a compare-and-swap, and the loop
+/// takes all entries at once. Only the thread that finds the stack empty wakes the loop, so
+/// concurrent calls cost one wake-up and their requests are sent in one frame.
+///
+/// No caller waits indefinitely. After [#close], a call that is pushed too late for the loop is
+/// rejected by its own thread. Calls that the core has not yet completed are tracked in a linked
+/// list, so that [#broken] can fail them if the loop crashes.
 final class Mailbox {
   static final Reply CLOSED =
       new Reply.Failed(new Failure(Failure.Reason.CLOSED, "the client is closed"));
@@ -25,7 +27,7 @@ final class Mailbox {
   private volatile boolean isClosed;
   private volatile @Nullable Throwable brokenBy;
 
-  /// The latest of the calls that the core has; the loop's.
+  /// The newest call that the core has accepted and not completed. Accessed only on the loop.
   private @Nullable Submission held;
 
   private boolean isDraining;
@@ -35,7 +37,7 @@ final class Mailbox {
     this.core = core;
   }
 
-  /// Takes a call; from any thread.
+  /// Submits a call. Thread-safe.
   void submit(Submission submission) {
     Submission before;
     do {
@@ -58,10 +60,10 @@ final class Mailbox {
     loop.post(submission.cancellation::cancel);
   }
 
-  /// Hands everything that has arrived to the core, in the order of arrival.
+  /// Passes all queued calls to the core, in the order of arrival.
   private void drain() {
     Submission next = oldestFirst(newest.getAndSet(null));
-    // All of them before any: what escapes from the core for one must not lose the others.
+    // Track all calls first, so that an exception for one of them cannot lose the others.
     for (Submission one = next; one != null; one = one.before) {
       hold(one);
     }
@@ -86,7 +88,7 @@ final class Mailbox {
     held = submission;
   }
 
-  /// A call that the core has answered; on the loop.
+  /// Stops tracking a call that the core has completed. Called on the loop.
   void release(Submission submission) {
     Submission earlier = submission.earlier;
     Submission later = submission.later;
@@ -103,8 +105,7 @@ final class Mailbox {
     submission.heldBy = null;
   }
 
-  /// The loop's work has ended because of this, and so has every call; on the loop, where nothing
-  /// runs any more.
+  /// Fails every call after an exception has stopped the loop. Called on the loop's thread.
   void broken(Throwable cause) {
     brokenBy = cause;
     refuseAll();
@@ -126,14 +127,14 @@ final class Mailbox {
     return reversed;
   }
 
-  /// From now on calls are refused; those in the mailbox too, unless the loop takes them first.
+  /// Rejects all further calls, and the queued calls that the loop has not yet taken.
   void close() {
     isClosed = true;
     refuseAll();
   }
 
-  /// Answers the calls that the core has closed without an answer: reads of several steps, which
-  /// wait for none any more; on the loop.
+  /// Rejects the calls that the closed core has left without a reply: multi-step reads that have no
+  /// operation in flight. Called on the loop.
   void end() {
     for (Submission one = held; one != null; one = held) {
       one.accept(CLOSED);

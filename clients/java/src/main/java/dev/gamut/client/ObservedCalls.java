@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells a [CallListener] of the calls of a client, and keeps what it throws from them.
+/// Reports a client's calls to a [CallListener], and shields them from the listener's exceptions.
 final class ObservedCalls {
   private static final System.Logger LOG = System.getLogger(Gamut.class.getName());
 
@@ -24,7 +24,7 @@ final class ObservedCalls {
     this.listener = listener;
   }
 
-  /// In the thread that makes the call. Null when the listener does not follow it.
+  /// Reports a new call on the caller's thread. Returns null if the listener ignores the call.
   @Nullable Observed begin(Call submitted) {
     Call call = TableBoundCall.unbound(submitted);
     CallObserver observer = asked(() -> listener.begin(call));
@@ -36,7 +36,7 @@ final class ObservedCalls {
     return observer == null ? null : new Observed(observer, null);
   }
 
-  /// Work for another thread, with what belongs to this one.
+  /// Wraps a task so that it runs on another thread with this thread's context.
   Runnable carry(Runnable work) {
     Runnable carried = asked(() -> listener.carry(work));
     return carried == null ? work : carried;
@@ -78,9 +78,8 @@ final class ObservedCalls {
     };
   }
 
-  /// A call, or a transaction, with its observer. It travels with the terms of the call in the
-  /// place of the session, because that sees every request and its receipt, and does all that the
-  /// session does.
+  /// Connects a call or transaction to its observer. It replaces the session in the call's terms,
+  /// because a session sees every request and receipt, and delegates to the real session.
   final class Observed implements DelegatingSessionView {
     private final CallObserver observer;
     private final @Nullable SessionView session;
@@ -91,7 +90,7 @@ final class ObservedCalls {
       this.session = session;
     }
 
-    /// The same call with this as its session, if it has terms.
+    /// Returns a copy of the call with this as its session. A call without terms is unchanged.
     Call follow(Call call) {
       return switch (call) {
         case Call.Get(var table, var key, var terms) -> new Call.Get(table, key, with(terms));
@@ -132,16 +131,16 @@ final class ObservedCalls {
       return terms.in(this);
     }
 
-    /// Tells the observer, the first time.
+    /// Notifies the observer that the call has ended. Later invocations do nothing.
     void ended(@Nullable Reply reply, @Nullable Throwable failure) {
       if (!isEnded.getAndSet(true)) {
         tell(() -> observer.ended(reply, failure));
       }
     }
 
-    /// A transaction runs anew.
+    /// Reports that a transaction is retried.
     ///
-    /// @param trouble null when others were in its way
+    /// @param failure the cause, or null for a conflict with other transactions
     void runsAnew(@Nullable GamutException trouble) {
       String reason = trouble == null ? "transaction_conflict" : trouble.refusal().label();
       tell(() -> observer.retried("", reason, 0));
@@ -164,7 +163,7 @@ final class ObservedCalls {
       tell(() -> observer.served(receipt));
     }
 
-    /// The observer wants them even if the call has no session.
+    /// The observer needs receipts even if the call has no session.
     @Override
     public boolean wantsReceipts() {
       return true;

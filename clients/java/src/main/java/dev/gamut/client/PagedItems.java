@@ -8,7 +8,7 @@ import java.util.NoSuchElementException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Items that are read page by page, as they are asked for.
+/// An iterator that fetches its items on demand, one page at a time.
 abstract class PagedItems<T> implements Iterator<T> {
   private final Gamut gamut;
   private final Function<Reply.Row, T> item;
@@ -20,7 +20,7 @@ abstract class PagedItems<T> implements Iterator<T> {
     this.item = item;
   }
 
-  /// The next page, which may be empty; null after the last.
+  /// Returns the next page, which may be empty, or null after the last page.
   abstract @Nullable List<Reply.Row> nextPage();
 
   @Override

@@ -1,7 +1,7 @@
 package dev.gamut.client;
 
-/// The pause between two attempts at something that others were in the way of: exponential backoff
-/// with full jitter, so that those who were in each other's way do not come back together.
+/// Delays the retries after a conflict. It uses exponential backoff with full jitter, so that
+/// conflicting clients do not retry together.
 final class Pauses {
   private static final long FIRST_NANOS = 2_000_000;
   private static final long NANOS_MAX = 250_000_000;
@@ -10,7 +10,7 @@ final class Pauses {
   private final long tryNanosMax;
   private int count;
 
-  /// @param tryNanosMax what the next try may need at the most, however long the last one took
+  /// @param tryNanosMax the most time to reserve for the next attempt, however long the last took
   Pauses(Scheduler scheduler, long tryNanosMax) {
     this.scheduler = scheduler;
     this.tryNanosMax = tryNanosMax;
@@ -20,11 +20,11 @@ final class Pauses {
     return count;
   }
 
-  /// Waits for a while.
+  /// Sleeps before the next attempt.
   ///
-  /// @param beganNanos when the last try began: where less time is left than that took, there is no
-  ///   further one, because it would end in doubt
-  /// @return whether there is time for another try
+  /// @param beganNanos when the last attempt started. No retry is made with less time than that
+  ///   attempt took, because its outcome would be unknown
+  /// @return whether there is time for another attempt
   boolean isTimeLeft(long beganNanos, long endNanos) {
     long ceiling = Math.min(NANOS_MAX, FIRST_NANOS << Math.min(count, 10));
     count++;

@@ -8,12 +8,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// The transactions of one client that have to run again. Where they want the same keys one runs at
-/// a time, in the order in which they came: together they would only be in each other's way again.
-/// From any thread.
+/// Orders the retries of one client's transactions. Those with overlapping keys run one at a time
+/// in order of arrival, because concurrent retries would conflict again. Thread-safe.
 ///
-/// The order spares work, and nothing depends on it. So nobody waits for a transaction whose own
-/// function he runs in, nor behind one that takes long.
+/// The order only saves work, and correctness does not depend on it. A transaction therefore never
+/// waits for an enclosing transaction on its own thread, or for one that takes long.
 final class RerunQueue {
   private static final long PATIENCE_NANOS = 1_000_000_000;
 
@@ -25,12 +24,12 @@ final class RerunQueue {
     this.scheduler = scheduler;
   }
 
-  /// A class, because two with the same keys are two.
+  /// A queued transaction. Not a record, because entries with equal keys must remain distinct.
   static final class Entry {
     private final Set<?> keys;
     private final Thread thread = Thread.currentThread();
 
-    /// When one that was in its way was last done.
+    /// When this entry was added, or a conflicting entry last finished.
     private long movedNanos;
 
     private Entry(Set<?> keys, long nowNanos) {
@@ -38,13 +37,13 @@ final class RerunQueue {
       this.keys = keys;
     }
 
-    /// Whether it is in the way of one on that thread that wants these.
+    /// Returns whether this entry blocks a transaction on the given thread with the given keys.
     private boolean isInTheWay(Thread of, Set<?> wanted) {
       return thread != of && !Collections.disjoint(keys, wanted);
     }
   }
 
-  /// Whether a transaction that runs again wants any of these.
+  /// Returns whether a retrying transaction on another thread uses any of these keys.
   synchronized boolean wants(Set<?> keys) {
     return entries.stream().anyMatch(each -> each.isInTheWay(Thread.currentThread(), keys));
   }
@@ -55,9 +54,9 @@ final class RerunQueue {
     return entry;
   }
 
-  /// Waits for those that came before and want the same, for as long as they get on.
+  /// Waits for the earlier entries with overlapping keys, as long as they make progress.
   ///
-  /// @return false if that took until the end
+  /// @return false if the deadline passed first
   boolean await(Entry entry, long endNanos) {
     while (true) {
       CompletableFuture<Boolean> removal;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// The results that callers get for replies: results, or exceptions.
+/// Converts replies into the results and exceptions of the public API.
 final class Results {
   private Results() {}
 
@@ -71,7 +71,7 @@ final class Results {
     throw failure(reply);
   }
 
-  /// A reply of the kind that a call has when it was carried out.
+  /// Returns the reply as the expected type, or throws the failure that it represents.
   static <R extends Reply> R as(Class<R> kind, Reply reply) {
     if (kind.isInstance(reply)) {
       return kind.cast(reply);

@@ -6,28 +6,28 @@ import dev.gamut.client.core.operation.Cancellation;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A call on its way from its thread to the loop, and its reply on the way back.
+/// A call that an application thread passes to the event loop, and the receiver of its reply.
 abstract class Submission implements Consumer<Reply> {
   final Call call;
 
-  /// Null when nobody follows the call.
+  /// Null if the call has no observer.
   final ObservedCalls.@Nullable Observed observed;
 
   /// Stops the writes of the call. Set before it is submitted.
   Cancellation cancellation = Cancellation.local();
 
-  /// In whose name; null for the client itself. Set before it is submitted.
+  /// The user on whose behalf the call runs; null for the client's own. Set before submission.
   @Nullable String principal;
 
-  /// The one submitted before it, while both wait in the mailbox.
+  /// The link to the adjacent submission while both are queued in the mailbox.
   @Nullable Submission before;
 
-  /// Its neighbours among those that the core has and has not answered; touched by the loop only.
+  /// The links in the mailbox's list of calls in progress. Accessed only on the loop.
   @Nullable Submission earlier;
 
   @Nullable Submission later;
 
-  /// Where it is one of those; null before and after.
+  /// The mailbox that tracks this call while it is in progress; otherwise null.
   @Nullable Mailbox heldBy;
 
   private boolean isAnswered;
@@ -37,7 +37,8 @@ abstract class Submission implements Consumer<Reply> {
     this.observed = observed;
   }
 
-  /// Takes the first reply: what is left of a call that a defect ended may bring another.
+  /// Delivers the first reply and ignores later ones. A call that an unexpected exception has ended
+  /// can still produce another reply.
   @Override
   public final void accept(Reply reply) {
     if (isAnswered) {
@@ -57,10 +58,10 @@ abstract class Submission implements Consumer<Reply> {
     }
   }
 
-  /// Hands the reply to whoever waits.
+  /// Delivers the reply to the caller.
   abstract void answer(Reply reply);
 
-  /// There will be no reply.
+  /// Ends the call without a reply, and notifies its observer.
   final void fail(Breakage breakage) {
     if (observed != null) {
       observed.ended(null, breakage.exception());
@@ -68,12 +69,12 @@ abstract class Submission implements Consumer<Reply> {
     end(breakage);
   }
 
-  /// Says to whoever waits that there will be no reply.
+  /// Notifies the caller that no reply will arrive.
   abstract void end(Breakage breakage);
 
-  /// A defect of the client.
+  /// An unexpected exception in the client.
   ///
-  /// @param isWhole whether it ended the client, and not only this call
+  /// @param isFatal whether it stopped the whole client, and not only this call
   record Breakage(Throwable defect, boolean isWhole) {
     GamutException.BrokenException exception() {
       return new GamutException.BrokenException(defect, isWhole);

@@ -73,7 +73,7 @@ public final class Table {
     return table(new Call.GetTable(name(), deadline().toNanos()));
   }
 
-  /// Returns the table as this client last saw it, without asking a node. It may be stale.
+  /// Returns the table as this client last saw it, without querying a node. It may be stale.
   dev.gamut.model.Table known() {
     return table(new Call.RecallTable(name(), deadline().toNanos()));
   }
@@ -117,7 +117,7 @@ public final class Table {
     return replacement;
   }
 
-  /// Null when nobody listens to calls.
+  /// Returns null if the client has no call listener.
   @Nullable ObservedCalls observedCalls() {
     return gamut.observed();
   }

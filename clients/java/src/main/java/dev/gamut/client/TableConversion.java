@@ -39,7 +39,7 @@ final class TableConversion {
     }
     Catalog catalog = gamut.catalog();
     var members = catalog.members();
-    // An alteration says keys as text, in which a comma divides them.
+    // An alteration encodes split keys as comma-separated text, so it cannot carry all of them.
     TableSpec copy =
         wanted.splitAt().isEmpty() ? alteration.ofCopy(now, members) : wanted.forMembers(members);
     TableSpec target = copy.isCutLater() ? split(copy) : copy;

@@ -4,7 +4,8 @@ import dev.gamut.model.TableAlteration;
 import dev.gamut.model.TableSpec;
 import dev.gamut.model.internal.TableState;
 
-/// Opens a table: creates it if it is not there, and otherwise compares it with what is wanted.
+/// Opens a table: creates it if it does not exist, and otherwise compares it with the requested
+/// definition.
 final class TableOpener {
   private static final System.Logger LOG = System.getLogger(Gamut.class.getName());
   private static final int TRIES = 3;
@@ -17,9 +18,9 @@ final class TableOpener {
     this.wanted = wanted;
   }
 
-  /// Looks, creates, and looks again when another program was faster, or when nobody can say
-  /// whether the table was created. While the catalog has no leader, nobody can say whether there
-  /// is a table that the nodes do not know: to create it waits for the next leader.
+  /// Looks the table up and creates it if necessary. The lookup is repeated if another client
+  /// created it first, or if the outcome of the creation is unknown. Without a catalog leader, a
+  /// table that the nodes do not know may still exist, so creation waits for the next leader.
   Table open() {
     Table table = gamut.table(wanted.name());
     GamutException failure = null;
@@ -46,8 +47,8 @@ final class TableOpener {
     throw failure == null ? new IllegalStateException("not tried") : failure;
   }
 
-  /// A table that can be made as wanted without moving an item is taken as it is: a program with a
-  /// new setting starts, and its log names the command that changes the table.
+  /// Accepts a table that could be altered to the requested definition without moving data. An
+  /// application with a new setting then starts, and logs the command that alters the table.
   private void requireSame(TableSpec found) {
     TableAlteration missing = TableAlteration.towards(wanted, found);
     if (missing.isNothing()) {
@@ -57,7 +58,7 @@ final class TableOpener {
       missing.of(found);
     } catch (IllegalArgumentException e) {
       if (TableState.of(found).wasMigrated()) {
-        // It was converted on purpose, and programs that name what it was have to start.
+        // The table was migrated deliberately, and applications with its old definition must start.
         return;
       }
       throw new GamutException.TableExistsException(

@@ -49,18 +49,18 @@ public final class Transaction {
 
   private record ItemKey(String table, Key key) {}
 
-  /// A key as this transaction has seen and changed it.
+  /// The reads and buffered writes of this transaction for one key.
   private static final class Touched {
-    /// What must still hold of it; nothing if it was not read.
+    /// The condition that validates the read at commit; `ALWAYS` if the key was not read.
     Condition read = ALWAYS;
 
     Item.@Nullable Sibling found;
     Call.@Nullable ItemWrite write;
 
-    /// What its first write wants of the item.
+    /// The condition of the first write to the key.
     Condition condition = ALWAYS;
 
-    /// Where it stands among those that are written.
+    /// The position of the key in the order of writes.
     int writeOrder = Integer.MAX_VALUE;
 
     void saw(ReadResult result) {
@@ -124,7 +124,7 @@ public final class Transaction {
     return items.computeIfAbsent(new ItemKey(table.name(), key), unused -> new Touched());
   }
 
-  /// A key that is about to be written.
+  /// Returns the state of a key that is about to be written.
   private Touched write(Table table, Key key, Condition condition) {
     Touched item = touch(table, key);
     if (item.write == null) {
@@ -134,8 +134,8 @@ public final class Transaction {
     return item;
   }
 
-  /// One whose value is about to be replaced. A change that was asked for before is tried here, so
-  /// that it is not lost when it is not possible.
+  /// Returns the state of a key whose value is about to be replaced. A buffered document change is
+  /// evaluated first, so that its failure is still reported.
   private Touched replace(Table table, Key key, Condition condition) {
     Touched item = write(table, key, condition);
     if (item.write instanceof Call.Update) {
@@ -148,7 +148,7 @@ public final class Transaction {
     Touched item = touch(table, key);
     return switch (item.write) {
       case Call.Put put -> Optional.of(put.value());
-      // It is still changed where it is kept: only there is known for how long it has yet to stay.
+      // The change is still applied on the server, because only the server knows the remaining TTL.
       case Call.Update update -> Optional.of(changed(update, read(table, key, item)));
       case null -> Optional.ofNullable(read(table, key, item)).map(Item.Sibling::value);
       case Call.Delete unused -> Optional.empty();
@@ -165,7 +165,7 @@ public final class Transaction {
     return item.found;
   }
 
-  /// The same of several keys, of which those that are not known yet are read at once.
+  /// Reads several keys, fetching those that have not been read yet in one batch.
   List<Optional<Value>> getAll(Table table, List<Key> keys) {
     List<Key> unread =
         keys.stream().distinct().filter(key -> touch(table, key).read.equals(ALWAYS)).toList();
@@ -226,7 +226,7 @@ public final class Transaction {
     return new DocumentChange(steps, first.initial(), ttl);
   }
 
-  /// Puts what a change has made of what this transaction wrote before.
+  /// Returns a put of the document that results from applying a change to a buffered write.
   private Call.Put put(Touched item, Call.Update update, Value document) {
     boolean isForEver = update.change().ttlMillis() == Value.FOREVER;
     Value kept = isForEver ? document.withTtl(Value.FOREVER) : document;
@@ -256,8 +256,8 @@ public final class Transaction {
         part == null ? null : part.key());
   }
 
-  /// Whether what was read was so at one moment, as far as can be found out: after a refusal, at
-  /// the moment of that.
+  /// Validates the reads without writing. Returns false only if they are found to be inconsistent.
+  /// After an abort, they are validated as of that abort.
   boolean wasConsistent() {
     items.values().forEach(item -> item.write = null);
     try {
@@ -267,7 +267,7 @@ public final class Transaction {
     }
   }
 
-  /// What it has read or written so far.
+  /// Returns the keys that were read or written so far.
   Set<?> keys() {
     return Set.copyOf(items.keySet());
   }
@@ -276,13 +276,14 @@ public final class Transaction {
     return writeCount > 0;
   }
 
-  /// Why it is worth running anew; null if others were in the way.
+  /// Returns the failure that requires a retry, or null if the cause was a conflict.
   @Nullable GamutException trouble() {
     return trouble;
   }
 
-  /// @return false if others were in the way or a partition was away, so that it is worth running
-  ///   anew
+  /// Commits the transaction.
+  ///
+  /// @return false if it should be retried, after a conflict or because a partition is unavailable
   boolean commit() {
     boolean isRefused = isEnded;
     isEnded = true;
@@ -310,7 +311,7 @@ public final class Transaction {
     return switch (outcome) {
       case Outcome.Applied unused2 -> true;
       case Outcome.Aborted aborted when aborted.isCollision() -> false;
-      // Whatever became of it, nothing was to be done.
+      // A read-only transaction can be retried whatever its outcome was.
       case Outcome.Unknown unused2 when !isWritten -> false;
       case Outcome.Aborted aborted -> throw refused(transact, aborted);
       case Outcome.Rejected unused2 -> throw Results.failure(reply);
@@ -328,7 +329,7 @@ public final class Transaction {
     return WriteTerms.within(left().toNanos());
   }
 
-  /// For one call: a transaction may have more time than a call is given.
+  /// Returns the timeout of the next call. A transaction may have more time than one call can.
   private Duration left() {
     long longest = gamut.longestDeadline().toNanos();
     return Duration.ofNanos(Math.clamp(endNanos - gamut.scheduler().nanoTime(), 1, longest));

@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Runs a transaction until others were not in its way, or its time is up.
+/// Runs a transaction, and retries it after conflicts until it commits or its deadline passes.
 final class TransactionLoop {
-  /// What a try may need at the most: one that met a failing node says nothing of the next.
+  /// The most time that is reserved for a retry. An attempt that a failing node has delayed does
+  /// not predict the duration of the next.
   private static final long TRY_NANOS_MAX = 500_000_000;
 
   private static final RarePath RERUN = new RarePath("client.transaction-rerun");
@@ -49,7 +50,7 @@ final class TransactionLoop {
         Transaction transaction = new Transaction(gamut, endNanos);
         try {
           T result = body.apply(transaction);
-          // Those that run again come first.
+          // Transactions that are already retrying take precedence.
           boolean isLate =
               entry == null
                   && transaction.writes()
@@ -96,8 +97,8 @@ final class TransactionLoop {
                 + " more keys");
   }
 
-  /// Whether it says what became of a call. All else may come of what was read, and that may not
-  /// fit together: then it counts for nothing.
+  /// Returns whether an exception reports the outcome of a call. Any other exception may result
+  /// from inconsistent reads, and is then discarded.
   private static boolean isOfCall(Throwable thrown) {
     return thrown instanceof GamutException
         && !(thrown instanceof GamutException.TransactionRefusedException);

@@ -2,12 +2,12 @@ package dev.gamut.channel;
 
 import dev.gamut.resilience.CircuitBreaker;
 
-/// How a node looks to those who send it requests.
+/// The health of a node as seen by a sender of requests.
 ///
-/// @param address `host:port`
-/// @param breaker open while work that other nodes can do goes to them, half-open while a request
-///   tries whether the node is well again
-/// @param reason why it is not closed; empty when it is
-/// @param pauseNanos for how long it is open, until another request may try; 0 when it is not open
+/// @param address the node's address in the form `host:port`
+/// @param breaker open while requests that other nodes can serve are routed to them; half-open
+///   while a trial request checks whether the node has recovered
+/// @param reason why the breaker is not closed; empty if it is closed
+/// @param pauseNanos the time until an open breaker admits a trial request; 0 if it is not open
 public record ChannelStatus(
     String address, CircuitBreaker.State breaker, String reason, long pauseNanos) {}

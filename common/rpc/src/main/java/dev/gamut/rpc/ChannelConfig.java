@@ -3,21 +3,21 @@ package dev.gamut.rpc;
 import dev.gamut.base.Invariant;
 import dev.gamut.resilience.CircuitBreaker;
 
-/// How a channel treats a node.
+/// The limits and timeouts of a request channel.
 ///
-/// @param inFlightSizeMax bytes of requests sent and not answered yet; the others wait
-/// @param silentNanos a node from which nothing is heard for so long, though something was asked of
-///   it, is out of reach; its connection is given up after three times as long
-/// @param backoffFirstNanos the first pause after a connection that could not be made twice
-/// @param backoffMaxNanos the longest of those pauses
-/// @param breaker when it counts as failing or slow
+/// @param inFlightSizeMax the bytes of requests in flight; further requests are queued
+/// @param silentNanos how long a node with outstanding requests may send nothing before it counts
+///   as unreachable. Its connection is closed after three times as long
+/// @param backoffFirstNanos the delay after the second consecutive connection failure
+/// @param backoffMaxNanos the maximum delay between connection attempts
+/// @param breaker the thresholds at which the node counts as failing or slow
 public record ChannelConfig(
     long inFlightSizeMax,
     long silentNanos,
     long backoffFirstNanos,
     long backoffMaxNanos,
     CircuitBreaker.Config breaker) {
-  /// A part of that silence after which work that others can do goes to them.
+  /// The divisor that derives [#quietNanos] from `silentNanos`.
   private static final int QUIET_PARTS = 4;
 
   public ChannelConfig {
@@ -25,7 +25,7 @@ public record ChannelConfig(
     Invariant.require(silentNanos >= QUIET_PARTS, "silent after %d ns", silentNanos);
   }
 
-  /// From which silence on a node is passed over by work that others can do as well.
+  /// Returns the silence after which requests that other nodes can serve avoid a node.
   public long quietNanos() {
     return silentNanos / QUIET_PARTS;
   }

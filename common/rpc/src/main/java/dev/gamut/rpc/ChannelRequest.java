@@ -4,30 +4,30 @@ import dev.gamut.model.TableId;
 import dev.gamut.wire.MessageBatch;
 import dev.gamut.wire.Response;
 
-/// An attempt to send a request to one node. Whoever sends it extends this with what is to be sent
-/// and with what follows from the answer, or from there being none.
+/// An attempt to send a request to one node. Subclasses encode the request, and handle its response
+/// or failure.
 public abstract class ChannelRequest {
   private State state = State.ENDED;
   private long id;
   private long sentAtNanos;
 
   enum State {
-    /// In the queue of its channel: certainly not delivered.
+    /// Queued in its channel, and certainly not delivered.
     WAITING,
-    /// Handed to the connection: possibly delivered.
+    /// Written to the connection, and possibly delivered.
     SENT,
-    /// Answered, lost or no longer wanted, or not yet given to a channel.
+    /// Completed, lost or abandoned, or not yet enqueued.
     ENDED
   }
 
-  /// Bytes that it holds up while it is under way.
+  /// Returns the bytes that the request counts against the channel's limit while in flight.
   protected abstract long size();
 
-  /// The table whose share of the channel it takes.
+  /// Returns the table whose share of the channel the request uses.
   protected abstract TableId table();
 
-  /// Whether it takes long only when the node is in trouble: a scan or a change of the catalog may
-  /// take its time.
+  /// Returns whether a slow response indicates a problem with the node. That is not so for scans
+  /// and catalog changes.
   protected abstract boolean isQuick();
 
   /// Returns whether the node may wait for other replicas, so that the response time is only an
@@ -36,15 +36,15 @@ public abstract class ChannelRequest {
     return false;
   }
 
-  /// Writes the request with this id, and with the time that is left of it now.
+  /// Encodes the request with the given ID and its remaining timeout.
   protected abstract void write(MessageBatch out, long requestId, long nowNanos);
 
   protected abstract void answered(Response answer);
 
-  /// It was sent, and its answer cannot come any more.
+  /// Called if the request was sent and can no longer get a response.
   protected abstract void lost(String why);
 
-  /// Its node has become silent: the answer may still come, and will hardly come soon.
+  /// Called when the node becomes unresponsive. A response is still possible, but not likely soon.
   protected void unresponsive() {}
 
   /// Returns whether its sender probes an unresponsive node, because a retry may be unable to
@@ -53,7 +53,7 @@ public abstract class ChannelRequest {
     return false;
   }
 
-  /// It was certainly not delivered.
+  /// Called if the request was certainly not delivered.
   protected abstract void unsent(String why);
 
   public final boolean isWaiting() {

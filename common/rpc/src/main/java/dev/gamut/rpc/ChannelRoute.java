@@ -33,7 +33,7 @@ final class ChannelRoute {
   }
 
   void dial(Connection.Dialer dialer, Connection.Handler handler) {
-    // A relay that is cut off from the node may never report a failure.
+    // A relay that is partitioned from the node may never report a failure.
     relayFailures += lastRelay == null ? 0 : 1;
     lastRelay = wasDirect ? null : routes.relay(address, relayFailures);
     wasDirect = false;
@@ -67,7 +67,7 @@ final class ChannelRoute {
         : " (and through " + relay + ": " + reason + ")";
   }
 
-  /// Records that the node has stopped responding, which a cut link can cause.
+  /// Records that the node has stopped responding, which a network partition can cause.
   void timedOut() {
     wasDirect = false;
   }

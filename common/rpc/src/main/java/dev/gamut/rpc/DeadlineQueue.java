@@ -5,11 +5,11 @@ import dev.gamut.io.Loop;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// All that waits for a time, on one timer of the loop. At a hundred thousand operations a second a
-/// timer each would cost more than the operations.
+/// Multiplexes many timed tasks onto one timer of the event loop. At 100,000 operations per second,
+/// a timer for each would cost more than the operations.
 ///
-/// A binary heap. The loop's timer is set for the earliest entry and never moved later: when that
-/// entry is gone by then, the timer finds nothing to do and is set again.
+/// The tasks form a binary heap. The timer is set for the earliest task and is never postponed. If
+/// that task has been removed when it fires, the timer is simply set again.
 public final class DeadlineQueue {
   private final Loop loop;
   private final Clock clock;
@@ -23,7 +23,7 @@ public final class DeadlineQueue {
     this.clock = clock;
   }
 
-  /// Adds an entry, or moves it to another time.
+  /// Schedules a task, or reschedules it if it is already queued.
   public void set(TimedTask entry, long atNanos) {
     entry.atNanos = atNanos;
     if (entry.heapIndex < 0) {
@@ -39,7 +39,7 @@ public final class DeadlineQueue {
     arm();
   }
 
-  /// Forgets an entry; nothing happens when it is not there.
+  /// Removes a task, if it is queued.
   public void remove(TimedTask entry) {
     int hole = entry.heapIndex;
     if (hole < 0) {
@@ -59,7 +59,7 @@ public final class DeadlineQueue {
     return size;
   }
 
-  /// Stops the timer, and tells everything in the queue.
+  /// Stops the timer, and abandons all queued tasks.
   public void close() {
     if (timer != null) {
       timer.cancel();

@@ -4,8 +4,8 @@ import dev.gamut.base.Buggify.RarePath;
 import dev.gamut.channel.ChannelStatus;
 import dev.gamut.resilience.CircuitBreaker;
 
-/// How a node is, seen from the end of a channel: whether it can be connected to, whether anything
-/// is heard from it, and what its circuit breaker says of its answers.
+/// Tracks the health of a node as seen from one channel: its connection failures, its
+/// responsiveness, and its circuit breaker.
 final class NodeHealth {
   private static final long HEARD = Long.MAX_VALUE;
   private static final int SMOOTHING = 8;
@@ -19,13 +19,13 @@ final class NodeHealth {
   private CircuitBreaker.State toldState = CircuitBreaker.State.CLOSED;
   private String reason = "";
 
-  /// Connections that ended since it was last heard.
+  /// The number of connection failures since the node last sent anything.
   private int failures;
 
   private long usableAtNanos = Long.MIN_VALUE;
 
-  /// Since when something has been asked of it, a connection or an answer, and nothing was heard;
-  /// [#HEARD] when nothing was asked since it was last heard.
+  /// When the client started waiting for a connection or response, with nothing received since;
+  /// [#NOT_WAITING] if nothing has been requested since the node last sent anything.
   private long silentSinceNanos = HEARD;
 
   private boolean isCalledSilent;
@@ -68,7 +68,7 @@ final class NodeHealth {
     return isSilentFor(config.quietNanos(), nowNanos);
   }
 
-  /// Whether a link to it must be taken for dead.
+  /// Returns whether the node has been unresponsive for so long that its connection must be closed.
   boolean isLost(long nowNanos) {
     long nanos = 3 * config.silentNanos();
     // Connecting takes several round trips, and their duration is unknown until it has succeeded.
@@ -105,21 +105,21 @@ final class NodeHealth {
     return silentSinceNanos <= sinceNanos;
   }
 
-  /// Whether a request may be sent that others can serve as well; the trial of a half-open breaker
-  /// is then the caller's.
+  /// Returns whether the breaker admits a request that other nodes can also serve. If the breaker
+  /// is half-open, that request becomes its trial.
   boolean tryCall(long nowNanos) {
     boolean may = breaker.tryCall(nowNanos);
     tellState(nowNanos);
     return may;
   }
 
-  /// Something is asked of it.
+  /// Records that a connection or response is awaited.
   void asked(long nowNanos) {
     silentSinceNanos = Math.min(silentSinceNanos, nowNanos);
   }
 
-  /// A connection to it is open or over, and nothing is asked on it yet, or any more. That it
-  /// opened says little: a node that accepts connections only to end them must rest too.
+  /// Records that nothing is awaited, because a connection has just opened or closed. This does not
+  /// reset the failures: a node that accepts connections and then closes them needs backoff too.
   void askedNothing() {
     silentSinceNanos = HEARD;
   }
@@ -134,7 +134,7 @@ final class NodeHealth {
     }
   }
 
-  /// A single read or write was answered.
+  /// Records a response. Only quick requests affect the breaker and the smoothed latency.
   void answered(ChannelRequest request, long nowNanos) {
     roundTrip.addUpperBound(nowNanos - request.sentAtNanos());
     if (request.isQuick()) {
@@ -153,7 +153,7 @@ final class NodeHealth {
     }
   }
 
-  /// The answer of a request is no longer waited for.
+  /// Records that a request was abandoned, which counts as a failure if it was slow.
   void forgotten(ChannelRequest request, long nowNanos) {
     if (request.isQuick() && nowNanos - request.sentAtNanos() >= config.breaker().slowNanos()) {
       breaker.failed(request.sentAtNanos(), nowNanos);
@@ -161,7 +161,7 @@ final class NodeHealth {
     }
   }
 
-  /// Whether it has just become silent: true once, until it is heard again.
+  /// Returns true once when the node becomes unresponsive, and then not until it has responded.
   boolean becomesSilent(long nowNanos) {
     if (isCalledSilent || !isSilent(nowNanos)) {
       return false;
@@ -171,7 +171,7 @@ final class NodeHealth {
     return true;
   }
 
-  /// A connection to it has ended, or could not be made.
+  /// Records that a connection was lost or could not be opened.
   void failed(String why, long nowNanos) {
     usableAtNanos = nowNanos + (failures == 0 ? 0 : channels.backoff().delayNanos(failures - 1));
     failures++;

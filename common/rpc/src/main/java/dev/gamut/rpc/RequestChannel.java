@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// See `docs/internals/formats/frames.md` and `docs/internals/decisions/0041-circuit-breakers.md`.
 public final class RequestChannel {
-  /// A frame is sent when it has grown to this, so that neither side needs larger buffers.
+  /// A frame is sent when it reaches this size, so that neither side needs larger buffers.
   private static final Limit FRAME_SIZE_MAX = new Limit("rpc.frame-bytes", 256 << 10, 1, 300);
 
   private static final RarePath BULKHEAD_FULL = new RarePath("rpc.bulkhead-full");
@@ -52,12 +52,11 @@ public final class RequestChannel {
   private boolean isRefusing;
   private boolean hasMetOtherCluster;
 
-  /// The attempt to reach a node, and the connection that comes of it. What an older one still
-  /// reports is not ours.
+  /// A connection attempt and the resulting connection. Events from a superseded link are ignored.
   private final class Link implements Connection.Handler {
     @Nullable Connection connection;
 
-    /// Null while the node does not tell the time.
+    /// Null if the node does not report its clock.
     @Nullable NodeClock clock;
 
     final long dialedNanos = channels.now();
@@ -69,7 +68,7 @@ public final class RequestChannel {
 
     @Override
     public void opened(Connection connection) {
-      // An attempt that was given up replaces a later one, which would take just as long.
+      // An abandoned attempt that succeeds replaces a later one, which would take just as long.
       if (link != this && (link == null || isOpen() || route.isMisdirected(connection))) {
         connection.close();
         return;
@@ -132,7 +131,7 @@ public final class RequestChannel {
         boolean isTimeout = channels.now() - dialedNanos >= 3 * config.silentNanos();
         isRefusing = this.connection == null && !isTimeout;
         if (this.connection != null && isIdle()) {
-          // The other end saves connections that nobody uses: that says nothing against it.
+          // Nodes close idle connections to save resources, so this is not a failure.
           RequestChannel.this.close(reason);
         } else {
           disconnect(reason + relayError);
@@ -165,7 +164,7 @@ public final class RequestChannel {
     return link != null && link.connection != null;
   }
 
-  /// Whether its address was found to name no host.
+  /// Returns whether the host name of the address could not be resolved.
   public boolean isUnknownHost() {
     return isUnknownHost;
   }
@@ -181,7 +180,8 @@ public final class RequestChannel {
     return hasMetOtherCluster;
   }
 
-  /// Whether a request given now can hope: not while it rests after a failure to connect.
+  /// Returns whether a request can be enqueued, which is false during the backoff after a failed
+  /// connection attempt.
   public boolean isUsable(long nowNanos) {
     return link != null || nowNanos >= health.usableAtNanos();
   }
@@ -190,8 +190,8 @@ public final class RequestChannel {
     return link != null ? Long.MIN_VALUE : health.usableAtNanos();
   }
 
-  /// Whether nothing speaks against it: it was heard since a connection to it ended, if any did,
-  /// and has not let anybody wait for long.
+  /// Returns whether the node appears reachable: it has responded since its last connection
+  /// failure, if any, and is not currently unresponsive.
   public boolean isInReach(long nowNanos) {
     return health.isInReach(nowNanos);
   }
@@ -201,11 +201,11 @@ public final class RequestChannel {
     return health.latencyNanos();
   }
 
-  /// Whether work that others can do as well should come here. When its breaker is half-open, the
-  /// request of whoever asks is the trial.
+  /// Returns whether the node should receive requests that other nodes can also serve. If its
+  /// breaker is half-open, the caller's request becomes the trial.
   public boolean isFit(long nowNanos) {
     if (health.isQuiet(nowNanos)) {
-      // Nobody may be left who waits here and would notice that it stays silent.
+      // Flush to detect an unresponsive node, because no request may be left to time out.
       channels.markDirty(this);
       return false;
     }
@@ -218,8 +218,8 @@ public final class RequestChannel {
     return health.isSlow(nowNanos);
   }
 
-  /// Whether a question would show if it can be reached again: there is no connection, nor is one
-  /// tried or its time yet to come. One that keeps silent is given up first.
+  /// Returns whether a probe is due: no connection is open or being dialed, and the backoff has
+  /// ended. An unresponsive connection is closed first.
   public boolean isToBeTried(long nowNanos) {
     suspect(nowNanos);
     return link == null && nowNanos >= health.usableAtNanos();
@@ -239,7 +239,7 @@ public final class RequestChannel {
     return waiting.isEmpty() && slots.count() == 0;
   }
 
-  /// Takes a request to be sent at the end of this turn, or once connected.
+  /// Queues a request, which is sent at the end of this loop iteration or once connected.
   public void enqueue(ChannelRequest request) {
     Connection open = link == null ? null : link.connection;
     if (open != null && open.isRelayed() && isIdle() && route.isStaleDetour(open, channels.now())) {
@@ -256,8 +256,8 @@ public final class RequestChannel {
     }
   }
 
-  /// Sends what waits, as far as there is room. Sending may find out that the connection has ended,
-  /// and then nothing is left to send here.
+  /// Sends queued requests as far as capacity permits. Sending can reveal that the connection has
+  /// closed, which empties the queue.
   void flush() {
     long now = channels.now();
     noticeSilence(now);
@@ -279,7 +279,7 @@ public final class RequestChannel {
     }
   }
 
-  /// One request may always be under way, however large it is.
+  /// Sends a request if there is capacity. An idle channel accepts a request of any size.
   private boolean trySend(
       ChannelRequest request, Link current, Connection connection, long nowNanos) {
     long size = request.size();
@@ -342,7 +342,7 @@ public final class RequestChannel {
     }
   }
 
-  /// Gives up a request whose answer is no longer wanted.
+  /// Abandons a request whose response is no longer needed.
   public void forget(ChannelRequest request) {
     if (request.isSent() && slots.remove(request.id()) != null) {
       ended(request);
@@ -359,18 +359,19 @@ public final class RequestChannel {
     }
   }
 
-  /// Whether nothing at all was heard since a request was sent, or waits to be.
+  /// Returns whether the node has sent nothing since the request was sent. For a queued request,
+  /// returns whether the connection is not yet open.
   public boolean isUnresponsiveFor(ChannelRequest request) {
     return request.isWaiting() ? !isOpen() : health.isSilentSince(request.sentAtNanos());
   }
 
-  /// Something has had no answer in its time. When nothing at all was heard, all requests here are
-  /// told, so that not each waits for its own time to be up; and after a while the connection is
-  /// taken for dead: a link can fail without either end hearing of it.
+  /// Checks the node after a request has timed out. If the node has sent nothing, all its requests
+  /// are notified, so that they need not time out individually. If the silence continues, the
+  /// connection is closed, because a link can fail without either end noticing.
   public void suspect(long nowNanos) {
     noticeSilence(nowNanos);
     if (!waiting.isEmpty()) {
-      // Whatever the connection was too full for may have left meanwhile.
+      // The connection's send buffer may have drained in the meantime.
       channels.markDirty(this);
     }
   }
@@ -401,7 +402,7 @@ public final class RequestChannel {
     }
   }
 
-  /// Ends the connection, or the dialling, and tells what became of the requests.
+  /// Closes the connection or abandons the dial, and reports each request as lost or unsent.
   public void close(String cause) {
     Link old = link;
     if (old == null) {
@@ -429,18 +430,17 @@ public final class RequestChannel {
     }
   }
 
-  /// The monotonic clock of a node, as its client can know it: never more than it does, and less
-  /// only by the time that the quickest of the node's latest messages took. Of two clocks that are
-  /// never set, this needs no time of day.
+  /// Estimates a node's monotonic clock without using wall clocks. The estimate is never ahead, and
+  /// lags only by the transit time of the node's fastest recent message.
   ///
-  /// The node counts the time of a request from there. So it refuses one that lay in some buffer
-  /// for too long, and the first one of a connection as well.
+  /// The node measures a request's timeout from this send time. It can thus reject a request that
+  /// was delayed in a buffer for too long, even the first on a connection.
   private static final class NodeClock {
-    /// A message that took longer than the best one counts once that one is so many times older
-    /// than the difference. Clocks drift apart far more slowly.
+    /// A slower sample replaces the best one once the best one's age is this multiple of their
+    /// difference. Real clock drift is far smaller.
     private static final int DRIFT_PARTS = 4;
 
-    /// What the node's clock is ahead of the client's.
+    /// The offset of the node's clock from the client's.
     private long aheadNanos;
 
     private long readAtNanos;
@@ -450,7 +450,7 @@ public final class RequestChannel {
       readAtNanos = nowNanos;
     }
 
-    /// A message has come that the node sent when its clock showed this.
+    /// Records a message that the node sent at `nodeNanos` on its own clock.
     void read(long nodeNanos, long nowNanos) {
       long ahead = nodeNanos - nowNanos;
       if (aheadNanos - ahead <= (nowNanos - readAtNanos) / DRIFT_PARTS) {

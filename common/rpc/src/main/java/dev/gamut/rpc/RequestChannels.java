@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// The channels of one client or node, by address, and the end of the turn, when each sends what
-/// has gathered for it.
+/// The channels of one client or node, by address. It flushes their queued requests at the end of
+/// each event loop iteration.
 public final class RequestChannels {
   private final Dependencies dependencies;
   private final ChannelConfig config;
@@ -29,13 +29,13 @@ public final class RequestChannels {
   private List<RequestChannel> flushing = new ArrayList<>();
   private LongSupplier roundTripNanosMin = () -> 0;
 
-  /// The interfaces to the outside that channels need.
+  /// The I/O interfaces that channels need.
   ///
-  /// @param loop on which all of them live
+  /// @param loop the event loop on which all channels run
   public record Dependencies(
       Loop loop, Clock clock, Connection.Dialer dialer, RandomSource random) {}
 
-  /// @param changes hears when a breaker opens, tries and closes
+  /// @param changes is notified when a circuit breaker opens, becomes half-open or closes
   public RequestChannels(
       Dependencies dependencies, ChannelConfig config, Consumer<ChannelStatus> changes) {
     this.dependencies = dependencies;
@@ -49,7 +49,7 @@ public final class RequestChannels {
     return byAddress.computeIfAbsent(address, key -> new RequestChannel(this, key));
   }
 
-  /// How each node looks, in the order in which they were first met.
+  /// Returns the status of each channel, in order of creation.
   public List<ChannelStatus> statuses() {
     return byAddress.values().stream().map(RequestChannel::status).toList();
   }
@@ -90,7 +90,7 @@ public final class RequestChannels {
     return withRoundTrips(config.silentNanos(), 2);
   }
 
-  /// How retries are spaced.
+  /// Returns the backoff policy for retries.
   public Backoff backoff() {
     return backoff;
   }
@@ -107,12 +107,12 @@ public final class RequestChannels {
     return routes;
   }
 
-  /// In the next turn of the loop.
+  /// Runs a task in the next loop iteration.
   void soon(Runnable task) {
     dependencies.loop().post(task);
   }
 
-  /// Something waits to be sent to this node.
+  /// Schedules a channel to be flushed at the end of this loop iteration.
   void markDirty(RequestChannel channel) {
     if (!channel.isDirty) {
       channel.isDirty = true;
@@ -141,7 +141,7 @@ public final class RequestChannels {
     List.copyOf(byAddress.values()).forEach(RequestChannel::closeIfMisdirected);
   }
 
-  /// Lets go of nodes at other addresses, as soon as nothing is under way there.
+  /// Closes and removes the idle channels whose addresses are not in the set.
   public void retain(Set<String> addresses) {
     List<RequestChannel> others = new ArrayList<>(byAddress.values());
     for (RequestChannel channel : others) {

@@ -7,9 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The requests under way on one connection, by request id: an array in which an id's low bits are
-/// its slot. Ids rise, and one whose slot is still taken by a slow request is skipped, so finding
-/// an answer's request needs no hashing and no boxing.
+/// The requests in flight on one connection, in an array that is indexed by the low bits of the
+/// request ID. IDs increase, and an ID is skipped if a slow request still occupies its slot.
+/// Matching a response therefore needs no hashing or boxing.
 final class RequestSlots {
   private static final Limit INITIAL_BITS = new Limit("rpc.slot-bits", 6, 0, 2);
 
@@ -17,7 +17,7 @@ final class RequestSlots {
   private int count;
   private long nextId = 1;
 
-  /// Gives a request its request id and keeps it.
+  /// Assigns a request its ID and stores it.
   void add(ChannelRequest request) {
     if (2 * count >= slots.length) {
       grow();
@@ -30,7 +30,7 @@ final class RequestSlots {
     count++;
   }
 
-  /// Takes out the request with this id; null when there is none any more.
+  /// Removes and returns the request with this ID, or returns null if there is none.
   @Nullable ChannelRequest remove(long requestId) {
     ChannelRequest request = slots[slot(requestId)];
     if (request == null || request.id() != requestId) {
@@ -45,7 +45,7 @@ final class RequestSlots {
     return count;
   }
 
-  /// All requests, oldest first.
+  /// Returns all requests, oldest first.
   List<ChannelRequest> all() {
     List<ChannelRequest> all = new ArrayList<>(count);
     for (ChannelRequest request : slots) {
@@ -57,7 +57,7 @@ final class RequestSlots {
     return all;
   }
 
-  /// Takes out all requests, oldest first.
+  /// Removes and returns all requests, oldest first.
   List<ChannelRequest> drain() {
     List<ChannelRequest> all = all();
     Arrays.fill(slots, null);
@@ -65,7 +65,7 @@ final class RequestSlots {
     return all;
   }
 
-  /// Ids that differ in their low bits differ in one bit more, so nothing can collide here.
+  /// Doubles the array. IDs with different slots also differ under the wider mask, so none collide.
   private void grow() {
     @Nullable ChannelRequest[] old = slots;
     slots = new ChannelRequest[2 * old.length];

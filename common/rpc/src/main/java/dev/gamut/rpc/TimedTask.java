@@ -1,14 +1,14 @@
 package dev.gamut.rpc;
 
-/// Something that waits for its time in a [DeadlineQueue]. The queue keeps its place inside, so
-/// that moving and removing need no search.
+/// A task that can be scheduled in a [DeadlineQueue]. It stores its own heap index, so that
+/// rescheduling and removal need no search.
 public abstract class TimedTask {
   long atNanos;
   int heapIndex = -1;
 
-  /// Called once its time has come, when it is no longer in the queue.
+  /// Called when the task is due, after it was removed from the queue.
   public abstract void fire(long nowNanos);
 
-  /// Called instead when the client is closed.
+  /// Called instead of [#fire] if the queue is closed.
   public void abandon() {}
 }

@@ -8,19 +8,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Requests that wait for room on a channel. Those of each table stand in a line of their own, and
-/// the lines take turns, so that a flooded table holds up itself alone.
+/// The requests that wait for capacity on a channel. Each table has its own queue, and the queues
+/// are served round-robin, so that an overloaded table delays only its own requests.
 ///
-/// As long as there is room for all, which is nearly always, they leave in the order in which they
-/// came and there are no lines.
+/// While all requests fit, as they nearly always do, they are sent in order of arrival and no table
+/// queues exist.
 final class WaitingRequests {
-  /// Bytes that leave a line before it is the next one's turn.
+  /// The bytes that one table's queue may send in each round.
   private static final Limit TURN_SIZE = new Limit("rpc.turn-bytes", 16 << 10, 1, 200);
 
   private final ArrayDeque<ChannelRequest> arrived = new ArrayDeque<>();
   private final Map<TableId, ArrayDeque<ChannelRequest>> lines = new LinkedHashMap<>();
 
-  /// The function that sends a request if there is room for it.
+  /// Sends a request if the channel has capacity for it.
   interface Sender {
     boolean trySend(ChannelRequest request);
   }
@@ -41,7 +41,7 @@ final class WaitingRequests {
     return arrived.isEmpty() && lines.isEmpty();
   }
 
-  /// Sends as many as there is room for.
+  /// Sends as many requests as capacity permits.
   void send(Sender sender) {
     for (ChannelRequest next = arrived.poll(); next != null; next = arrived.poll()) {
       if (next.isWaiting() && !sender.trySend(next)) {
@@ -59,7 +59,7 @@ final class WaitingRequests {
     }
   }
 
-  /// Returns whether any has left this line.
+  /// Serves one table's queue for one round, and returns whether any request has left it.
   private boolean sendTurn(TableId table, Sender sender) {
     ArrayDeque<ChannelRequest> line = lines.get(table);
     if (line == null) {
@@ -79,7 +79,7 @@ final class WaitingRequests {
     return moved;
   }
 
-  /// Takes out all that still wait.
+  /// Removes and returns all requests that are still waiting.
   List<ChannelRequest> drain() {
     List<ChannelRequest> all = new ArrayList<>(arrived);
     lines.values().forEach(all::addAll);

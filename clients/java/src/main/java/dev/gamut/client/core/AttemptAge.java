@@ -3,14 +3,14 @@ package dev.gamut.client.core;
 import dev.gamut.base.Invariant;
 import dev.gamut.wire.Attempts;
 
-/// The age of a write, as a caller who names it knows it, see [Call.Named]. What only adds up, as
-/// counters of leaderless tables do, must not be carried out twice, so that replicas have to know
-/// which of them can remember.
+/// The age of a write, as stated by a caller that supplies its operation ID; see [Call.Named]. A
+/// counter increment in a leaderless table must not be applied twice, and the age tells the
+/// replicas which of them can remember an earlier attempt.
 ///
 /// @param isFirst whether there was no earlier attempt
-/// @param nanos since the first attempt was sent, or a little more
+/// @param nanos the time since the first attempt was sent, or slightly more
 public record AttemptAge(boolean isFirst, long nanos) {
-  /// Nobody says it. Counters of leaderless tables refuse such a write.
+  /// The age of a write whose caller states none. Leaderless counters reject such a write.
   public static final AttemptAge UNKNOWN = new AttemptAge(false, Attempts.AGE_UNKNOWN);
 
   public AttemptAge {
@@ -18,12 +18,16 @@ public record AttemptAge(boolean isFirst, long nanos) {
         nanos >= 0 && nanos <= Attempts.AGE_UNKNOWN, "a first attempt %d ns ago", nanos);
   }
 
-  /// @param transitNanos for how long it may have been on its way until now
+  /// Returns the age of a first attempt.
+  ///
+  /// @param transitNanos how long it may have been in transit
   public static AttemptAge first(long transitNanos) {
     return new AttemptAge(true, transitNanos);
   }
 
-  /// @param nanos since the first attempt was sent
+  /// Returns the age of a retry.
+  ///
+  /// @param nanos the time since the first attempt was sent
   public static AttemptAge repeated(long nanos) {
     return new AttemptAge(false, nanos);
   }

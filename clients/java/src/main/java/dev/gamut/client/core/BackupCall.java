@@ -10,7 +10,7 @@ import dev.gamut.wire.ReadChangedKeys;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what a backup needs, or a report that must not see half of a transaction.
+/// A call that reads for a backup, or for a report that needs a consistent snapshot.
 public sealed interface BackupCall extends Call {
   /// Opens views of all partitions of some tables, which together are a consistent snapshot: it
   /// contains every write that was acknowledged before, and each transaction entirely or not at
@@ -18,7 +18,7 @@ public sealed interface BackupCall extends Call {
   /// achieved. Leaderless and multi-leader tables have no views: see [ScanReplicas].
   ///
   /// @param tables their names; null for all user tables, including any that is created meanwhile
-  /// @param cut a number that nobody else uses: random
+  /// @param cut a random number that identifies the snapshot
   /// @param isBackup whether it may use the views that nodes reserve for backups
   record OpenViews(@Nullable List<String> tables, long cut, boolean isBackup, long timeoutNanos)
       implements BackupCall {
@@ -33,10 +33,11 @@ public sealed interface BackupCall extends Call {
     }
   }
 
-  /// A page of a view, as [Reply.Page]; each keeps the view open for some minutes.
+  /// Reads a page of a view, and keeps the view open for several more minutes. The reply is a
+  /// [Reply.Page].
   ///
-  /// @param from [Reply.Page#resume] of the page before; empty for the first
-  /// @param sizeMax of its items together; one larger item is a page by itself
+  /// @param from the [Reply.Page#resume] of the previous page; empty for the first page
+  /// @param sizeMax the total size limit of the items; a larger item gets a page of its own
   record ReadView(
       Reply.PartitionView view, Bytes from, int countMax, int sizeMax, long timeoutNanos)
       implements BackupCall {
@@ -127,7 +128,7 @@ public sealed interface BackupCall extends Call {
     }
   }
 
-  /// The users of the cluster with the digests of their tokens; for administrators.
+  /// Lists the users of the cluster with the digests of their tokens. Restricted to administrators.
   record GetUsers(long timeoutNanos) implements BackupCall {
     public GetUsers {
       Call.requireTime(timeoutNanos);

@@ -20,10 +20,11 @@ import dev.gamut.wire.CatalogChange;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A request to the client. Each ends with one [Reply], at the latest when it times out.
+/// A request to the client core. Each call ends with exactly one [Reply], at the latest when it
+/// times out.
 public sealed interface Call
     permits Call.OfTable, TableBoundCall, Call.OfCatalog, Call.OfCluster, LockCall, BackupCall {
-  /// Time from the submission to the reply, retries included.
+  /// Returns the time limit from submission to reply, including retries.
   long timeoutNanos();
 
   /// Returns the name of this call in traces and timers, or null if it is not reported, as for
@@ -60,18 +61,18 @@ public sealed interface Call
     };
   }
 
-  /// Is for one table, which must be there.
+  /// A call that addresses one table, which must exist.
   sealed interface OfTable extends Call {
     String table();
   }
 
-  /// Is asked only by nodes.
+  /// A table call that only nodes submit.
   sealed interface OfNodes extends OfTable permits MigrationCall, ConfinedCall {}
 
-  /// Reads or writes items of a table.
+  /// A call that reads or writes items of a table.
   sealed interface OfItems extends OfTable {}
 
-  /// Reads items, as its terms say.
+  /// A call that reads items with the given [ReadTerms].
   sealed interface ItemRead extends OfItems permits Get, GetMany, Scan, SliceScan, Query {
     ReadTerms terms();
 
@@ -81,7 +82,7 @@ public sealed interface Call
     }
   }
 
-  /// Writes items, as its terms say.
+  /// A call that writes items with the given [WriteTerms].
   sealed interface ItemWrite extends OfItems {
     WriteTerms terms();
 
@@ -91,13 +92,14 @@ public sealed interface Call
     }
   }
 
-  /// Changes the catalog. Records for specific changes remain for released applications.
+  /// A call that changes the catalog. Records for specific changes remain for released
+  /// applications.
   sealed interface OfCatalog extends Call
       permits AdminCall, ReplicaChange, Change, GrantClient, CreateTable, DropTable {
     CatalogChange change();
   }
 
-  /// Asks for what the nodes know of the cluster.
+  /// A call that reads the metadata or status of the cluster.
   sealed interface OfCluster extends Call {}
 
   /// Changes the catalog: tables, indexes, flags, replicas. The reply to most is [Reply.Changed].
@@ -144,7 +146,7 @@ public sealed interface Call
     }
   }
 
-  /// Changes a document where it is kept, without a read before it. Not in leaderless tables.
+  /// Modifies a document on the server, without a prior read. Leaderless tables do not support it.
   record Update(String table, Key key, DocumentChange change, Condition condition, WriteTerms terms)
       implements ItemWrite {
     public Update {
@@ -156,9 +158,9 @@ public sealed interface Call
     }
   }
 
-  /// Reads and writes items of several keys, tables and partitions at one moment: all of it or
-  /// nothing. Not in leaderless tables. The reply is a [Reply.Written]: applied, with the version
-  /// of what was written where it was decided; or [Outcome.Aborted], whose step is a part's number.
+  /// Reads and writes items of several keys, tables and partitions atomically. Leaderless tables do
+  /// not support it. The reply is a [Reply.Written]: either applied, with the version of the write
+  /// at the coordinator, or [Outcome.Aborted], whose step is the index of a part.
   record Transact(List<Part> parts, WriteTerms terms) implements ItemWrite {
     public Transact {
       parts = requireAllGiven(parts, "parts");
@@ -166,7 +168,8 @@ public sealed interface Call
       Invariant.require(!parts.isEmpty(), "a transaction must have at least one item%s", "");
     }
 
-    /// Where it is decided: the first that is written, which costs least for a key that many want.
+    /// Returns the part whose partition coordinates the transaction by default: the first write,
+    /// which minimizes the cost of a contended key.
     public Part home() {
       for (Part part : parts) {
         if (part.write() != null) {
@@ -181,8 +184,8 @@ public sealed interface Call
       return home().table();
     }
 
-    /// Why it was refused, with the key that this is about: `'tv' of table stock: count would be
-    /// -1`. Empty if others were in its way.
+    /// Describes an abort together with the key that caused it, as in `'tv' of table stock: count
+    /// would be -1`. A conflict with other transactions has an empty description.
     public String why(Outcome.Aborted aborted) {
       requireGiven(aborted, "aborted");
       if (aborted.step() < 0 || aborted.step() >= parts.size()) {
@@ -193,7 +196,7 @@ public sealed interface Call
       return Text.format("'%s' of table %s: %s", part.key(), part.table(), why);
     }
 
-    /// Whether it would be the same whatever its caller had read.
+    /// Returns whether no part depends on an earlier read, so that a retry can send the same parts.
     public boolean readsNothing() {
       return parts.stream().allMatch(part -> part.read() instanceof Condition.Always);
     }
@@ -201,10 +204,10 @@ public sealed interface Call
 
   /// The part of a [Transact] that concerns one key.
   ///
-  /// @param read what must still hold of the item, because the caller has read it so. When it does
-  ///   not, the transaction is worth trying anew with what is read then
-  /// @param write a put, delete or update of the key; its own condition is part of what the caller
-  ///   wants. Null for a key that was only read
+  /// @param read the condition that the item is still as the caller read it. If it fails, the
+  ///   caller can read again and retry the transaction
+  /// @param write a put, delete or update of the key, or null if the key was only read. Its own
+  ///   condition is a requirement of the application
   record Part(String table, Key key, Condition read, @Nullable ItemWrite write) {
     public Part {
       requireGiven(table, "table");
@@ -225,7 +228,7 @@ public sealed interface Call
           !(read instanceof Condition.Fenced), "only writes are fenced, not what was read%s", "");
     }
 
-    /// One that writes whatever was read.
+    /// Returns a part that writes without depending on an earlier read.
     public static Part of(Put put) {
       requireGiven(put, "put");
       return new Part(put.table(), put.key(), new Condition.Always(), put);
@@ -244,7 +247,7 @@ public sealed interface Call
     }
   }
 
-  /// Reads several items at once; each is answered for itself.
+  /// Reads a batch of items. Each item has its own reply.
   record GetMany(String table, List<Key> keys, ReadTerms terms) implements ItemRead {
     public GetMany {
       requireGiven(table, "table");
@@ -253,7 +256,7 @@ public sealed interface Call
     }
   }
 
-  /// Writes several items at once; each is answered for itself, and nothing holds them together.
+  /// Writes a batch of items. Each item has its own reply, and the batch is not atomic.
   record PutMany(String table, List<Entry> entries, WriteTerms terms) implements ItemWrite {
     public PutMany {
       requireGiven(table, "table");
@@ -279,16 +282,16 @@ public sealed interface Call
     }
   }
 
-  /// A write that the caller names, so that it may be sent again by anybody, after this client is
-  /// gone too, and takes effect once. The reply speaks of this call alone: that it failed says
-  /// nothing of an earlier one of the same name.
+  /// A write whose operation ID the caller supplies, so that any client can retry it and it is
+  /// applied at most once. The reply covers only this call: a failure does not imply that an
+  /// earlier call with the same ID failed.
   ///
-  /// @param write a put, a delete, an update, a transaction, or several puts, of which the i-th,
-  ///   from 0, is named by the operation's number plus i
-  /// @param operation of a client id that was granted to the caller, see [GrantClient]
-  /// @param age of the first attempt
+  /// @param write a put, delete, update, transaction or batch of puts. Put `i` of a batch, counted
+  ///   from 0, uses the operation's sequence number plus `i`
+  /// @param operation an ID under a client ID that was granted to the caller; see [GrantClient]
+  /// @param age the time since the first attempt
   record Named(Call write, OperationId operation, AttemptAge age) implements OfItems {
-    /// Its caller does not say whether it was sent before.
+    /// Creates a write whose caller does not specify whether it was sent before.
     public Named(Call write, OperationId operation) {
       this(write, operation, AttemptAge.UNKNOWN);
     }
@@ -313,7 +316,7 @@ public sealed interface Call
     }
   }
 
-  /// Asks the catalog for a client id to name writes with, which is good for so long.
+  /// Requests a client ID with the given lifetime from the catalog, for use in operation IDs.
   record GrantClient(long lifetimeMillis, long timeoutNanos) implements OfCatalog {
     public GrantClient {
       requireTime(timeoutNanos);
@@ -325,8 +328,8 @@ public sealed interface Call
     }
   }
 
-  /// Reads a page of the items in a range. Each partition's part is read at the level asked for;
-  /// the parts, and the pages, are read one after the other, not at one moment.
+  /// Reads a page of the items in a range. Each partition is read at the requested level. The
+  /// partitions and pages are read at different times, so they are not a consistent snapshot.
   record Scan(String table, ScanRange range, PageRequest page, ReadTerms terms)
       implements ItemRead {
     public Scan {
@@ -337,8 +340,8 @@ public sealed interface Call
     }
   }
 
-  /// Reads a page of the items that an index has in a range, in its order. Each partition's part is
-  /// read at the level asked for, and all are asked.
+  /// Reads a page of the items in an index range, in index order. All partitions are queried, each
+  /// at the requested level.
   record Query(String table, IndexRange range, PageRequest page, ReadTerms terms)
       implements ItemRead {
     public Query {
@@ -349,11 +352,11 @@ public sealed interface Call
     }
   }
 
-  /// The next changes of one partition's items, in their order; the reply is a
-  /// [Reply.PartitionChanges]. Any replica answers.
+  /// Reads the next changes of one partition, in order, from any replica. The reply is a
+  /// [Reply.PartitionChanges].
   ///
-  /// @param after a position that such a reply gave, or one of [Operation.ReadChanges]
-  /// @param sizeMax bytes of changes at most, but for one that may be larger
+  /// @param after a position from an earlier reply, or one that [Operation.ReadChanges] defines
+  /// @param sizeMax the size limit in bytes, which a single change may exceed
   /// @param waitMillis how long a node waits for a change; -1 to confirm an empty page instead
   record ReadChanges(
       String table,
@@ -380,18 +383,18 @@ public sealed interface Call
     }
   }
 
-  /// How all nodes of the catalog are.
+  /// Reads the status of every member of the cluster.
   record GetStatus(long timeoutNanos) implements OfCluster {
     public GetStatus {
       requireTime(timeoutNanos);
     }
   }
 
-  /// The values that lost to concurrent writes of a last-writer-wins table, those found last, as
-  /// far as its replicas still have them in their conflict ledgers. Nodes that do not answer are
-  /// named: what only they know of is missing then.
+  /// Lists the most recently detected values that lost to concurrent writes in a last-writer-wins
+  /// table, as far as the replicas' conflict ledgers retain them. The reply lists the nodes that
+  /// did not respond, because conflicts that only they recorded are missing.
   ///
-  /// @param key only of this one; null for all
+  /// @param key the key whose conflicts to list; null for all keys
   record GetConflicts(String table, @Nullable Key key, int countMax, long timeoutNanos)
       implements OfTable {
     public GetConflicts {
@@ -400,7 +403,9 @@ public sealed interface Call
     }
   }
 
-  /// @param spec with nothing left open, see [TableSpec#forNodes]
+  /// Creates a table.
+  ///
+  /// @param spec a definition with all defaults resolved; see [TableSpec#forNodes]
   record CreateTable(TableSpec spec, long timeoutNanos) implements OfCatalog {
     public CreateTable {
       requireGiven(spec, "spec");
@@ -427,7 +432,8 @@ public sealed interface Call
     }
   }
 
-  /// Gives a range table its partitions. [Failure.Reason#TABLE_EXISTS] says that it has some.
+  /// Pre-splits a range table into partitions. Fails with [Failure.Reason#TABLE_EXISTS] if it
+  /// already has partitions.
   record CutTable(String table, List<Bytes> splitAt, long timeoutNanos) implements OfTable {
     public CutTable {
       requireGiven(table, "table");
@@ -437,7 +443,7 @@ public sealed interface Call
     }
   }
 
-  /// Has another node lead the partitions of a table, without losing a write.
+  /// Transfers the leadership of a table's partitions to a node, without losing a write.
   record ChooseLeader(String table, NodeId node, long timeoutNanos) implements OfTable {
     public ChooseLeader {
       requireGiven(table, "table");
@@ -446,12 +452,12 @@ public sealed interface Call
     }
   }
 
-  /// Changes who keeps a partition, or how far that is.
+  /// A call that changes the replicas of a partition, or the progress of such a change.
   sealed interface ReplicaChange extends OfCatalog {}
 
-  /// Takes a replica of a partition elsewhere. Returns when that has begun.
+  /// Moves a replica of a partition to another node. The reply arrives when the move has started.
   ///
-  /// @param lost whether the node that it is taken from will never come back
+  /// @param lost whether the source node is permanently lost
   record MoveReplica(PartitionId partition, NodeId from, NodeId to, boolean lost, long timeoutNanos)
       implements ReplicaChange {
     public MoveReplica {
@@ -467,11 +473,11 @@ public sealed interface Call
     }
   }
 
-  /// Writes off what a replica of a leaderless partition has, to be rebuilt in its place. Answered
-  /// once it has begun; the catalog tells when it has ended.
+  /// Discards a replica of a leaderless partition and rebuilds it on the same node. The reply
+  /// arrives when the rebuild has started; the catalog shows when it has finished.
   ///
-  /// @param origin of the replica that is written off
-  /// @param forced whether it is done even when what was acknowledged may be lost by it
+  /// @param origin the origin of the replica to discard
+  /// @param forced whether to proceed even if acknowledged writes may be lost
   record RebuildReplica(
       PartitionId partition, NodeId node, long origin, boolean forced, long timeoutNanos)
       implements ReplicaChange {
@@ -487,7 +493,7 @@ public sealed interface Call
     }
   }
 
-  /// Gives up a move that is still in that epoch, unless the replica has arrived.
+  /// Cancels a move that is still in the given epoch, unless the replica has already arrived.
   record CancelMove(PartitionId partition, long epoch, long timeoutNanos) implements ReplicaChange {
     public CancelMove {
       requireGiven(partition, "partition");
@@ -500,7 +506,7 @@ public sealed interface Call
     }
   }
 
-  /// The newest catalog, or what some node has when nobody leads.
+  /// Reads the latest catalog, or any node's copy if the catalog has no leader.
   record GetCatalog(long timeoutNanos) implements OfCluster {
     public GetCatalog {
       requireTime(timeoutNanos);
@@ -510,7 +516,7 @@ public sealed interface Call
   /// The client's cached catalog. A node is asked only if there is none.
   record RecallCatalog(long timeoutNanos) implements OfCluster {}
 
-  /// The users of the cluster, without their tokens; for administrators.
+  /// Lists the users of the cluster, without their tokens. Restricted to administrators.
   record GetUsers(long timeoutNanos) implements OfCluster {
     public GetUsers {
       requireTime(timeoutNanos);
@@ -525,7 +531,8 @@ public sealed interface Call
     }
   }
 
-  /// A table as this client has last heard of it, mostly within two seconds: no node is asked.
+  /// Returns a table from the cached catalog, which is usually at most two seconds old, without
+  /// querying a node.
   record RecallTable(String table, long timeoutNanos) implements OfTable {
     public RecallTable {
       requireGiven(table, "table");

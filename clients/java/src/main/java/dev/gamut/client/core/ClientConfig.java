@@ -6,23 +6,24 @@ import dev.gamut.resilience.RetryBudget;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// How a client behaves. Durations end in their unit, sizes are bytes.
+/// The low-level configuration of a client. Sizes are in bytes.
 ///
-/// @param seeds addresses, `host:port`, of some nodes: one that answers is enough
-/// @param principal who the requests are from; empty for nobody in particular
-/// @param attemptTimeoutNanos without an answer for this long an operation is sent to another
-///   replica too: lower finds a new leader sooner, and repeats more when nodes are merely slow
-/// @param clientLifetimeMillis for how long a client id is asked for; half of it is the longest
-///   timeout of a write, and the cluster remembers outcomes for as long
-/// @param backoff how retries are spaced
-/// @param limits how much this client holds
-/// @param refusedNanosMax after so long without a node that accepts a connection, calls of a client
-///   that never reached one fail at once: low for who would wait in vain, without an end (as usual)
-///   for who may start before the cluster does
-/// @param retries how many it adds to its calls when nodes refuse them or do not answer
-/// @param site the one whose nodes are asked first, by its name or by the address of a node in it;
-///   empty for that whose nodes answer soonest
-/// @param priority of its requests: nodes that have too much to do refuse the least important first
+/// @param seeds the `host:port` addresses of some nodes, of which one must respond
+/// @param principal the user on whose behalf requests are sent; empty for none
+/// @param attemptTimeoutNanos the time without a response after which an operation is also sent to
+///   another replica. A lower value finds a new leader sooner, but causes more retries when nodes
+///   are slow
+/// @param clientLifetimeMillis the requested lifetime of a client ID, for which the cluster also
+///   retains outcomes. Half of it is the maximum timeout of a write
+/// @param backoff the delays between retries
+/// @param limits the limits on pending requests
+/// @param refusedNanosMax how long all nodes may refuse connections before a client that has never
+///   connected fails its calls immediately. The default is unlimited, which suits applications that
+///   can start before the cluster
+/// @param retries the budget for retries after rejections and timeouts
+/// @param site the site whose nodes are preferred, as its name or the address of one of its nodes;
+///   empty for the site that responds fastest
+/// @param priority the priority of requests. Overloaded nodes reject the lowest priority first
 public record ClientConfig(
     List<String> seeds,
     String principal,
@@ -38,7 +39,7 @@ public record ClientConfig(
   private static final long LIFETIME_MILLIS_MIN = 10_000;
   private static final long LIFETIME_MILLIS_MAX = 24 * 3_600_000L;
 
-  /// Full jitter: the n-th retry waits between nothing and `first * 2^n`, at most `max`.
+  /// Backoff with full jitter: retry `n` waits between 0 and `first * 2^n`, at most `max`.
   public record BackoffConfig(long firstNanos, long maxNanos) {
     public BackoffConfig {
       Invariant.require(
@@ -46,10 +47,10 @@ public record ClientConfig(
     }
   }
 
-  /// Bounds in bytes.
+  /// Limits in bytes.
   ///
-  /// @param inFlightSizeMax requests sent to one node and not answered yet; the others wait
-  /// @param pendingSizeMax all calls not finished yet; more are refused at once
+  /// @param inFlightSizeMax the requests in flight to one node; further requests are queued
+  /// @param pendingSizeMax all unfinished calls; further calls are rejected immediately
   public record LimitConfig(long inFlightSizeMax, long pendingSizeMax) {
     public LimitConfig {
       Invariant.require(
@@ -201,7 +202,7 @@ public record ClientConfig(
         draft.site);
   }
 
-  /// The settings while they can be changed.
+  /// A mutable copy of the settings.
   private static final class Draft {
     private String principal;
     private long attemptTimeoutNanos;
@@ -224,7 +225,7 @@ public record ClientConfig(
     }
   }
 
-  /// The longest time that a call may take.
+  /// Returns the maximum timeout of a call.
   public long timeoutNanosMax() {
     return clientLifetimeMillis * MILLI / 2;
   }

@@ -1,9 +1,9 @@
 package dev.gamut.client.core;
 
-/// The effect of an exception that nobody foresaw, in the work for one call.
+/// How the client handles an unexpected exception in a step of one call.
 public enum Defects {
-  /// It ends that call, with [Reply.Broken], and the client goes on for all others: for programs.
+  /// The call ends with [Reply.Broken], and other calls continue. For applications.
   END_THEIR_CALL,
-  /// It goes on to the loop, which ends: for tests and the simulator, which are there to find it.
+  /// The exception propagates and stops the event loop. For tests and the simulator.
   ESCAPE
 }

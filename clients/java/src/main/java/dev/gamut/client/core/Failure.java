@@ -3,35 +3,35 @@ package dev.gamut.client.core;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.Refusal;
 
-/// Why a call was certainly not carried out. A write whose effect is in doubt never fails: its
-/// outcome is unknown.
+/// The reason why a call was certainly not executed. A write that may have been applied never
+/// fails; its outcome is unknown instead.
 ///
 /// @param message what happened, why, and what to do
 public record Failure(Reason reason, String message) {
-  /// The kinds of failure that a caller may tell apart.
+  /// The kinds of failure that a caller can distinguish.
   public enum Reason {
-    /// Nobody could carry it out in its time.
+    /// No node could execute the call before its deadline.
     UNAVAILABLE(Refusal.UNAVAILABLE),
-    /// The cluster, or this client, has more to do than it can.
+    /// The cluster or this client is overloaded.
     OVERLOADED(Refusal.OVERLOADED),
-    /// The disk of the node that leads there is full: it takes reads and deletes only.
+    /// The leader's disk is full, so it accepts only reads and deletes.
     READ_ONLY(Refusal.READ_ONLY),
     NO_SUCH_TABLE(Refusal.NO_SUCH_TABLE),
     TABLE_EXISTS(Refusal.TABLE_EXISTS),
     NO_SUCH_INDEX(Refusal.NO_SUCH_INDEX),
     INDEX_EXISTS(Refusal.INDEX_EXISTS),
-    /// The call is larger or longer than is allowed anywhere.
+    /// The call exceeds a size, count or time limit.
     LIMIT(Refusal.LIMIT_EXCEEDED),
     BAD_REQUEST(Refusal.INVALID_REQUEST),
     LEVEL_NOT_OFFERED(Refusal.LEVEL_NOT_OFFERED),
-    /// The table takes conditional writes only, and this is a plain one.
+    /// The table accepts only conditional writes, and this write has no condition.
     CONDITION_REQUIRED(Refusal.CONDITION_REQUIRED),
-    /// The lock that the write names has a newer holder, who has written there.
+    /// The write's fencing token is stale: a later holder of the lock has written to the partition.
     FENCED(Refusal.FENCED),
-    /// The write has the operation id of another one.
+    /// The operation ID was already used for a different write.
     OPERATION_ID_REUSED(Refusal.OPERATION_ID_REUSED),
     FORBIDDEN(Refusal.FORBIDDEN),
-    /// Changes that are asked for are no longer kept, see [Reply.ChangesGone].
+    /// The requested changes are no longer retained; see [Reply.ChangesGone].
     CHANGES_GONE(Refusal.CHANGES_GONE),
     /// The addresses that this client knows lead only to another cluster.
     CLUSTER_REPLACED(Refusal.UNAVAILABLE),
@@ -52,7 +52,7 @@ public record Failure(Reason reason, String message) {
       this.refusal = refusal;
     }
 
-    /// The first reason that has this row in the list of all refusals.
+    /// Returns the first reason that maps to the given error code.
     public static Reason of(Refusal refusal) {
       for (Reason reason : values()) {
         if (reason.refusal == refusal) {
@@ -62,7 +62,7 @@ public record Failure(Reason reason, String message) {
       throw Invariant.unreachable("no call fails by " + refusal);
     }
 
-    /// Its row in the list of all refusals: what it is called elsewhere, and what to do.
+    /// Returns the error code by which all interfaces report this reason.
     public Refusal refusal() {
       return refusal;
     }

@@ -6,16 +6,15 @@ import dev.gamut.base.Invariant;
 import dev.gamut.model.lock.Claim;
 import dev.gamut.model.lock.ClaimId;
 
-/// Asks something of the locks. Each may be repeated with the id of its claim, and does no harm
-/// then.
+/// A call to the lock service. Each call is idempotent for a given claim ID.
 public sealed interface LockCall extends Call {
-  /// Wants a lock. Answered once the claim holds it, or has waited for long enough: then it is
-  /// given up. Answered too when the claim is gone: released by somebody, or ended because its
-  /// client was out of reach for longer than its lease. When the nodes do not answer, the claim may
-  /// stand: the call can be repeated, or the claim released.
+  /// Requests a lock. The reply arrives when the claim holds the lock, or when its wait expires and
+  /// it is withdrawn. It also arrives if the claim was released, or expired because its client was
+  /// unreachable for longer than its lease. If the nodes do not respond, the claim may still exist;
+  /// the caller can retry the call or release the claim.
   ///
-  /// @param waitNanos how long the claim may be in the queue; 0 not to join it
-  /// @param timeoutNanos how long the nodes may take to answer, at least as long as it waits
+  /// @param waitNanos how long the claim may wait in the queue; 0 not to join the queue
+  /// @param timeoutNanos how long the nodes may take to respond; raised to at least `waitNanos`
   record Acquire(Claim claim, long waitNanos, long timeoutNanos) implements LockCall {
     public Acquire {
       requireGiven(claim, "claim");
@@ -25,7 +24,7 @@ public sealed interface LockCall extends Call {
     }
   }
 
-  /// Keeps a claim alive: its lease begins anew when this call was made.
+  /// Renews a claim. Its lease restarts at the time of this call.
   record Renew(ClaimId claim, long timeoutNanos) implements LockCall {
     public Renew {
       requireGiven(claim, "claim");
@@ -33,7 +32,7 @@ public sealed interface LockCall extends Call {
     }
   }
 
-  /// Gives up a claim, whether it holds its lock or waits.
+  /// Releases a claim, whether it holds its lock or is waiting.
   record Release(ClaimId claim, long timeoutNanos) implements LockCall {
     public Release {
       requireGiven(claim, "claim");
@@ -41,9 +40,9 @@ public sealed interface LockCall extends Call {
     }
   }
 
-  /// Lists the holders of locks, and those who wait.
+  /// Lists the holders and waiters of locks.
   ///
-  /// @param from the first name
+  /// @param from the first lock name to list
   record ListLocks(String from, int countMax, long timeoutNanos) implements LockCall {
     public ListLocks {
       requireGiven(from, "from");

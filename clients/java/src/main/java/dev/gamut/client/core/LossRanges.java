@@ -40,12 +40,12 @@ public final class LossRanges {
     return byPartition.getOrDefault(partition, List.of());
   }
 
-  /// Of a whole table, the widest of each node.
+  /// Returns the widest loss range of each node across a table's partitions.
   public static List<LossRange> byNode(Table table, List<Reply.MemberStatus> members) {
     return byNode(List.of(table), members);
   }
 
-  /// The same of several tables together.
+  /// Returns the widest loss range of each node across the partitions of several tables.
   public static List<LossRange> byNode(List<Table> tables, List<Reply.MemberStatus> members) {
     LossRanges known = new LossRanges(members);
     Map<String, LossRange> widest = new TreeMap<>();

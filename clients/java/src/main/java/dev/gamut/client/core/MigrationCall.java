@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Internal calls for index builds and migrations.
 public sealed interface MigrationCall extends Call.OfNodes {
-  /// Asks a partition for a step by which a table is replaced by its copy.
+  /// Sends a step of an online migration to a partition.
   ///
-  /// @param replica of a leaderless partition; null for the leader of any other
+  /// @param replica the replica of a leaderless partition; null for the leader of any other
   record SendRequest(
       String table,
       PartitionId partition,
@@ -39,11 +39,11 @@ public sealed interface MigrationCall extends Call.OfNodes {
     }
   }
 
-  /// Reads a page of what a table has stored, as its last write has left it. The reply is a
-  /// [Reply.Page], in which items may be whose time is up.
+  /// Reads a page of a table's items exactly as they are stored. The reply is a [Reply.Page], which
+  /// can include expired items.
   ///
-  /// @param from the encoded key where the page begins
-  /// @param origin of the replica that is read of a leaderless partition; 0 for any other
+  /// @param from the encoded key at which the page starts
+  /// @param origin the origin of the replica to read in a leaderless partition; 0 for any other
   record ScanStored(
       String table, Bytes from, long origin, int countMax, int sizeMax, long timeoutNanos)
       implements MigrationCall {

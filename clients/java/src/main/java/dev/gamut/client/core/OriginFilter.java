@@ -9,7 +9,7 @@ import dev.gamut.model.SessionMark;
 record OriginFilter(SessionMark words) {
   static final OriginFilter EMPTY = new OriginFilter(SessionMark.NONE);
 
-  /// The place of the first word in that mark, after the origins of [SessionTables].
+  /// The origin of the first word in that mark, after the origins of [SessionTables].
   static final long FIRST_WORD = 2_097_147;
 
   private static final int WORDS = 4;

@@ -6,12 +6,12 @@ import dev.gamut.base.PartitionId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How much of a scan to answer with, and where to go on.
+/// The limits and start position of one page of a scan or query.
 ///
-/// @param countMax items at most
-/// @param sizeMax bytes of keys and values at most, but for one item that may be larger
-/// @param resume what the page before gave; null for the first page
-/// @param without partitions that are left out, because they cannot be read
+/// @param countMax the maximum number of items
+/// @param sizeMax the maximum bytes of keys and values, which a single item may exceed
+/// @param resume the token from the previous page; null for the first page
+/// @param without the partitions to skip because they cannot be read
 public record PageRequest(
     int countMax, int sizeMax, @Nullable Bytes resume, List<PartitionId> without) {
   public PageRequest {

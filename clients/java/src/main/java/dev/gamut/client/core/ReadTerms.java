@@ -9,20 +9,20 @@ import dev.gamut.model.TableSpec;
 import dev.gamut.wire.Intent;
 import org.jspecify.annotations.Nullable;
 
-/// Terms of a read: the level that it is promised and how long it may take.
+/// The parameters of a read, such as its consistency level and timeout.
 ///
-/// @param receiptWanted whether the answer accounts for what was given
-/// @param quorum replicas that must answer; 0 for as many as the table says. Only leaderless tables
-///   take another
-/// @param timeoutNanos time left from the moment of submission, retries included
-/// @param session that it belongs to; null for none
+/// @param receiptWanted whether the reply includes a receipt, which describes how it was served
+/// @param quorum the number of replicas that must respond; 0 for the table's read quorum. Only
+///   leaderless tables accept another value
+/// @param timeoutNanos the time limit from submission, including retries
+/// @param session the session of the read; null for none
 public record ReadTerms(
     Level level,
     boolean receiptWanted,
     int quorum,
     long timeoutNanos,
     @Nullable SessionView session) {
-  /// For operations that read nothing.
+  /// The terms of operations that read no items.
   public static final ReadTerms NONE = within(Long.MAX_VALUE);
 
   public ReadTerms {
@@ -39,13 +39,13 @@ public record ReadTerms(
     this(level, receiptWanted, 0, timeoutNanos);
   }
 
-  /// The same for a part of the call.
+  /// Returns a copy with another level and timeout, for one step of the call.
   public ReadTerms with(Level part, long nanos) {
     return new ReadTerms(
         Invariant.requireGiven(part, "part"), receiptWanted, quorum, nanos, session);
   }
 
-  /// The same in a session; without a level of its own it gets that of the session.
+  /// Returns a copy for a session. A read that specifies no level gets the `session` level.
   public ReadTerms in(SessionView one) {
     Invariant.requireGiven(one, "one");
     Level ofSession = level.equals(Level.OF_TABLE) ? Level.session() : level;

@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The outcome of a [Call].
 public sealed interface Reply {
-  /// The outcome of a write, as the replicated state knows it, or unknown. An unknown outcome also
-  /// answers a change of the catalog that may or may not have been made.
+  /// The outcome of a write, as recorded in replicated state, or unknown. An unknown outcome is
+  /// also the reply to a catalog change that may or may not have been applied.
   record Written(Outcome outcome, @Nullable Receipt receipt) implements Reply {}
 
-  /// The result of a read: null when there is no such item.
+  /// The result of a read. The item is null if the key does not exist.
   record Read(@Nullable Item item, @Nullable Receipt receipt) implements Reply {}
 
-  /// The catalog is as the call wanted it, and this is its version.
+  /// Confirms that the catalog has the requested change as of the given version.
   record Changed(long catalogVersion) implements Reply {}
 
   /// The reply to an [AdminCall] that has changed the catalog.
@@ -61,17 +61,17 @@ public sealed interface Reply {
     }
   }
 
-  /// A client id, good until the cluster's clocks have passed `expires`.
+  /// A granted client ID, which is valid until the cluster's clocks pass `expires`.
   record Granted(long client, HybridTime expires) implements Reply {}
 
   record CatalogIs(Catalog catalog) implements Reply {}
 
   record TableIs(Table table) implements Reply {}
 
-  /// A page of a scan, in the order of the table: of keys, or of their tokens.
+  /// A page of a scan in table order, which is by key or by hash token.
   ///
-  /// @param resume what the next page is asked with; null when there is none. A page may be empty
-  ///   and still have a next one
+  /// @param resume the token for the next page; null after the last page. An empty page can have a
+  ///   successor
   record Page(List<Row> rows, @Nullable Bytes resume) implements Reply {
     public Page {
       rows = List.copyOf(rows);
@@ -109,12 +109,12 @@ public sealed interface Reply {
   /// A view of a partition's items that later writes do not change.
   record PartitionView(Table table, PartitionId partition, Result.ViewResult opened) {}
 
-  /// A page of a query, in the order of the index.
+  /// A page of a query, in index order.
   ///
-  /// @param resume what the next page is asked with; null when there is none
-  /// @param reads what each partition did for it
-  /// @param knownMillis up to when a global index knew all changes, in milliseconds since 1970; 0
-  ///   for a local one, which always does
+  /// @param resume the token for the next page; null after the last page
+  /// @param reads the work that each partition did
+  /// @param knownMillis the time up to which a global index had all changes, in milliseconds since
+  ///   1970; 0 for a local index, which is always current
   record Queried(
       List<Row> rows, @Nullable Bytes resume, List<PartitionRead> reads, long knownMillis)
       implements Reply {
@@ -130,36 +130,37 @@ public sealed interface Reply {
 
   /// The work that a partition did for a query.
   ///
-  /// @param address of the node that answered; empty when none was asked
-  /// @param examined entries of the index, and so items, that it read
-  /// @param matched items that it found
-  /// @param nanos from the question to the answer
+  /// @param address the node that responded; empty if none was queried
+  /// @param examined the number of index entries, and thus items, that it read
+  /// @param matched the number of matching items
+  /// @param nanos the time from request to response
   record PartitionRead(
       PartitionId partition, String address, long examined, long matched, long nanos) {}
 
-  /// Changes of a table, those of a partition in their order.
+  /// Changes from a table's feed, ordered within each partition.
   ///
-  /// @param position behind all of them
-  /// @param trouble why some partitions are not reached at the moment; empty when all are
+  /// @param position the position after all of these changes
+  /// @param trouble why some partitions are unreachable; empty if all are reachable
   record Changes(List<TableChange> changes, ChangePosition position, String trouble)
       implements Reply {
-    /// Whether there are none because each partition has said so, not only because the time was up.
+    /// Returns whether every partition has confirmed that it has no changes, as opposed to a
+    /// timeout.
     public boolean isCaughtUp() {
       return changes.isEmpty() && trouble.isEmpty();
     }
   }
 
-  /// Changes that are asked for are no longer kept.
+  /// Reports that the requested changes are no longer retained.
   ///
-  /// @param oldest position that is kept: where to go on
+  /// @param oldest the oldest retained position, from which a reader can resume
   record ChangesGone(Failure failure, ChangePosition oldest) implements Reply {}
 
-  /// Changes of one partition's items, the oldest first.
+  /// Changes from one partition's feed, oldest first.
   ///
-  /// @param next what the next page is asked with
-  /// @param isGone whether some that were asked for are no longer kept: all behind `next` are
-  /// @param doubt why a replica could not be asked that may still keep them; empty when all were
-  /// @param past that of the changes' authors, if the table has a global index
+  /// @param next the position from which to read the next page
+  /// @param isGone whether some requested changes are no longer retained; all after `next` are
+  /// @param doubt why a replica that may still retain them was unavailable; empty if none was
+  /// @param past the causal past of the changes' writers, if the table has a global index
   record PartitionChanges(
       List<Result.EncodedChange> records, Bytes next, boolean isGone, String doubt, CausalPast past)
       implements Reply {
@@ -172,30 +173,31 @@ public sealed interface Reply {
   /// An item with its key.
   record Row(Key key, Item item) {}
 
-  /// The replies to the items of a batch, in their order: each stands for itself.
+  /// The independent replies to the items of a batch, in order.
   record Many(List<Reply> replies) implements Reply {
     public Many {
       replies = List.copyOf(replies);
     }
   }
 
-  /// The status of each node, as it says itself, in the order of the catalog.
+  /// The status that each node reports, in catalog order.
   record Statuses(List<MemberStatus> members) implements Reply {
     public Statuses {
       members = List.copyOf(members);
     }
   }
 
-  /// The status of a node, as it says itself.
+  /// The status that a node reports.
   ///
-  /// @param status null when it did not answer
-  /// @param trouble why not; empty when it did
+  /// @param status null if the node did not respond
+  /// @param trouble why it did not respond; otherwise empty
   record MemberStatus(Member member, @Nullable NodeStatus status, String trouble) {}
 
-  /// Values that lost to concurrent writes, the latest winner first.
+  /// Values that lost to concurrent writes, with the latest winner first.
   ///
-  /// @param silent nodes that did not answer, each once: what only they know of is missing
-  /// @param shortages nodes that had no room, and so dropped the oldest before their time
+  /// @param silent the distinct nodes that did not respond; conflicts that only they recorded are
+  ///   missing
+  /// @param shortages the nodes that discarded their oldest entries early for lack of space
   record Conflicts(List<Conflict> conflicts, List<Silence> silent, List<Shortage> shortages)
       implements Reply {
     public Conflicts {
@@ -205,14 +207,15 @@ public sealed interface Reply {
     }
   }
 
-  /// A value that lost.
+  /// A value that lost a conflict.
   ///
-  /// @param winner what it lost to at the replica that found it last; of a write that a failover
-  ///   lost, a time without a dot when the key was deleted since
-  /// @param foundMillis when that was, by the clock of its node: perhaps long after the writes, and
-  ///   again when the node had to apply its journal again
+  /// @param winner the winning version at the replica that detected the conflict last. For a write
+  ///   lost in a failover whose key was later deleted, it is a time without a dot
+  /// @param foundMillis when that replica detected it, by its own clock. This can be long after the
+  ///   writes, and is renewed when the node replays its journal
   record Conflict(Key key, Item.Sibling lost, Version winner, long foundMillis) {
-    /// Whether a failover lost it and its key was deleted later, so that nobody may want it back.
+    /// Returns whether the value was lost in a failover and its key was later deleted, so that
+    /// restoring it may be unwanted.
     public boolean wasDeletedSince() {
       return winner.dot().equals(Dot.NONE);
     }
@@ -221,29 +224,31 @@ public sealed interface Reply {
   /// A node that did not answer, and why.
   record Silence(NodeId node, String trouble) {}
 
-  /// @param dropped values of one partition that a node dropped early
-  /// @param millis when the latest of them was lost
+  /// Reports conflict ledger entries that a node discarded early.
+  ///
+  /// @param dropped the number of discarded values in one partition
+  /// @param millis when the latest of them lost its conflict
   record Shortage(NodeId node, long dropped, long millis) {}
 
-  /// How a claim to a lock stands.
+  /// The state of a lock claim.
   ///
-  /// @param askedNanos when that was asked, by the client's monotonic clock: the lease of a claim
-  ///   that holds lasts at least from then
+  /// @param askedNanos when the request was made, on the client's monotonic clock. The lease of a
+  ///   holder starts no earlier
   record LockIs(LockAnswer answer, long askedNanos) implements Reply {}
 
   record Locks(LockPage page) implements Reply {}
 
-  /// Text for people.
+  /// A human-readable explanation.
   record Explained(String text) implements Reply {}
 
-  /// An answer that is only a part of a reply: within the client, never seen by a caller.
+  /// The result of one operation within a call. Internal to the client; callers never receive it.
   record Part(Result result) implements Reply {}
 
-  /// A defect of the client ended the call; a write may have taken effect. Within the client, never
-  /// seen by a caller: the call throws.
+  /// Reports that an unexpected exception ended the call; a write may have been applied. Internal
+  /// to the client: the public API throws an exception instead.
   record Broken(Throwable defect) implements Reply {}
 
-  /// Certainly not carried out.
+  /// Reports that the call was certainly not executed.
   record Failed(Failure failure) implements Reply {
     public static Failed of(Failure.Reason reason, String message) {
       return new Failed(new Failure(reason, message));

@@ -6,20 +6,20 @@ import dev.gamut.base.ByteWriter;
 import dev.gamut.base.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/// Which items of a table a scan is about.
+/// The range of items that a scan reads.
 public sealed interface ScanRange {
   record All() implements ScanRange {}
 
-  /// Partition keys that begin so. A range table keeps them together; a hash table has them in all
-  /// its partitions, so that each must look through all its items.
+  /// The partition keys that start with a prefix. A range table stores them together. In a hash
+  /// table they can be anywhere, so every partition scans all its items.
   record Prefix(Bytes prefix) implements ScanRange {
     public Prefix {
       requireGiven(prefix, "prefix");
     }
   }
 
-  /// Partition keys from one, itself included, to before another; null for the end. Only for tables
-  /// partitioned by range: others have no order of keys.
+  /// The partition keys from `from` (inclusive) to `to` (exclusive; null for no limit). Requires
+  /// range partitioning, because other tables do not store keys in order.
   record Between(Bytes from, @Nullable Bytes to) implements ScanRange {
     public Between {
       requireGiven(from, "from");
@@ -36,8 +36,8 @@ public sealed interface ScanRange {
     }
   }
 
-  /// The items of one partition key whose sort keys lie from one, itself included, to before
-  /// another; null for the end.
+  /// The items of one partition key with sort keys from `from` (inclusive) to `to` (exclusive; null
+  /// for no limit).
   record Sorted(Bytes partitionKey, Bytes from, @Nullable Bytes to) implements ScanRange {
     public Sorted {
       requireGiven(partitionKey, "partitionKey");
@@ -45,7 +45,7 @@ public sealed interface ScanRange {
     }
   }
 
-  /// A form that tells ranges apart, for resume tokens.
+  /// Returns an encoding that identifies the range, for resume tokens.
   default Bytes encode() {
     ByteWriter out = new ByteWriter();
     return switch (this) {
@@ -60,7 +60,7 @@ public sealed interface ScanRange {
     };
   }
 
-  /// For people.
+  /// Returns a human-readable description.
   default String describe() {
     return switch (this) {
       case All() -> "all keys";

@@ -17,9 +17,9 @@ import dev.gamut.model.WriteName;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// The writes that a session has seen so far. For one thread at a time.
+/// Tracks the writes that a session has seen, as a mark for each partition. Not thread-safe.
 public final class SessionMarks implements SessionView {
-  /// Origin 1 is the catalog's, as partition 0 is.
+  /// Origin 1 belongs to the catalog, which is partition 0.
   private static final long CATALOG_ORIGIN = 1;
 
   /// In the mark of the catalog, the sequence of this origin identifies the cluster.
@@ -28,10 +28,11 @@ public final class SessionMarks implements SessionView {
   /// Follows the origins of [OriginFilter] in that mark.
   static final long FIRST_GAPS_ORIGIN = 1L << 21;
 
-  /// Those seen last at the end.
+  /// The most recently updated mark is last.
   private final LinkedHashMap<PartitionId, SessionMark> marks;
 
-  /// Also of partitions without a mark: what all replicas have leaves none.
+  /// The highest partition seen. It may have no mark, because data that all replicas have adds
+  /// none.
   private PartitionId latest = PartitionId.CATALOG;
 
   /// The upper bits of the instance id of the cluster that the marks are from; 0 if unknown.
@@ -46,7 +47,7 @@ public final class SessionMarks implements SessionView {
   private boolean hasTransacted;
   private HybridTime stamp;
 
-  /// A session that goes on from where the token was taken.
+  /// Resumes a session from its token.
   public SessionMarks(SessionToken token) {
     marks = new LinkedHashMap<>(token.marks());
     SessionMark ofCatalog = marks.remove(PartitionId.CATALOG);
@@ -194,9 +195,9 @@ public final class SessionMarks implements SessionView {
     }
   }
 
-  /// Of a partition whose place was not told, nothing is known any more, and reads go to its
-  /// leader: nodes of earlier releases tell none, no node tells more than a receipt holds, and some
-  /// answers come without one.
+  /// If the receipt has no position for a partition, that partition becomes untracked and its reads
+  /// go to the leader. Nodes of earlier releases report no positions, a receipt has limited space,
+  /// and some responses have no receipt.
   @Override
   public void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins) {
     hasTransacted = true;
@@ -218,8 +219,8 @@ public final class SessionMarks implements SessionView {
         });
   }
 
-  /// [#latest] travels as the last mark, which is never left out: if need be as one of the catalog,
-  /// which earlier releases pass on like any other.
+  /// Returns the session's token. [#latest] is encoded as the last mark, which is never dropped. If
+  /// necessary, that is a mark of the catalog, which earlier releases preserve like any other.
   public SessionToken token() {
     LinkedHashMap<PartitionId, SessionMark> all = new LinkedHashMap<>(marks);
     PartitionId last = all.isEmpty() ? PartitionId.CATALOG : all.lastEntry().getKey();

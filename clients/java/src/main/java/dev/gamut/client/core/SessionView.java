@@ -15,10 +15,10 @@ import dev.gamut.model.WriteName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A session as the operations of its calls see it, on the client's loop. An observer of a call
-/// takes the place of its session, because that sees all its operations.
+/// The interface through which operations read and update their session, on the client's event
+/// loop. A call's observer also implements it, because it sees all operations of the call.
 public interface SessionView {
-  /// Whether requests say what it has seen; false for an observer of a call without a session.
+  /// Returns whether requests carry session state; false for an observer without a session.
   default boolean isSession() {
     return true;
   }
@@ -75,7 +75,7 @@ public interface SessionView {
   /// Records a put that the session has made or read, and that may be executed again.
   default void sawPut(TableId table, Bytes encodedKey, WriteName name) {}
 
-  /// What a request to a partition says of the session: a [dev.gamut.model.SessionNeed].
+  /// Returns the encoded [dev.gamut.model.SessionNeed] for a request to a partition.
   Bytes needOf(PartitionId partition);
 
   /// Returns what it has seen of a partition, or null if its token no longer records that.
@@ -87,31 +87,30 @@ public interface SessionView {
     }
   }
 
-  /// The partition with the greatest number that it has seen; partition 0 for none. They are
-  /// counted up, so that a catalog without it is older than what the session has seen.
+  /// Returns the highest partition ID that the session has seen, or partition 0 if none. IDs only
+  /// increase, so a catalog that has not assigned this one is older than the session's state.
   PartitionId latest();
 
-  /// Whether it has seen a transaction: that may have been decided before its writes were made, so
-  /// that they come later than what was seen of their partition.
+  /// Returns whether the session has seen a transaction. A transaction can commit before its writes
+  /// are applied, so they can follow the position that the session has seen in their partition.
   boolean hasTransacted();
 
-  /// An operation of the session was carried out.
+  /// Records the receipt of a completed operation.
   void saw(Receipt receipt);
 
-  /// A transaction of the session was carried out, whose receipt has told what was seen of all its
-  /// partitions.
+  /// Records a committed transaction, whose receipt has the positions of all its partitions.
   ///
-  /// @param home the partition that the receipt names
-  /// @param origins of the logs of all of them: what was seen of each is under its own
+  /// @param home the coordinating partition, which the receipt specifies
+  /// @param origins the origin of each partition's log, under which the receipt lists its position
   void sawTransaction(PartitionId home, Dot decided, Map<PartitionId, Long> origins);
 
-  /// A request is on its way to a node.
+  /// Called when a request is sent to a node.
   default void sent(String address) {}
 
-  /// A request was in vain, and its operation goes on.
+  /// Called when a request has failed and its operation continues.
   ///
-  /// @param address of the node
-  /// @param reason a [dev.gamut.wire.Result.Reason], or a [dev.gamut.model.Outcome.Cause]
-  /// @param pauseMillis for which the node asked; 0 for none
+  /// @param address the node's address
+  /// @param reason a [dev.gamut.wire.Result.Reason] or a [dev.gamut.model.Outcome.Cause]
+  /// @param pauseMillis the retry delay that the node requested; 0 for none
   default void retried(String address, Enum<?> reason, long pauseMillis) {}
 }

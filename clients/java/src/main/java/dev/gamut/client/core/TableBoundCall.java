@@ -4,10 +4,10 @@ import static dev.gamut.base.Invariant.requireGiven;
 
 import dev.gamut.model.TableId;
 
-/// A call that means one table alone. Once that is gone it fails with
-/// [Failure.Reason#NO_SUCH_TABLE], even if another table has the name by then.
+/// A call that is bound to a table ID. Once that table is dropped or replaced, the call fails with
+/// [Failure.Reason#NO_SUCH_TABLE], even if another table has its name.
 ///
-/// @param id of the table that the call names
+/// @param id the ID of the table that the call addresses
 public record TableBoundCall(TableId id, Call.OfTable call) implements Call {
   public TableBoundCall {
     requireGiven(id, "id");

@@ -11,15 +11,15 @@ import dev.gamut.model.Key;
 import dev.gamut.model.PartialRecord;
 import org.jspecify.annotations.Nullable;
 
-/// A change of a key of a table.
+/// A change to one key, as delivered by a table's change feed.
 ///
-/// @param time when it was changed, by the partition's log
-/// @param before what it held; null for nothing
-/// @param after what it holds from then on; null for nothing
-/// @param version that the item has since, or that its removal has
-/// @param read up to where the other partitions had been read; the key's too, if `next` is not
-///   behind this change
-/// @param partition the key's
+/// @param time the time of the change in the partition's log
+/// @param before the previous item; null if the key did not exist
+/// @param after the new item; null if the key was deleted
+/// @param version the version of the new item, or of the deletion
+/// @param read the position reached in the other partitions, and in the key's partition if `next`
+///   is not after this change
+/// @param partition the key's partition
 /// @param next the partition's position after this change. Within a record, it is a
 ///   [PartialRecord], or in a convergent table the position before the record
 public record TableChange(
@@ -31,7 +31,7 @@ public record TableChange(
     ChangePosition read,
     PartitionId partition,
     Bytes next) {
-  /// Who goes on from here gets what comes next.
+  /// Returns the position from which a reader resumes after this change.
   public ChangePosition position() {
     PartialRecord part = PartialRecord.decode(next);
     Bytes reached = part == null ? next : read.partitions().getOrDefault(partition, Bytes.EMPTY);

@@ -6,13 +6,13 @@ import dev.gamut.model.Quorums;
 import dev.gamut.wire.Intent;
 import org.jspecify.annotations.Nullable;
 
-/// How a write is carried out and how long it may take.
+/// The parameters of a write, such as its quorum and timeout.
 ///
-/// @param receiptWanted whether the answer accounts for what was given
-/// @param quorum replicas that must have it durably before it is acknowledged; 0 for as many as the
-///   table says. Only leaderless tables take another
-/// @param timeoutNanos time left from the moment of submission, retries included
-/// @param session that it belongs to; null for none
+/// @param receiptWanted whether the reply includes a receipt, which describes how it was served
+/// @param quorum the number of replicas that must store it durably before it is acknowledged; 0 for
+///   the table's write quorum. Only leaderless tables accept another value
+/// @param timeoutNanos the time limit from submission, including retries
+/// @param session the session of the write; null for none
 public record WriteTerms(
     boolean receiptWanted, int quorum, long timeoutNanos, @Nullable SessionView session) {
   public WriteTerms {
@@ -24,7 +24,7 @@ public record WriteTerms(
     this(receiptWanted, quorum, timeoutNanos, null);
   }
 
-  /// The same in a session.
+  /// Returns a copy for a session.
   public WriteTerms in(SessionView one) {
     Invariant.requireGiven(one, "one");
     return with(CallAttributes.of(session).in(one));
@@ -60,7 +60,7 @@ public record WriteTerms(
     return new WriteTerms(false, 0, timeoutNanos);
   }
 
-  /// As a request says it, in which a write names no level.
+  /// Returns these terms in the form that a request carries. A write specifies no level.
   public ReadTerms inRequest() {
     return new ReadTerms(Level.OF_TABLE, receiptWanted, quorum, timeoutNanos, session);
   }

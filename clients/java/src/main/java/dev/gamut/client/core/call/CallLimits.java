@@ -25,15 +25,15 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Checks a call against the limits that hold everywhere, and that documents are JSON, before
-/// anything is sent.
+/// Validates a call before it is sent: checks the limits that apply to all tables, and that
+/// documents are valid JSON.
 final class CallLimits {
   private CallLimits() {}
 
-  /// What is wrong with the call; null when nothing is.
+  /// Returns the error for an invalid call, or null if the call is valid.
   static Reply.@Nullable Failed check(Call call, ClientConfig config) {
     if (call instanceof LockCall) {
-      // It has no client id that might end before it.
+      // The timeout is unlimited, because a lock call uses no client ID that could expire.
       return null;
     }
     if (call.timeoutNanos() > config.timeoutNanosMax()) {

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
-/// Changes the catalog, and says so once those know of it who must.
+/// Executes catalog changes, and replies once every node or client that must know a change has it.
 final class CatalogCalls {
   private final OperationDispatcher dispatcher;
   private final CatalogRefresh newerCatalog;

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Gets calls a catalog that is newer than they are.
+/// Fetches a catalog that is at least as recent as the start of a call.
 public final class CatalogRefresh {
   /// For this long after a futile search for the leader, searches are brief. An operation of
   /// several steps in an isolated site then waits only once.
@@ -25,13 +25,13 @@ public final class CatalogRefresh {
   private final OperationDispatcher dispatcher;
   private long briefUntilNanos = Long.MIN_VALUE;
 
-  /// How new the client's catalog is, beside a call.
+  /// How recent the cached catalog is, relative to the start of a call.
   public enum Knowledge {
-    /// Perhaps from before the call.
+    /// It may predate the call.
     OLD,
-    /// Some node's since: it may have been behind the others.
+    /// A node has returned it since, but that node may be lagging.
     HEARD,
-    /// The catalog's leader's since: what is not in it is not there.
+    /// The catalog leader has returned it since, so a table that it lacks does not exist.
     NEWEST
   }
 
@@ -39,8 +39,8 @@ public final class CatalogRefresh {
     this.dispatcher = dispatcher;
   }
 
-  /// Asks the catalog's leader, and when nobody leads it, whoever answers: in a minority, what its
-  /// nodes know must do.
+  /// Fetches the catalog from its leader, or from any node if there is no leader. A client on the
+  /// minority side of a network partition must rely on the nodes that it can reach.
   void find(ClientCore.Asked asked, Consumer<Knowledge> found) {
     CatalogView view = dispatcher.catalog().view();
     if (view == null) {
@@ -48,7 +48,7 @@ public final class CatalogRefresh {
       return;
     }
     long now = dispatcher.now();
-    // The first that is asked may be frozen, and another one lead by now.
+    // Allow for a second attempt: the first node may be frozen and have lost its leadership.
     long attemptNanos = dispatcher.config().attemptTimeoutNanos();
     long fullNanos = attemptNanos / 2 * 3;
     boolean isBrief = now < briefUntilNanos;
@@ -104,7 +104,7 @@ public final class CatalogRefresh {
                     && dispatcher.catalog().take(encoded)));
   }
 
-  /// Waits for the catalog of any node, since this moment.
+  /// Waits until any node returns its catalog for a request that is sent after this call.
   void await(ClientCore.Asked asked, Runnable refreshed, Consumer<Reply> failed) {
     Waiting waiting = new Waiting(refreshed, failed);
     dispatcher.queue().set(waiting, asked.deadlineNanos());

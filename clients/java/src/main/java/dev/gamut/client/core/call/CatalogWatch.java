@@ -13,19 +13,18 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the client's catalog as new as the nodes', for what must be known without being asked for:
-/// flags, members and the settings of tables.
+/// Polls the nodes for catalog changes that no request would reveal, such as those to flags,
+/// members and table settings.
 ///
-/// It asks one node after the other, and does not wait for an answer before it asks the next: a
-/// node that is frozen, or cut off from the others and unaware of what they have decided, delays
-/// news by one turn.
+/// It polls the nodes in rotation and does not wait for a response before the next poll. A node
+/// that is frozen, or partitioned and out of date, thus delays an update by only one interval.
 final class CatalogWatch extends TimedTask {
   private static final long INTERVAL_NANOS = 2_000_000_000;
 
-  /// Where somebody listens to what changes.
+  /// The polling interval while a listener is registered.
   private static final long SHORT_INTERVAL_NANOS = 300_000_000;
 
-  /// After so long without an answer the cluster counts as out of reach.
+  /// The time without a response after which the cluster counts as unreachable.
   private static final long SILENCE_NANOS = 3_000_000_000L;
 
   /// Each open connection is used at least this often. A write on a dead one can end as unknown.
@@ -53,12 +52,12 @@ final class CatalogWatch extends TimedTask {
     keptAliveNanos = dispatcher.now();
   }
 
-  /// Asks from now on, now and then.
+  /// Starts polling.
   void start() {
     dispatcher.queue().set(this, dispatcher.now() + intervalNanos);
   }
 
-  /// Asks from now on, several times a second.
+  /// Starts polling several times per second.
   void startForListener() {
     intervalNanos = SHORT_INTERVAL_NANOS;
     dispatcher.queue().set(this, dispatcher.now());
@@ -107,8 +106,8 @@ final class CatalogWatch extends TimedTask {
     return view == null ? -1 : view.catalog().version();
   }
 
-  /// @param listener hears from now on whether the cluster is in reach, whenever that changes
-  /// @param isAnswered whether a node has answered just now
+  /// @param listener is notified whenever the cluster becomes reachable or unreachable
+  /// @param isAnswered whether a node has just responded
   void tell(Consumer<Boolean> listener, boolean isAnswered) {
     contact = listener;
     isInContact = false;

@@ -81,11 +81,10 @@ public final class ClientCore {
   private final CatalogWatch watch;
   private boolean isClosed;
 
-  /// This client for others than its own principal, over the same connections: those that were
-  /// asked for last.
+  /// The clients that act for recently active principals, and share this client's connections.
   private final PrincipalClients principals = new PrincipalClients();
 
-  /// For tests and the simulator, which defects escape to.
+  /// Creates a core for tests and the simulator, to which unexpected exceptions propagate.
   public ClientCore(
       Loop loop,
       Clock clock,
@@ -150,12 +149,12 @@ public final class ClientCore {
         CircuitBreaker.Config.defaults().withSlowNanos(config.attemptTimeoutNanos()));
   }
 
-  /// Takes a call. The reply may come before this returns, and comes on the loop.
+  /// Submits a call. The reply is delivered on the loop, possibly before this method returns.
   public void submit(Call call, Consumer<Reply> done) {
     submit(call, null, done);
   }
 
-  /// The same for a call that may be given up.
+  /// Submits a call that can be canceled; see [#submit(Call, Consumer)].
   public void submit(Call call, @Nullable Cancellation cancellation, Consumer<Reply> done) {
     assert loop.isCurrent();
     if (isClosed) {
@@ -165,7 +164,7 @@ public final class ClientCore {
     steps.run(done, () -> check(call, cancellation, done));
   }
 
-  /// The same client for a principal, who may do less than it.
+  /// Returns a client that shares these connections and acts with another principal's privileges.
   public ClientCore of(String principal) {
     assert loop.isCurrent();
     if (isClosed || principal.equals(dispatcher.config().principal())) {
@@ -196,9 +195,9 @@ public final class ClientCore {
     start(new Asked(TableBoundCall.unbound(plain), only, scope, deadline, cancellation, answer));
   }
 
-  /// Keeps the catalog as new as the nodes', from now on.
+  /// Starts polling the nodes for catalog changes.
   ///
-  /// @param news hears each catalog that the client gets to know
+  /// @param listener receives each catalog that the client learns
   public void watchCatalog(Consumer<Catalog> news) {
     assert loop.isCurrent();
     if (!isClosed) {
@@ -207,11 +206,11 @@ public final class ClientCore {
     }
   }
 
-  /// The same for somebody who has to know how new that is.
+  /// Starts polling the nodes for catalog changes, and reports whether the catalog is current.
   ///
-  /// @param contact hears whether the cluster is in reach, whenever that changes: `true` for the
-  ///   first time once the client knows what the catalog's leader does now, or if nobody leads,
-  ///   what some node does
+  /// @param reachability is notified whenever the cluster becomes reachable or unreachable. It
+  ///   first receives `true` once the client has the leader's catalog, or any node's if there is no
+  ///   leader
   public void watchCatalog(Consumer<Catalog> news, Consumer<Boolean> contact) {
     watchCatalog(news);
     submit(
@@ -219,8 +218,8 @@ public final class ClientCore {
         reply -> watch.tell(contact, reply instanceof Reply.CatalogIs));
   }
 
-  /// Finds a node and gets the catalog from it, so that the first call need not. From then on that
-  /// is renewed every two seconds.
+  /// Connects to a node and fetches the catalog ahead of the first call. The catalog is then
+  /// refreshed every two seconds.
   public void prepare() {
     assert loop.isCurrent();
     if (!isClosed) {
@@ -229,8 +228,8 @@ public final class ClientCore {
     }
   }
 
-  /// Ends all connections. Calls under way are answered first: as unknown when they may have taken
-  /// effect, otherwise as failed.
+  /// Closes all connections. Calls in flight end first: with an unknown outcome if they may have
+  /// been applied, and otherwise with a failure.
   public void close() {
     if (!isClosed) {
       isClosed = true;
@@ -244,14 +243,14 @@ public final class ClientCore {
     }
   }
 
-  /// Bytes of all operations that are not finished.
+  /// Returns the total size of the unfinished operations in bytes.
   public long pendingSize() {
     return dispatcher.pendingSize();
   }
 
   /// The interfaces that a client needs.
   ///
-  /// @param changes hears of the nodes' circuit breakers
+  /// @param changes receives the state changes of the nodes' circuit breakers
   public record Dependencies(
       Loop loop,
       Clock clock,
@@ -260,15 +259,15 @@ public final class ClientCore {
       Steps steps,
       Consumer<ChannelStatus> changes) {}
 
-  /// How the nodes look that this client has to do with.
+  /// Returns the status of the channel to each node that this client has used.
   public List<ChannelStatus> channels() {
     return channels.statuses();
   }
 
-  /// A call that was accepted.
+  /// An accepted call with its deadline and reply callback.
   ///
-  /// @param only the table that it means; null for whichever has the name
-  /// @param cancellation what gives up its writes before their time; null for nothing
+  /// @param only the ID of the table to which the call is bound; null for any table with its name
+  /// @param cancellation cancels its writes before the deadline; null if it cannot be canceled
   record Asked(
       Call call,
       @Nullable TableId only,
@@ -280,7 +279,7 @@ public final class ClientCore {
       done.accept(reply);
     }
 
-    /// The table that it is for; null when there is none.
+    /// Returns the table that the call addresses, or null if the catalog has no such table.
     @Nullable TableView in(CatalogView view) {
       String name = tableOf(call);
       TableView table = name == null ? null : view.table(name);
@@ -295,7 +294,7 @@ public final class ClientCore {
       return isMeant ? table : null;
     }
 
-    /// One of the calls that it consists of.
+    /// Returns the context for one item of this batch.
     Asked part(Call one, Consumer<Reply> other) {
       SiteScope ofItem = scope == null ? null : scope.forBatch();
       return new Asked(one, only, ofItem, deadlineNanos, cancellation, other);
@@ -427,7 +426,7 @@ public final class ClientCore {
         .toList();
   }
 
-  /// Whether a call can go by a catalog that may be old.
+  /// Returns whether a call can use the cached catalog, which may be stale.
   private static boolean suffices(CatalogView view, Call call, @Nullable TableView table) {
     SessionView session = call instanceof Call.ItemRead read ? read.terms().session() : null;
     if ((session != null && view.needsRefreshFor(session, table))
@@ -435,8 +434,8 @@ public final class ClientCore {
       return false;
     }
     return switch (call) {
-      // These are about the catalog, or rare: they never learn from a node that their table is
-      // gone.
+      // These calls read the catalog or are rare, and no node would tell them that their table was
+      // dropped.
       case Call.GetCatalog unused -> false;
       case BackupCall.ReadViewAt read -> view.nodeOrNull(read.view().node()) != null;
       case Call.GetTable unused -> false;
@@ -450,7 +449,7 @@ public final class ClientCore {
     };
   }
 
-  /// The table that must be there for a call; null for none.
+  /// Returns the name of the table that a call requires, or null if it requires none.
   static @Nullable String tableOf(Call call) {
     return switch (call) {
       case Call.OfTable of -> of.table();
@@ -462,7 +461,7 @@ public final class ClientCore {
     };
   }
 
-  /// Those of a transaction besides [#tableOf].
+  /// Returns the table of each part of a transaction, or an empty list for any other call.
   static List<String> otherTablesOf(Call call) {
     return switch (call) {
       case Call.Named(Call write, var unused, var unused2) -> otherTablesOf(write);
@@ -497,7 +496,7 @@ public final class ClientCore {
     }
   }
 
-  /// Begins a call again with the newest catalog that can be had.
+  /// Restarts a call with the latest catalog that is available.
   void startAnew(Asked asked) {
     newerCatalog.find(asked, it -> steps.run(asked.done(), () -> start(asked, it)));
   }

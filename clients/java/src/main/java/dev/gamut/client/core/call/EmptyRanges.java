@@ -8,13 +8,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Stretches of a table in which a scan has found nothing, behind the place where it goes on. A
-/// scan that asks several partitions at once gets on in all of them, and the next page need not
-/// look there again.
+/// The key ranges after a scan's resume position that are known to have no matches. A scan that
+/// reads several partitions concurrently advances in all of them, and its next page skips these
+/// ranges.
 ///
-/// Written as `count varint · (from bytes · to bytes)`, an empty end for that of the table.
+/// Encoded as `count varint · (from bytes · to bytes)`. An empty `to` means the end of the table.
 final class EmptyRanges {
-  /// Places are kept as far as this: what a hash table sorts by.
+  /// The end of a range is truncated to this length, that of the token by which a hash table sorts.
   private static final int SIZE_MAX = 8;
 
   private final TreeMap<Bytes, Bytes> stretches = new TreeMap<>();
@@ -32,7 +32,7 @@ final class EmptyRanges {
     stretches.put(start, next == null ? end : next);
   }
 
-  /// Where a search that is due from there has to begin; null when nothing is left.
+  /// Returns the first key at or after `from` that still has to be read, or null if there is none.
   @Nullable Bytes behind(Bytes from) {
     Map.Entry<Bytes, Bytes> stretch = stretches.floorEntry(from);
     if (stretch == null) {
@@ -42,7 +42,7 @@ final class EmptyRanges {
     return end.isEmpty() ? null : end.compareTo(from) > 0 ? end : from;
   }
 
-  /// Forgets what lies before the place where the scan goes on.
+  /// Removes the ranges that end at or before the resume position.
   void forgetBefore(Bytes next) {
     stretches
         .entrySet()

@@ -47,11 +47,12 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out calls for the items of a table that has partitions, as operations on places.
+/// Executes item calls on a table that has partitions, by turning them into operations on encoded
+/// keys.
 ///
-/// A call names its table, and an operation means one by its id. When that one turns out to be
-/// dropped, the call is for whatever has the name now: it begins again with the newest catalog. The
-/// same holds for an index.
+/// A call specifies its table by name, and an operation by ID. If that ID turns out to be dropped,
+/// the call restarts with the latest catalog, and addresses the table that then has the name. The
+/// same applies to indexes.
 final class ItemCalls {
   private static final RarePath RESTART = new RarePath("client.write-restart");
 
@@ -61,7 +62,7 @@ final class ItemCalls {
   private final TransactionCalls transactions;
   private final RepeatedWrite repeated;
 
-  /// @param client takes the calls that others consist of
+  /// @param client submits the calls of which a global query consists
   ItemCalls(
       OperationDispatcher dispatcher,
       BiConsumer<Call, Consumer<Reply>> client,
@@ -101,7 +102,7 @@ final class ItemCalls {
     }
   }
 
-  /// What a read is promised that names no level.
+  /// Applies the table's default consistency level to a read that specifies none.
   private static ReadTerms ofTable(ReadTerms terms, TableView table) {
     Level level = table.table().defaultLevel();
     boolean isOfTable = terms.level().equals(Level.OF_TABLE) && terms.quorum() == 0;
@@ -113,7 +114,7 @@ final class ItemCalls {
     return terms.with(level, terms.timeoutNanos()).withIntent(intent);
   }
 
-  /// Reads once, or as often as the level that is asked for needs.
+  /// Reads once, or once for each fallback that the requested level needs.
   private void read(Asked asked, TableView table, ReadTerms terms, LevelChain.Rung read) {
     Reply.Failed outdated = outdated(asked);
     LevelChain.Rung rung =
@@ -162,7 +163,7 @@ final class ItemCalls {
     }
   }
 
-  /// Each item of a batch is a call of its own.
+  /// Executes each item of a batch as a separate call.
   private void each(Asked asked, TableView table, List<Call> calls) {
     ResponseCollector<Reply> replies =
         new ResponseCollector<>(calls.size(), all -> collected(asked, table, calls, all));
@@ -189,7 +190,8 @@ final class ItemCalls {
     }
   }
 
-  /// Each item of a batch comes here again, and has its own reply.
+  /// Starts a write with a caller-supplied operation ID. Each item of a batch passes through here
+  /// again, and has its own reply.
   private void writeNamed(Asked asked, Call.Named named, TableView table) {
     CatalogView checked = dispatcher.catalog().view();
     repeated.unlessInFormerTable(
@@ -267,7 +269,7 @@ final class ItemCalls {
     };
   }
 
-  /// Why a write is not sent; null for what may be.
+  /// Returns the error for a write that must not be sent, or null.
   static Reply.@Nullable Failed refusal(Call.ItemWrite write, TableView table) {
     if (TableState.of(table.table()).isTarget()) {
       return Reply.Failed.of(
@@ -287,7 +289,7 @@ final class ItemCalls {
         : null;
   }
 
-  /// Whether a call would put more than a table takes, as far as is known.
+  /// Returns whether a call puts a value that exceeds its table's limit in the cached catalog.
   static boolean isTooLarge(Call call, CatalogView view) {
     return switch (call) {
       case Call.Named named -> isTooLarge(named.write(), view);
@@ -340,9 +342,11 @@ final class ItemCalls {
     dispatcher.submit(pending);
   }
 
-  /// What replicas are told of earlier attempts. What this client names itself nobody else repeats.
-  /// Those of counters have to know it; others without one order of writes look further for a write
-  /// that they do not know when its caller says that it was sent before.
+  /// Returns the age of the write to send to the replicas, or null if they do not need it.
+  ///
+  /// Counter replicas always need it; no other client retries a write whose ID this client has
+  /// assigned. Other tables without totally ordered writes search further for an unknown write if
+  /// its caller states that it is a retry.
   private @Nullable AttemptAge age(Asked asked, TableView table, Call.@Nullable Named name) {
     TableSpec spec = table.table().spec();
     if (spec.quorums().conflict() == ConflictPolicy.COUNTER) {

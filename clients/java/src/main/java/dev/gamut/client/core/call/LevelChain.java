@@ -10,11 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/// Reads at the first rung of a level that answers in its time.
+/// Executes a read whose consistency level has fallbacks, called *rungs*. It returns the result of
+/// the first rung that responds in time.
 ///
-/// Each rung is a read of its own with a deadline of its own, which this client keeps: a node that
-/// is frozen cannot use up the time of the rungs that follow. A rung is passed over when nobody
-/// could serve it, never because of what was asked: a wrong request fails at once.
+/// Each rung is a separate read with its own deadline, which the client enforces, so that a frozen
+/// node cannot consume the time of later rungs. A rung is skipped only if it is unavailable or
+/// overloaded; an invalid request fails immediately.
 final class LevelChain {
   private final Asked asked;
   private final ReadTerms terms;
@@ -22,9 +23,9 @@ final class LevelChain {
   private final Rung rung;
   private final List<String> skipped = new ArrayList<>();
 
-  /// Reads once.
+  /// Performs the read of one rung.
   interface Rung {
-    /// @param once what is asked now, with the deadline of this rung and who gets its reply
+    /// @param once the call with this rung's deadline and reply callback
     void read(ReadTerms terms, Asked once);
   }
 
@@ -35,7 +36,7 @@ final class LevelChain {
     this.rung = rung;
   }
 
-  /// Whether a level needs more than one read.
+  /// Returns whether a level has fallbacks or a time limit of its own.
   static boolean isNeeded(Level level) {
     return level.rungs().size() > 1 || level.rungs().getFirst().withinNanos() > 0;
   }
@@ -45,7 +46,7 @@ final class LevelChain {
     left = left.subList(skipped.size(), left.size());
     long now = nanoClock.getAsLong();
     long time = timeFor(left, asked.deadlineNanos() - now);
-    // The node that is asked checks all that are left, so that a wrong one is refused at once.
+    // The node validates all remaining rungs, so that an invalid one is rejected immediately.
     ReadTerms once = terms.with(new Level(left), Math.max(1, time));
     rung.read(once, asked.with(now + time, this::answered));
   }

@@ -16,15 +16,16 @@ import dev.gamut.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Handles a write that its caller sends again after another table has taken the name.
+/// Handles a write that its caller retries after another table has taken the name.
 ///
 /// [FormerTables] handles renames, drops and restores.
 ///
-/// The copy of a leaderless table was told what the replicas remembered, but only they know whether
-/// that was all. They are asked first, and report that the write was applied, that it was not, or
-/// that they cannot tell. A write that provably began after the cutover needs no such lookup.
+/// The migration target of a leaderless table inherits the outcomes that the replicas retained, but
+/// only they know whether those were complete. They are queried first, and report that the write
+/// was applied, that it was not, or that they cannot tell. A write that provably began after the
+/// cutover needs no such lookup.
 final class RepeatedWrite {
-  /// As long as such a table stays at least, and more than clocks differ.
+  /// The minimum retention of a replaced table, which also exceeds the clock skew.
   private static final long ASKED_MILLIS = 60_000;
 
   private static final long MARGIN_MILLIS = 2_000;
@@ -156,7 +157,8 @@ final class RepeatedWrite {
     return knownNanos - MARGIN_MILLIS * 1_000_000 > age.nanos();
   }
 
-  /// Answers a write that the table before this one may have taken, and lets all others go on.
+  /// Looks up a retry in the replaced table, if that may have applied it. Runs `otherwise` if the
+  /// write is known to be new.
   void lookUp(ClientCore.Asked asked, Call.Named named, TableView table, Runnable otherwise) {
     AttemptAge age = age(asked, named);
     TableSpec spec = table.table().spec();

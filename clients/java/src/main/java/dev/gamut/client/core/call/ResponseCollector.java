@@ -6,13 +6,13 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Waits for the parts of something that was asked for in parts, and hands them on in order.
+/// Collects the responses to concurrent requests, and delivers them together in request order.
 final class ResponseCollector<T> {
   private final @Nullable Object[] parts;
   private final Consumer<List<T>> done;
   private int missing;
 
-  /// Done at once when there are no parts.
+  /// Calls `done` immediately if `count` is 0.
   ResponseCollector(int count, Consumer<List<T>> done) {
     this.parts = new Object[count];
     this.done = done;
@@ -20,7 +20,7 @@ final class ResponseCollector<T> {
     finishIfComplete();
   }
 
-  /// Where to bring a part, once.
+  /// Returns the receiver of one response, which must be called exactly once.
   Consumer<T> part(int index) {
     return part -> {
       parts[index] = part;

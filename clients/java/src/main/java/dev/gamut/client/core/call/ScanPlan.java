@@ -26,23 +26,24 @@ import dev.gamut.wire.RequestRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a scan comes to in a table: a range of places, and for hash tables a filter.
+/// The plan of a scan: a range of encoded keys and, for a hash table, a prefix filter.
 ///
-/// A resume token is `format u8 · table varint · XXH64 of the range i64 · next place`, so that a
-/// token of another scan, or of a table that was dropped and made again, is refused. In format 2
-/// the next place comes behind the [EmptyRanges]; format 1 is without.
+/// A resume token is `format u8 · table varint · XXH64 of the range i64 · next encoded key`, so
+/// that a token from another scan or a re-created table is rejected. Format 2 has [EmptyRanges]
+/// before the next key, and format 1 does not.
 ///
-/// @param from the first place
-/// @param to the place behind the last; null for the end of the table
-/// @param filter what partition keys begin with, when the places do not say it
-/// @param width partitions asked at once: more where each is likely to have few items for us
+/// @param from the first encoded key
+/// @param to the exclusive end; null for the end of the table
+/// @param filter the prefix of the partition keys, if the bounds do not imply it
+/// @param width the number of partitions to read concurrently, which is higher if each is likely to
+///   have few matches
 public record ScanPlan(
     TableView table, ScanRange range, Bytes from, @Nullable Bytes to, Bytes filter, int width) {
   private static final int PLAIN = 1;
   static final int SEARCHED = 2;
   private static final Limit FILTERED_WIDTH = new Limit("client.scan-filtered-width", 8, 2, 3);
 
-  /// The plan, or a reply that says why there can be none.
+  /// The result of planning: a plan, or an error.
   sealed interface Made {
     record Plan(ScanPlan plan) implements Made {}
 
@@ -80,7 +81,7 @@ public record ScanPlan(
     return to != null && from.compareTo(to) >= 0;
   }
 
-  /// The lesser of two ends, of which null is the greatest.
+  /// Returns the lower of two upper bounds, where null means unbounded.
   static @Nullable Bytes earlier(@Nullable Bytes a, @Nullable Bytes b) {
     if (a == null || b == null) {
       return a == null ? b : a;
@@ -88,7 +89,7 @@ public record ScanPlan(
     return a.compareTo(b) <= 0 ? a : b;
   }
 
-  /// Where a scan goes on.
+  /// The position at which a scan resumes.
   ///
   /// @param other the position in the original key order, see [ReorderedRows]; usually empty
   record Position(Bytes next, EmptyRanges searched, Bytes other) {}
@@ -112,7 +113,7 @@ public record ScanPlan(
     return out.raw(position.next()).take();
   }
 
-  /// The token with which a scan of a whole table goes on at a place.
+  /// Returns the token with which a scan of a whole table continues at an encoded key.
   public static Bytes tokenAt(TableId table, Bytes encodedKey) {
     return tokenAt(table, new ScanRange.All(), encodedKey);
   }
@@ -218,7 +219,7 @@ public record ScanPlan(
     return table.table().id();
   }
 
-  /// What a scan of that range will do, and why, for people.
+  /// Returns a human-readable description of how a range would be scanned, and why.
   static Reply explain(TableView table, ScanRange range) {
     return switch (of(table, range)) {
       case Made.Refused(Reply.Failed reply) -> reply;

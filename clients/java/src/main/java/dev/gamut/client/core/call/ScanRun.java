@@ -26,12 +26,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers one page of a scan: asks partition after partition, or some at once, and takes their
-/// items in the order of places until the page is full or the range is done.
+/// Collects one page of a scan. It reads partitions sequentially or several at a time, and takes
+/// their items in key order until the page is full or the range is exhausted.
 ///
-/// A step is one stretch of the range, a partition as it was known when the step began. The catalog
-/// may change meanwhile: a step goes on where the partition that answered ended, so that one that
-/// was split or merged is read whole and once.
+/// A step covers the part of the range that was in one partition when the step was planned. The
+/// catalog can change concurrently, so a step continues from the end of the partition that actually
+/// responded. A partition that was split or merged is thus read completely and only once.
 final class ScanRun {
   /// The rows per request when those from before a reordering are skipped.
   private static final int FILTERED_COUNT_MIN = 1_000;
@@ -63,14 +63,14 @@ final class ScanRun {
 
   private @Nullable ReorderedRows reordered;
 
-  /// Where the first step that has not begun will begin; null when all have.
+  /// The start of the first step that has not been planned; null if all have been.
   private @Nullable Bytes unplanned;
 
-  /// A stretch of places and what is known of it.
+  /// A range of encoded keys, and the progress of reading it.
   private static final class Step {
     final Bytes begin;
 
-    /// What lies before it, from the beginning on, is searched.
+    /// The next key to read. All keys from `begin` to here have been read.
     Bytes from;
 
     final @Nullable Bytes to;
@@ -87,7 +87,8 @@ final class ScanRun {
       this.to = to;
     }
 
-    /// Up to where there is nothing that is not on a page yet; null for the end of the table.
+    /// Returns the first key that may have an item not yet on a page; null for the end of the
+    /// table.
     @Nullable Bytes searchedTo() {
       return items.isEmpty() ? (isComplete ? to : from) : items.getFirst().encodedKey();
     }
@@ -125,7 +126,7 @@ final class ScanRun {
     this.sizeLeft = scan.page().sizeMax();
   }
 
-  /// @param position where the page begins
+  /// @param position the start of the page
   void start(ScanPlan.Position position) {
     pageFrom = position.next();
     searched = position.searched();
@@ -149,7 +150,7 @@ final class ScanRun {
     }
     Step head = steps.getFirst();
     for (Step step : List.copyOf(steps)) {
-      // One behind the first asks once; what more it has may not be wanted on this page.
+      // A later step reads ahead only until it has items, because more may not fit on this page.
       if (step.isOpen() && (step == head || step.items.isEmpty())) {
         ask(step);
       }
@@ -277,7 +278,7 @@ final class ScanRun {
     }
   }
 
-  /// Moves what the first steps have to the page, in order.
+  /// Moves the items of the leading steps to the page, in order.
   private void take() {
     while (!steps.isEmpty()) {
       Step head = steps.getFirst();
@@ -301,7 +302,7 @@ final class ScanRun {
     proceed();
   }
 
-  /// Returns whether the page goes on.
+  /// Moves a step's items to the page, and returns false if that has ended the page.
   private boolean takeItems(Step head) {
     for (Result.EncodedItem placed : head.items) {
       if (isFull()) {
@@ -320,9 +321,9 @@ final class ScanRun {
     return countLeft <= 0 || sizeLeft <= 0;
   }
 
-  /// What came before a failure is still a page, even if nothing was found in it: whoever goes on
-  /// from there gets through a range that takes longer than one call. The next page will tell of
-  /// the failure, or not.
+  /// Ends the page after a failure. Any progress is returned as a page, even an empty one, so that
+  /// a range that takes longer than one call can be completed. If the failure persists, the next
+  /// page reports it.
   private void fail(Step head, Reply failure) {
     boolean mayKeepOrder = reordered != null && reordered.keepsOrder() && !reordered.isSlow();
     if (mayKeepOrder || head.from.equals(pageFrom)) {
@@ -332,7 +333,7 @@ final class ScanRun {
     }
   }
 
-  /// Where the range goes on behind a step; null when it does not.
+  /// Returns the first key after a step, or null if the range ends there.
   private @Nullable Bytes behind(Step step) {
     return step.to == null || step.to.equals(plan.to()) ? null : step.to;
   }
@@ -367,7 +368,7 @@ final class ScanRun {
     end(new Reply.Page(rows, next == null ? null : plan.token(position(next))));
   }
 
-  /// With how far the partitions got that were planned along with the first.
+  /// Returns the resume position, with the progress of the steps that were read concurrently.
   private ScanPlan.Position position(Bytes next) {
     for (Step step : steps.stream().limit(plan.width()).toList()) {
       if (step.begin.compareTo(next) >= 0) {

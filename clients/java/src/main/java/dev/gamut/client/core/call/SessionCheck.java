@@ -8,7 +8,8 @@ import dev.gamut.client.core.operation.CatalogView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a session from a table whose successor it has used through a client with a later catalog.
+/// Prevents a session from using a table whose successor it has already used through a client with
+/// a later catalog.
 final class SessionCheck {
   private SessionCheck() {}
 

@@ -35,12 +35,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Carries out transactions: one operation each, for the partition of the first key that is
-/// written, whose leader sees to the others.
+/// Executes transactions. Each is sent as one operation to a coordinating partition, usually that
+/// of the first written key, whose leader contacts the other participants.
 ///
-/// One that says nothing of what its caller has read is the same whenever it is tried: when others
-/// were in its way, or a partition was away, it is tried anew, under another id, until its time is
-/// up.
+/// A transaction without read conditions is the same in every attempt. After a conflict, or if a
+/// partition is unavailable, it is therefore retried under a new operation ID until its deadline.
 final class TransactionCalls {
   private final OperationDispatcher dispatcher;
   private final Consumer<Asked> beginAgain;
@@ -50,7 +49,7 @@ final class TransactionCalls {
     this.beginAgain = beginAgain;
   }
 
-  /// @param name what the caller calls it; null when this client names it
+  /// @param name the caller's operation ID; null if this client assigns one
   void begin(Asked asked, Call.Transact transact, @Nullable OperationId name) {
     CatalogView view = requireNonNull(dispatcher.catalog().view());
     boolean isBatch = transact.terms().intent().isBatch();
@@ -76,7 +75,7 @@ final class TransactionCalls {
       asked.answer(refusal);
       return;
     }
-    // One that its caller names may have been sent before, when other tables had more replicas.
+    // A write with the caller's ID may have been sent before, when the replica counts differed.
     int home = name == null ? home(transact, view) : transact.parts().indexOf(transact.home());
     TableView table = requireNonNull(view.table(transact.parts().get(home).table()));
     PendingOperation.Spec spec =
@@ -152,7 +151,7 @@ final class TransactionCalls {
     }
   }
 
-  /// Tells a session which partitions it has written to or read.
+  /// Records in a session the partitions that a transaction has read or written.
   private static void tell(
       SessionView session,
       PartitionDescriptor home,
@@ -221,8 +220,8 @@ final class TransactionCalls {
         "not applied: " + why);
   }
 
-  /// A random while, so that those who were in each other's way do not come back together. It grows
-  /// with the time that the call has taken: a key can stay locked until a node is back.
+  /// A random delay that keeps conflicting transactions from retrying together. It grows with the
+  /// call's elapsed time, because a key can stay locked until a node restarts.
   private final class Pause extends TimedTask {
     private static final long SHORT_NANOS = 20_000_000;
     private static final long NANOS_MAX = 250_000_000;

@@ -21,9 +21,11 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Calls for a table that is cut later. Without partitions it has no items; but it may have got
-/// both since this client heard of it. So a read asks the catalog's group, and a write cuts it
-/// before: into one partition, as nothing is known of the keys to come.
+/// Handles calls to a range table that has no partitions yet, and therefore no items.
+///
+/// The table may have been split and written since the catalog was cached, so a read checks with
+/// the catalog's Raft group. A write first gives the table a single partition, because the
+/// distribution of its keys is unknown.
 final class UnsplitTables {
   private final ClientCore core;
   private final CatalogRefresh refresh;
@@ -99,8 +101,8 @@ final class UnsplitTables {
         });
   }
 
-  /// @param splitAt null to ask only whether it still has no partitions
-  /// @param unchanged the reply if so; null to go on with the call in the table as it then is
+  /// @param splitAt the split points; null only to check that the table still has no partitions
+  /// @param unchanged the reply if that check succeeds; null to restart the call in any case
   private void preSplit(
       ClientCore.Asked asked,
       Table table,

@@ -6,10 +6,10 @@ import dev.gamut.world.Steps;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Carries out the steps of calls, so that a defect in one of them ends its call and no other.
+/// Runs the steps of calls, so that an unexpected exception ends only the call that caused it.
 ///
-/// What all calls share (the catalog, client ids, connections) has no call to blame: a defect there
-/// still ends the client, and everybody is told.
+/// Shared state, such as the catalog, client IDs and connections, belongs to no call. An exception
+/// there stops the client and fails all calls.
 public final class CallSteps {
   private final Defects defects;
   private final Steps steps;
@@ -19,7 +19,7 @@ public final class CallSteps {
     this.steps = steps;
   }
 
-  /// Carries out all steps of a call one after the other.
+  /// Starts a call that is written as sequential code.
   public void start(Supplier<Reply> work, Consumer<Reply> done) {
     steps.start(
         () -> {
@@ -36,7 +36,9 @@ public final class CallSteps {
     return steps;
   }
 
-  /// @param done who waits for the call
+  /// Runs one step of a call.
+  ///
+  /// @param done receives the call's reply if the step throws
   public void run(Consumer<Reply> done, Runnable step) {
     try {
       step.run();
@@ -45,7 +47,8 @@ public final class CallSteps {
     }
   }
 
-  /// A step of an operation, which has one answer: once it is given, only what is shared is left.
+  /// Runs one step of an operation. After its reply, only shared state is involved, so an exception
+  /// propagates.
   public void run(PendingOperation pending, Runnable step) {
     try {
       step.run();

@@ -3,9 +3,9 @@ package dev.gamut.client.core.operation;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Lets whoever made a call give it up, such as a gateway whose own caller has gone: its writes end
-/// as if their time were up. One that was sent may still take effect; nothing more is sent. On the
-/// client's loop.
+/// Cancels a call, for example when a gateway's own caller has disconnected. The call's writes end
+/// as if their deadline had passed: nothing more is sent, but an attempt in flight may still be
+/// applied. Used only on the client's event loop.
 public final class Cancellation {
   private final List<PendingOperation> writes = new ArrayList<>();
   private boolean isCancelled;

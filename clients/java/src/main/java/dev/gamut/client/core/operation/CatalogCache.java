@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The catalog as this client last heard of it. It is asked for only when somebody needs a newer
-/// one, from one node at a time, and everybody who asks meanwhile shares the next question.
+/// The client's cached copy of the catalog. It is fetched on demand from one node at a time.
+/// Waiters that arrive while a request is in flight share the next request.
 public final class CatalogCache extends TimedTask {
   private static final int FORBIDDEN_COUNT_MAX = 3;
 
@@ -28,8 +28,8 @@ public final class CatalogCache extends TimedTask {
   private @Nullable CatalogView view;
   private Consumer<Catalog> news = unused -> {};
 
-  /// Those who asked before the question under way was sent, and those who asked since: its answer
-  /// may be older than what the latter know.
+  /// The waiters that arrived before the current request was sent. `next` has the later ones, for
+  /// which its response may be too old.
   private List<CatalogWaiter> asked = new ArrayList<>();
 
   private List<CatalogWaiter> next = new ArrayList<>();
@@ -38,12 +38,13 @@ public final class CatalogCache extends TimedTask {
   private long versionWanted;
   private @Nullable RequestChannel informed;
 
-  /// Since when all nodes refuse connections.
+  /// The time since which all nodes have refused connections.
   private long refusedSinceNanos;
 
   private int failures;
 
-  /// How many nodes in a row did not take this client; one that was away may not know its user yet.
+  /// The number of consecutive nodes that have denied this client. A node that was unreachable may
+  /// not know its user yet.
   private int forbidden;
 
   private String lastError = "";
@@ -54,7 +55,8 @@ public final class CatalogCache extends TimedTask {
     this.refusedSinceNanos = dispatcher.now();
   }
 
-  /// @param listener hears each catalog from now on, and the one that is there at once
+  /// Sets the listener, which immediately receives the cached catalog, if any, and then each new
+  /// one.
   public void tell(Consumer<Catalog> listener) {
     news = listener;
     if (view != null) {
@@ -67,12 +69,12 @@ public final class CatalogCache extends TimedTask {
     return view;
   }
 
-  /// Why there is no newer catalog, for messages.
+  /// Returns why the last refresh failed, for error messages.
   public String lastError() {
     return lastError;
   }
 
-  /// The reply to who waited for a catalog in vain: how far it got.
+  /// Returns the error for a call that timed out while it waited for the catalog.
   public Reply.Failed unavailable() {
     Reply.Failed replaced = failureIfReplaced();
     if (replaced != null) {
@@ -94,7 +96,7 @@ public final class CatalogCache extends TimedTask {
         : null;
   }
 
-  /// A change made this version: an older catalog is no news any more.
+  /// Records the version of a known change. An older catalog no longer satisfies a refresh.
   public void wantVersion(long version) {
     versionWanted = Math.max(versionWanted, version);
   }
@@ -120,7 +122,7 @@ public final class CatalogCache extends TimedTask {
     return attempt != null && attempt.isWaiting();
   }
 
-  /// The time to try again after all nodes had failed.
+  /// Retries after all nodes have failed.
   @Override
   public void fire(long nowNanos) {
     isAsking = false;
@@ -173,7 +175,8 @@ public final class CatalogCache extends TimedTask {
             source, new Operation.GetCatalog(knownVersion), deadline, this::answered);
   }
 
-  /// The catalog's own leader first, when it is known: it has heard of everything.
+  /// Returns the nodes that can supply the catalog. The presumed catalog leader comes first,
+  /// because it has the latest version.
   private List<RequestChannel> sources(long nowNanos) {
     Set<RequestChannel> sources = new LinkedHashSet<>();
     CatalogView known = view;
@@ -243,7 +246,7 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// What can be heard from the node that was asked has been heard.
+  /// Resumes the waiters after a response, or tries another node if the catalog is too old.
   private void settle(long now) {
     if (!isAsNewAsWanted()) {
       lastError = view == null ? lastError : "the nodes that responded have an older catalog";
@@ -264,7 +267,7 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// Whether it is not worth waiting for a node that was never reached.
+  /// Returns whether a client that has never reached a node should stop waiting.
   private boolean isInVain(long nowNanos) {
     List<RequestChannel> sources = sources(nowNanos);
     if (!sources.stream().allMatch(peer -> peer.isRefusing())) {
@@ -284,7 +287,7 @@ public final class CatalogCache extends TimedTask {
         : question.lastError;
   }
 
-  /// Nobody will tell the catalog, however long one waits.
+  /// Fails the current waiters, because waiting longer would not help.
   private void refuse(Reply.Failed why) {
     isAsking = false;
     List<CatalogWaiter> refused = asked;
@@ -299,7 +302,7 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// Asks the next node at once, until each has had its turn.
+  /// Tries the next node immediately, and backs off after each full round.
   private void failed(long nowNanos) {
     failures++;
     if (failures % sources(nowNanos).size() == 0) {
@@ -316,8 +319,10 @@ public final class CatalogCache extends TimedTask {
         .set(this, nowNanos + 1 + dispatcher.channels().backoff().delayNanos(failures));
   }
 
-  /// @param encoded empty when there is no newer one
-  /// @return whether it could be used, and is as new as wanted
+  /// Installs a catalog from a response, if it is valid and newer than the cached one.
+  ///
+  /// @param encoded empty if the node has no newer catalog
+  /// @return whether the response was usable, and the cached catalog has the required version
   public boolean take(Bytes encoded) {
     if (encoded.isEmpty()) {
       return isAsNewAsWanted();
@@ -348,7 +353,7 @@ public final class CatalogCache extends TimedTask {
         || (one.instance() != 0 && other.instance() != 0 && one.instance() != other.instance());
   }
 
-  /// Nothing is routed by the first one before it is known which site is near.
+  /// Installs a catalog. The first one is not used for routing until the client's site is known.
   private void install(Catalog catalog) {
     if (view == null && sites.isProbing()) {
       return;
@@ -366,7 +371,7 @@ public final class CatalogCache extends TimedTask {
     }
   }
 
-  /// Looks now and then whether the client's site is still the nearest.
+  /// Periodically checks whether the client's site is still the nearest.
   void reconsiderSite(CatalogView current, long nowNanos) {
     if (sites.isDue(nowNanos)) {
       sites.find(
@@ -389,7 +394,7 @@ public final class CatalogCache extends TimedTask {
     news.accept(catalog);
   }
 
-  /// Whether it is as new as all changes that this client knows to be made.
+  /// Returns whether the cached catalog includes every change that this client knows of.
   public boolean isAsNewAsWanted() {
     return view != null && view.catalog().version() >= versionWanted;
   }

@@ -35,12 +35,12 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A version of the catalog with the way to everything in it.
+/// One version of the catalog, with a [Route] for each partition.
 public final class CatalogView {
   private final Catalog catalog;
   private final String site;
 
-  /// Those in the client's site; all where it has none.
+  /// The nodes in the client's site, or all nodes if it has no site.
   private final Set<RequestChannel> near = new HashSet<>();
 
   private final Map<NodeId, RequestChannel> nodes = new LinkedHashMap<>();
@@ -60,12 +60,12 @@ public final class CatalogView {
 
   /// A table with the routes to its partitions, in their order.
   public record TableView(Table table, List<Route> routes) {
-    /// Where a key is in this table.
+    /// Encodes a key for this table's partitioning scheme.
     public Bytes encodedKey(Key key) {
       return key.encodedKey(table.spec().partitionBy());
     }
 
-    /// An operation on what is at a place.
+    /// Describes an operation on an encoded key of this table.
     public PendingOperation.Spec spec(
         Bytes encodedKey, Operation operation, ReadTerms terms, long deadlineNanos) {
       return new PendingOperation.Spec(operation, terms, deadlineNanos, where(encodedKey));
@@ -81,7 +81,7 @@ public final class CatalogView {
     }
   }
 
-  /// @param site the client's; empty where it has none
+  /// @param site the client's site; empty if it has none
   CatalogView(Catalog catalog, RequestChannels peers, String site, @Nullable CatalogView older) {
     this.catalog = catalog;
     this.site = site;
@@ -163,7 +163,7 @@ public final class CatalogView {
     return routes;
   }
 
-  /// The client's; empty where it has none.
+  /// Returns the client's site, or an empty string if it has none.
   String site() {
     return site;
   }
@@ -217,8 +217,8 @@ public final class CatalogView {
         || (successor != null && used == successor.id().value());
   }
 
-  /// The way of an operation; null when a table of it is gone, or the index that it asks, even if
-  /// another has the name.
+  /// Returns the route of an operation, or null if one of its tables or its index no longer exists,
+  /// even if another one has the name.
   @Nullable Route locate(PendingOperation pending) {
     PendingOperation.Where where = pending.where;
     if (where == null) {
@@ -316,13 +316,13 @@ public final class CatalogView {
     return nodes.get(id);
   }
 
-  /// The nodes at the members' addresses, in the order of the catalog.
+  /// Returns the channels of all members, in catalog order.
   public List<RequestChannel> members() {
     return reachable(catalog.members().stream().map(Member::id).toList());
   }
 
-  /// Replicas on nodes that have left are no use to a client; when none is left, any node can at
-  /// least say more.
+  /// Returns the channels of the given nodes that are still members. If none is, it returns all
+  /// members, any of which can supply a newer catalog.
   private List<RequestChannel> reachable(List<NodeId> ids) {
     List<RequestChannel> peers = new ArrayList<>(ids.size());
     for (NodeId id : ids) {

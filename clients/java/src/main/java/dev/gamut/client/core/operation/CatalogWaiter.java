@@ -3,14 +3,14 @@ package dev.gamut.client.core.operation;
 import dev.gamut.client.core.Reply;
 import dev.gamut.rpc.TimedTask;
 
-/// Something that can go on only with a catalog newer than the moment at which it asked.
+/// A task that waits for a catalog that is fetched after it started waiting.
 public abstract class CatalogWaiter extends TimedTask {
-  /// A catalog as new as any node's at that moment is there.
+  /// Called when a node has returned such a catalog.
   public abstract void catalogRefreshed(long nowNanos);
 
-  /// There will be none, and this is why.
+  /// Called with the error if the catalog cannot be fetched.
   public abstract void catalogRefused(Reply.Failed why);
 
-  /// Whether it still waits; its time may have run out.
+  /// Returns whether the task is still waiting. Its deadline may have passed.
   public abstract boolean awaitsCatalog();
 }

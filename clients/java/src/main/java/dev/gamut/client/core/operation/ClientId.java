@@ -5,12 +5,12 @@ import dev.gamut.base.HybridTime;
 import dev.gamut.base.Invariant;
 import dev.gamut.model.OperationId;
 
-/// A client id that the catalog has granted, the numbers of the writes named with it, and which of
-/// them are unfinished: those whose caller has had no reply yet.
+/// A client ID with the sequence numbers of its writes. It tracks the unfinished writes, whose
+/// callers have not yet received a reply.
 ///
-/// The lowest unfinished number goes out with every write and lets partitions forget everything
-/// below. It must never be too high: an operation below it that is sent again would be answered
-/// *unknown* although its outcome was known. And it must rise, or partitions remember without end.
+/// Every write carries the lowest unfinished number, which lets partitions discard all outcomes
+/// below it. If that number were too high, a retry below it would be reported as *unknown* although
+/// its outcome was known. If it never rose, partitions would retain outcomes indefinitely.
 final class ClientId {
   private final long client;
   private final HybridTime expires;
@@ -22,8 +22,8 @@ final class ClientId {
   private long lowest = 1;
   private long next = 1;
 
-  /// @param expiresAtNanos until when writes may be named with it, by this process's clock: counted
-  ///   from before the grant was asked for, so that the cluster does not think it over earlier
+  /// @param expiresAtNanos when the ID expires on this process's clock. It is measured from before
+  ///   the grant was requested, so that the ID does not expire earlier in the cluster
   ClientId(long client, HybridTime expires, long expiresAtNanos) {
     this.client = client;
     this.expires = expires;
@@ -38,7 +38,7 @@ final class ClientId {
     return expiresAtNanos;
   }
 
-  /// How many numbers lie between the lowest unfinished one and the next.
+  /// Returns the distance from the lowest unfinished sequence number to the next one.
   long spread() {
     return next - lowest;
   }
@@ -47,7 +47,7 @@ final class ClientId {
     return lowest;
   }
 
-  /// Begins a write and returns its number.
+  /// Starts a write and returns its sequence number.
   long begin() {
     if (spread() == (long) finished.length * Long.SIZE) {
       grow();
@@ -60,7 +60,7 @@ final class ClientId {
     return new OperationId(client, sequence, isTooHigh ? sequence : lowest, expires);
   }
 
-  /// The caller of this write has had its reply, or is about to.
+  /// Records that the caller of a write has received its reply, or is about to.
   void finish(long sequence) {
     Invariant.check(
         sequence >= lowest && sequence < next, "write %d finished, lowest is %d", sequence, lowest);

@@ -11,17 +11,17 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Names writes; a write keeps the name of its first attempt whatever comes after.
+/// Assigns operation IDs to writes. A write retains its ID across retries.
 ///
-/// Tables with outcomes to look up need an id that the catalog grants: it is asked for before the
-/// first write and again well before the last one is over. On leaderless tables a name only says
-/// which siblings are the same write, so that a random id does, and no write to them needs the
-/// catalog's majority.
+/// Tables that store outcomes need a client ID that the catalog grants. It is requested before the
+/// first write, and renewed well before it expires. In leaderless tables, an operation ID only
+/// identifies the siblings that stem from one write. A random client ID suffices there, so those
+/// writes do not depend on a catalog majority.
 ///
-/// An id is also replaced when the unfinished writes named with it spread too far: partitions
-/// remember every outcome above the lowest unfinished one, and one stuck write would hold them all.
+/// A client ID is also replaced if its unfinished sequence numbers spread too far. Partitions
+/// retain every outcome above the lowest unfinished number, so one stuck write would pin them all.
 public final class ClientIds extends TimedTask {
-  /// Half of what a partition remembers of one client.
+  /// Half of the number of outcomes that a partition retains for one client.
   private static final long SPREAD_MAX = 32_768;
 
   private static final Limit SPREAD_RENEWED =
@@ -35,7 +35,7 @@ public final class ClientIds extends TimedTask {
   private boolean isAsking;
   private long askedAtNanos;
 
-  /// When the current id was asked for.
+  /// When the current ID was requested.
   private long grantAskedAtNanos;
 
   private int failures;
@@ -45,14 +45,16 @@ public final class ClientIds extends TimedTask {
     lifetimeNanos = dispatcher.config().clientLifetimeMillis() * 1_000_000;
   }
 
-  /// Larger than any that the catalog grants, and of 2^55 no two clients choose the same.
+  /// Returns a random client ID above all that the catalog grants. Among 2^55 values, collisions
+  /// are negligible.
   private ClientId selfMade() {
     long random =
         WriteName.OWN_CLIENT_MIN | dispatcher.channels().random().below(WriteName.OWN_CLIENT_MIN);
     return new ClientId(random, HybridTime.ZERO, Long.MAX_VALUE);
   }
 
-  /// Names a write, or keeps it waiting for an id that outlives it.
+  /// Assigns an operation ID to a write. Returns false if the write must wait for a client ID that
+  /// is valid until its deadline.
   boolean name(PendingOperation write, Route route, long nowNanos) {
     if (route.isLeaderless()) {
       nameAlone(write);
@@ -86,8 +88,8 @@ public final class ClientIds extends TimedTask {
     return true;
   }
 
-  /// A partition takes an id for expired, and this client does not yet: the time of day has made a
-  /// leap, as when a machine slept. Later writes get another.
+  /// Discards a client ID that a partition considers expired before this client does. This happens
+  /// when the wall clock jumps, as after a machine was suspended.
   void expired(ClientId id) {
     if (id == current) {
       current = null;
@@ -99,7 +101,7 @@ public final class ClientIds extends TimedTask {
         || SPREAD_RENEWED.isReachedBy(id.spread());
   }
 
-  /// The time to try again after a failure.
+  /// Retries a failed request for a client ID.
   @Override
   public void fire(long nowNanos) {
     isAsking = false;
@@ -136,7 +138,7 @@ public final class ClientIds extends TimedTask {
     failures = 0;
     isAsking = false;
     grantAskedAtNanos = askedAtNanos;
-    // Nodes whose clocks are ahead think it over earlier than the one that granted it.
+    // The ID expires earlier on nodes whose clocks are ahead of the granting node's.
     long usableNanos = lifetimeNanos - lifetimeNanos / 10;
     current = new ClientId(granted.client(), granted.expires(), askedAtNanos + usableNanos);
     List<PendingOperation> ready = waiting;

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Moves an operation that any replica can serve away from one that the client reaches, but that is
-/// cut off from its quorum or leader.
+/// Redirects an operation that any replica can serve if its coordinator is reachable by the client,
+/// but partitioned from its quorum or leader.
 final class CoordinatorFailover {
   private static final Result NOT_FOUND_YET =
       new Result.Written(new Outcome.Unknown(Outcome.Cause.QUORUM_NOT_REACHED));

@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Messages of the client for calls that it cannot carry out: what happened, why, and what to do.
+/// Builds the client's error messages, which state what happened, why, and what to do.
 public final class ErrorMessages {
   private ErrorMessages() {}
 
@@ -38,7 +38,7 @@ public final class ErrorMessages {
     return refused.message().isEmpty() ? reason : reason + " (" + refused.message() + ")";
   }
 
-  /// How many of the nodes answer, when not all do: what lies behind most failures.
+  /// Describes how many nodes are reachable, which explains most failures. Empty if all are.
   static String answering(List<RequestChannel> nodes, long nowNanos) {
     long count = nodes.stream().filter(node -> node.isInReach(nowNanos)).count();
     return count == nodes.size()
@@ -62,10 +62,10 @@ public final class ErrorMessages {
             + " client's limit");
   }
 
-  /// No node told in time which tables there are.
+  /// Returns the error for a call that timed out before any node returned the catalog.
   ///
-  /// @param lastError empty when the time was up before anything went wrong
-  /// @param connected addresses to which there is a connection
+  /// @param lastError empty if the deadline passed before any error occurred
+  /// @param connected the addresses with an open connection
   static Reply.Failed noCatalog(String lastError, List<String> connected, List<String> addresses) {
     String more =
         "an application's first call takes longer than later ones: allow several" + " seconds";
@@ -105,7 +105,7 @@ public final class ErrorMessages {
     };
   }
 
-  /// Why a table has no conflict ledger; null when it has one.
+  /// Returns the error for a table that has no conflict ledger, or null if it has one.
   public static Reply.@Nullable Failed noLedger(TableSpec spec) {
     if (spec.strategy() == StrategyKind.SINGLE_LEADER) {
       return spec.acknowledgement().canLose()
@@ -150,9 +150,10 @@ public final class ErrorMessages {
     return Reply.Failed.of(Reason.CLOSED, "not executed: the client is closed");
   }
 
-  /// The reply when the time is up, or no retry is left, and nothing can have taken effect.
+  /// Returns the error for an operation that ran out of time or retries, and was certainly not
+  /// applied.
   ///
-  /// @param answering how many nodes answer, when not all do
+  /// @param answering a description of how many nodes are reachable; empty if all are
   static Reply unavailable(PendingOperation pending, String answering, String catalogTrouble) {
     boolean isOverloaded = pending.retryCharged && pending.lastRefusal == Result.Reason.OVERLOADED;
     if (pending.isLasting) {
@@ -184,7 +185,7 @@ public final class ErrorMessages {
     return Reply.Failed.of(reason, "not executed: " + answering + why + "; " + advice);
   }
 
-  /// The reply to an operation that was refused for good.
+  /// Returns the error for an operation that was permanently rejected.
   static Reply refused(PendingOperation pending, RequestChannel peer, Result result) {
     if (!(result instanceof Result.Refused refused)) {
       throw dev.gamut.base.Invariant.unreachable("failed by an answer that is no refusal");
@@ -264,7 +265,7 @@ public final class ErrorMessages {
                 : "the fields " + String.join(", ", index.fields())));
   }
 
-  /// The one that is most like this name, if any is alike at all.
+  /// Returns the known name that is most similar to `name`, or null if none is similar.
   private static @Nullable String nearest(String name, Collection<String> known) {
     String best = null;
     int bestDistance = 1 + Math.max(1, name.length() / 3);
@@ -278,7 +279,7 @@ public final class ErrorMessages {
     return best;
   }
 
-  /// How many letters must be put in, left out or changed (Levenshtein 1966).
+  /// Returns the edit distance between two strings (Levenshtein 1966).
   private static int distance(String a, String b) {
     int[] row = new int[b.length() + 1];
     for (int j = 0; j <= b.length(); j++) {

@@ -45,13 +45,13 @@ final class OperationAttempt extends ChannelRequest {
   final PendingOperation pending;
   final RequestChannel peer;
 
-  /// The partition as it was known then; null for what a node answers by itself.
+  /// The route when the attempt was made; null for a request to a specific node.
   final @Nullable Route route;
 
-  /// The attempt before this one; together they are all that may still be answered.
+  /// The previous attempt. The chain includes every attempt that can still get a response.
   final @Nullable OperationAttempt earlier;
 
-  /// Whether the node is asked to pass it on to one that can carry it out.
+  /// Whether the node is asked to forward the request to a node that can execute it.
   final boolean passOn;
 
   /// Whether it was sent as a retry only because of this client's earlier attempts.
@@ -112,7 +112,7 @@ final class OperationAttempt extends ChannelRequest {
         });
   }
 
-  /// Tells whoever follows the call why another attempt is needed.
+  /// Reports to the call's observer why another attempt is needed.
   void inVain(Enum<?> reason, long pauseMillis) {
     SessionView session = pending.terms.session();
     if (session != null) {

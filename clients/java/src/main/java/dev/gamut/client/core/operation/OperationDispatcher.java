@@ -18,19 +18,18 @@ import dev.gamut.wire.Result;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Sees each operation through: finds who may carry it out, sends it, waits, and says what became
-/// of it. What follows from an attempt's end is for [RetryHandler], what may be said for
-/// [OutcomeTracker] alone.
+/// Drives each operation to completion: selects a node, sends attempts, waits, and delivers the
+/// reply. [RetryHandler] decides what follows each attempt, and only [OutcomeTracker] decides which
+/// outcome may be reported.
 public final class OperationDispatcher {
-  /// The reply to an operation on an item whose table was dropped before it could be carried out.
+  /// The reply to an item operation whose table was dropped before the operation was executed.
   public static final Reply TABLE_GONE =
       new Reply.Part(Result.Refused.of(Result.Reason.NOT_FOUND, "the table was dropped"));
 
-  /// An operation that takes longer than this asks whether it is still wanted before it is sent
-  /// again.
+  /// After this time, an operation checks for cancellation before it is retried.
   private static final long WANTED_NANOS = 300_000_000;
 
-  /// For how long a cancellation is waited for then.
+  /// How long that check waits for a cancellation to arrive.
   private static final long CANCELLATION_NANOS = 50_000_000;
 
   private final CallSteps steps;
@@ -65,7 +64,7 @@ public final class OperationDispatcher {
     pendingSizes = new SharedCapacity<>(config.limits().pendingSizeMax());
   }
 
-  /// What is done for one call or operation only is done there.
+  /// Returns the runner that confines an unexpected exception to one call or operation.
   public CallSteps steps() {
     return steps;
   }
@@ -74,7 +73,7 @@ public final class OperationDispatcher {
     return channels;
   }
 
-  /// What waits for a time is set there.
+  /// Returns the queue of timers.
   public DeadlineQueue queue() {
     return queue;
   }
@@ -83,12 +82,12 @@ public final class OperationDispatcher {
     return clientIds;
   }
 
-  /// What happens to attempts is told there.
+  /// Returns the handler for the results of attempts.
   RetryHandler retries() {
     return retries;
   }
 
-  /// What the passing of time means is told there.
+  /// Returns the handler for timeouts.
   TimeoutPolicy timeouts() {
     return timeouts;
   }
@@ -110,7 +109,7 @@ public final class OperationDispatcher {
     return channels.now();
   }
 
-  /// Bytes of all operations that are not finished.
+  /// Returns the total size of the unfinished operations in bytes.
   public long pendingSize() {
     return pendingSizes.used();
   }
@@ -119,12 +118,12 @@ public final class OperationDispatcher {
     return isClosed;
   }
 
-  /// From now on nothing is sent; the caller ends what is pending with [PendingOperation#abandon].
+  /// Stops sending. The caller ends the pending operations with [PendingOperation#abandon].
   public void close() {
     isClosed = true;
   }
 
-  /// An operation that [#submit(Pending)] will see through.
+  /// Creates an operation for [#submit(PendingOperation)].
   public PendingOperation prepare(PendingOperation.Spec spec, Consumer<Reply> done) {
     return new PendingOperation(this, spec, done);
   }
@@ -133,7 +132,7 @@ public final class OperationDispatcher {
     submit(prepare(spec, done));
   }
 
-  /// Sees an operation through.
+  /// Starts an operation, or rejects it if too many bytes are pending.
   public void submit(PendingOperation pending) {
     if (!pendingSizes.tryTake(pending.table(), pending.cost)) {
       pending.state = State.DONE;
@@ -153,7 +152,7 @@ public final class OperationDispatcher {
     route(pending, pending.wantedAtNanos);
   }
 
-  /// Asks one node once. What the client needs for itself, no limit holds up.
+  /// Sends one attempt to one node. Such internal requests are exempt from the pending size limit.
   public PendingOperation askNode(
       RequestChannel node, Operation.NodeRead question, long deadlineNanos, Consumer<Reply> done) {
     PendingOperation pending = prepare(spec(question, deadlineNanos), done);
@@ -162,7 +161,7 @@ public final class OperationDispatcher {
     return pending;
   }
 
-  /// Asks the catalog's group for something that the client needs for itself.
+  /// Sends an internal request to the catalog's Raft group, exempt from the pending size limit.
   public PendingOperation askCatalog(
       Operation operation, long deadlineNanos, Consumer<Reply> done) {
     PendingOperation pending = prepare(spec(operation, deadlineNanos), done);
@@ -175,7 +174,7 @@ public final class OperationDispatcher {
     route(pending, channels.now());
   }
 
-  /// Ends an operation that nobody waits for any more, without a reply.
+  /// Ends an operation without a reply, because its result is no longer needed.
   public void cancel(PendingOperation pending) {
     if (!pending.isDone()) {
       release(pending);
@@ -186,7 +185,7 @@ public final class OperationDispatcher {
     return new PendingOperation.Spec(operation, ReadTerms.NONE, deadlineNanos, null);
   }
 
-  // Finding the way.
+  // Routing.
 
   void route(PendingOperation pending, long nowNanos) {
     if (isClosed) {
@@ -257,8 +256,8 @@ public final class OperationDispatcher {
     }
   }
 
-  /// This process may have stood still meanwhile, as after a SIGSTOP. That the caller has gone
-  /// since is then heard only after the timers and answers that ask for another attempt.
+  /// Delays a retry so that a cancellation can arrive. If this process was paused, as by SIGSTOP,
+  /// the caller's disconnect is processed only after the timers and responses that trigger retries.
   private void awaitCancellation(PendingOperation pending, long nowNanos) {
     pending.wantedAtNanos = nowNanos;
     pending.retryCharged = false;
@@ -266,8 +265,8 @@ public final class OperationDispatcher {
     waitUntil(pending, nowNanos + CANCELLATION_NANOS);
   }
 
-  /// Asks a node that was out of reach something that it answers by itself: once it is heard, what
-  /// was passed on to it by others goes there again.
+  /// Probes an unreachable node, if a probe is due. Once the node responds, requests go to it
+  /// directly instead of being forwarded by other nodes.
   public void tryAgain(RequestChannel missed, long nowNanos) {
     if (missed.isToBeTried(nowNanos)) {
       probe(missed, nowNanos);
@@ -296,8 +295,8 @@ public final class OperationDispatcher {
     CatalogView view = catalog.view();
     Route route = view == null ? null : view.locate(pending);
     if (route != null && latest != null && route.isSameAs(latest.route)) {
-      // The node that refused knows more than whoever answered, or less: in time they will agree.
-      // Or it has no such replica, and another one has.
+      // Either the rejecting node and the catalog's source disagree, and will converge, or the node
+      // has no such replica and another node does.
       route.turnFrom(latest.peer, nowNanos);
       rest(pending, 0, nowNanos);
     } else {
@@ -305,11 +304,11 @@ public final class OperationDispatcher {
     }
   }
 
-  // Waiting, and the end of it.
+  // Backoff and completion.
 
-  /// Waits before the next attempt: at least so long, and a random while more. A pause that would
-  /// use up the time left is cut to half of it, unless a node asked for it. In the last moments
-  /// nothing is sent any more: an answer would come too late, and leave the outcome in doubt.
+  /// Schedules the next attempt after `atLeastNanos` plus a random backoff. The delay is limited to
+  /// half of the remaining time, unless a node requested more. No attempt is sent just before the
+  /// deadline, because its response would be late and leave the outcome unknown.
   void rest(PendingOperation pending, long atLeastNanos, long nowNanos) {
     long left = pending.deadlineNanos - nowNanos;
     long delay = atLeastNanos + channels.backoff().delayNanos(pending.backoffs++);
@@ -322,7 +321,7 @@ public final class OperationDispatcher {
     queue.set(pending, nowNanos + delay);
   }
 
-  /// No further attempt can be made in time. One under way may still be answered.
+  /// Stops retrying. An attempt in flight can still complete the operation before its deadline.
   void endWithoutRetry(PendingOperation pending) {
     if (pending.outcome.outstanding() > 0) {
       pending.state = State.ANSWER;
@@ -332,7 +331,7 @@ public final class OperationDispatcher {
     }
   }
 
-  /// Ends an operation that has no further attempt.
+  /// Ends an operation with a failure, or with an unknown outcome if it may have been applied.
   void giveUp(PendingOperation pending) {
     switch (pending.outcome.giveUp()) {
       case FAILED -> finish(pending, isClosed ? ErrorMessages.closed() : unavailable(pending));
@@ -359,7 +358,8 @@ public final class OperationDispatcher {
       return;
     }
     if (pending.operation instanceof Operation.OfTransaction && pending.outcome.outstanding() > 0) {
-      // It is not resent to a copy, but the coordinator that has it still reports the outcome.
+      // It is not resent to a migration's target, but the coordinator that has it still reports the
+      // outcome.
       endWithoutRetry(pending);
       return;
     }

@@ -11,26 +11,26 @@ import dev.gamut.wire.Result;
 import dev.gamut.wire.Result.Reason;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps what is known of one operation from all its attempts, and so what may be said of it.
+/// Combines the results of an operation's attempts, and decides which outcome may be reported.
 ///
-/// Outcomes belong to the operation, not to an attempt. As soon as one attempt that may have been
-/// delivered has ended without an answer, the operation may have taken effect, or may still do so:
-/// from then on only an answer from replicated state settles it, and "not leader", "overloaded" or
-/// "too late" to a later attempt say nothing of the earlier one. (jetcd, MongoDB and TiDB have each
-/// lost or doubled writes by mixing the two up.) An attempt that is merely slow is not lost: when
-/// its own answer comes and is a refusal, that attempt was certainly not carried out.
+/// The outcome belongs to the operation, not to an attempt. Once an attempt that may have been
+/// delivered ends without a response, the operation may have been applied, or may be applied later.
+/// From then on, only a response from replicated state determines the outcome. A rejection of a
+/// later attempt, such as "not leader", "overloaded" or "too late", implies nothing about the
+/// earlier one. (jetcd, MongoDB and TiDB have each lost or duplicated writes by confusing the two.)
+/// A slow attempt is not lost: if its own response is a rejection, it was certainly not executed.
 public final class OutcomeTracker {
   /// The consequence of an event.
   enum Verdict {
-    /// The answer is the operation's answer.
+    /// The response is the result of the operation.
     SETTLED,
-    /// The operation was certainly not carried out, and will not be.
+    /// The operation was certainly not executed, and never will be.
     FAILED,
-    /// Nobody can tell any more, [#cause] says why.
+    /// The outcome can no longer be determined; [#cause] returns the reason.
     UNKNOWN,
     /// Another attempt may settle it.
     TRY_AGAIN,
-    /// An attempt that is still under way may settle it.
+    /// An attempt that is still in flight may settle it.
     WAIT
   }
 
@@ -44,7 +44,7 @@ public final class OutcomeTracker {
     this.changes = operation.changes();
   }
 
-  /// Whether the operation, if carried out, changes anything.
+  /// Returns whether the operation modifies any state.
   boolean changes() {
     return changes;
   }
@@ -53,12 +53,12 @@ public final class OutcomeTracker {
     outstanding++;
   }
 
-  /// Attempts that were sent and have had no answer yet.
+  /// Returns the number of attempts in flight.
   int outstanding() {
     return outstanding;
   }
 
-  /// Whether no attempt can have taken effect: what makes "failed" a true answer.
+  /// Returns whether no attempt can have been applied, so that a failure may be reported.
   boolean isCertain() {
     return !changes || (lost == null && outstanding == 0);
   }
@@ -68,12 +68,12 @@ public final class OutcomeTracker {
     return lost != null;
   }
 
-  /// Why the outcome is unknown.
+  /// Returns why the outcome is unknown.
   Cause cause() {
     return lost == null ? Cause.TIMED_OUT : lost;
   }
 
-  /// An attempt was answered.
+  /// Records the response to an attempt.
   Verdict answered(Result result) {
     ended();
     return switch (result) {
@@ -84,14 +84,14 @@ public final class OutcomeTracker {
     };
   }
 
-  /// An attempt that was sent can not be answered any more.
+  /// Records that an attempt was sent and can no longer get a response.
   Verdict lost(Cause cause) {
     ended();
     lost = cause;
     return Verdict.TRY_AGAIN;
   }
 
-  /// No time, or no way, is left for another attempt.
+  /// Returns the verdict when no further attempt is possible.
   Verdict giveUp() {
     return isCertain() ? Verdict.FAILED : Verdict.UNKNOWN;
   }
@@ -109,8 +109,8 @@ public final class OutcomeTracker {
       return Verdict.TRY_AGAIN;
     }
     if (reason == Reason.FENCED) {
-      // Said by replicated state, which looks first whether an earlier attempt took effect, and
-      // refuses whatever comes later.
+      // This rejection comes from replicated state, which first checks whether an earlier attempt
+      // was applied, and also rejects every later attempt.
       return Verdict.FAILED;
     }
     if (isCertain()) {
@@ -120,17 +120,17 @@ public final class OutcomeTracker {
     return outstanding > 0 ? Verdict.WAIT : Verdict.UNKNOWN;
   }
 
-  /// A node that says that it is too late, or that it does not know a partition, speaks for itself
-  /// only: it may have been paused, or may not have heard of a new table yet. That a table is not
-  /// there is final when the catalog's group says so.
+  /// Returns whether a retry may succeed. "Too late" and "not found" reflect only one node, which
+  /// may have been paused or may not know a new table yet. Only the catalog's Raft group can
+  /// confirm that a table does not exist.
   private boolean isTransient(Reason reason) {
     return reason.isRetryable()
         || reason == Reason.TOO_LATE
         || (reason == Reason.NOT_FOUND && !(operation instanceof CatalogChange));
   }
 
-  /// The node could not tell. Asking again with the same operation id can, unless the partition
-  /// itself has forgotten.
+  /// Records that a node could not determine the outcome. A retry with the same operation ID can,
+  /// unless the partition has discarded the outcome.
   private Verdict unknown(Cause cause) {
     lost = cause;
     return cause.isFinal() ? Verdict.UNKNOWN : Verdict.TRY_AGAIN;

@@ -19,9 +19,9 @@ import dev.gamut.wire.TableUse;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// An operation for one partition, or one node, from its submission to its reply.
+/// The state of an operation on one partition or node, from its submission to its reply.
 public final class PendingOperation extends CatalogWaiter {
-  /// Bytes that every pending operation is counted with besides its own.
+  /// The fixed overhead in bytes that is added to the size of each operation.
   private static final int COST_MIN = 128;
 
   /// The event that an operation waits for.
@@ -41,19 +41,20 @@ public final class PendingOperation extends CatalogWaiter {
   final Consumer<Reply> done;
   final OutcomeTracker outcome;
 
-  /// What gives it up before its time; null for nothing.
+  /// Cancels the operation before its deadline; null if it cannot be canceled.
   final @Nullable Cancellation cancellation;
 
-  /// Bytes that this operation holds here and may bring back.
+  /// The bytes that this operation counts against the client's limits.
   final int cost;
 
-  /// Whether this client has to name it, because carrying it out twice is another thing than once.
+  /// Whether this client must assign an operation ID, because the operation is not idempotent and
+  /// its caller has supplied none.
   final boolean isNamed;
 
-  /// Where in which table; null when the operation is not about an item.
+  /// The table and key; null if the operation does not address an item.
   final @Nullable Where where;
 
-  /// The only replica that may be asked; null for any.
+  /// The only replica that may receive the operation; null for any.
   final @Nullable NodeId replica;
 
   /// The call that this operation belongs to, as its caller stated it.
@@ -61,7 +62,7 @@ public final class PendingOperation extends CatalogWaiter {
 
   State state = State.CATALOG;
 
-  /// The only node that may be asked, and only once; null for any.
+  /// The node that receives the operation's only attempt; null if it is routed.
   @Nullable RequestChannel node;
 
   @Nullable OperationAttempt latest;
@@ -69,37 +70,38 @@ public final class PendingOperation extends CatalogWaiter {
   /// The replicas to which the caller has confined all attempts; null for any.
   public @Nullable SiteScope scope;
 
-  /// Of a transaction: the catalog's name generation when it was submitted; -1 before that.
+  /// For a transaction, the catalog's name generation at submission; -1 before that.
   long generation = -1;
 
   /// The TTLs of the next attempt; null unless this is a write that has been routed.
   private @Nullable TableTtls ttls;
 
-  /// The partition that answered, for those who must know where it ends.
+  /// The route of the partition that responded, for callers that need its key range.
   @Nullable public Route answeredBy;
 
-  /// What the caller calls the write; null when this client names it.
+  /// The caller's operation ID; null if this client assigns one.
   private final @Nullable OperationId name;
 
-  /// What a write is called; null until its first attempt.
+  /// The client ID that forms the operation ID together with `sequence`; null until the first
+  /// attempt.
   @Nullable ClientId client;
 
   long sequence;
 
-  /// What the caller says of earlier attempts, and when it said so; null where replicas need not
-  /// know it.
+  /// The age of the write as of `begunNanos`, as its caller stated it; null if the replicas do not
+  /// need it.
   private final @Nullable AttemptAge age;
 
   long begunNanos;
   private long firstSentNanos;
 
-  /// The partition whose leader it searches for, when it rests for that.
+  /// The route whose leader this operation is waiting for, if any.
   @Nullable Route searching;
 
-  /// When the latest attempt was made, or last looked at for being late.
+  /// When the latest attempt was made, or last timed out.
   long attemptAtNanos;
 
-  /// When a cancellation was last waited for, or it was submitted.
+  /// When the operation was submitted, or last waited for a cancellation.
   long wantedAtNanos;
 
   int backoffs;
@@ -108,8 +110,8 @@ public final class PendingOperation extends CatalogWaiter {
   /// The number of attempts that were retried because a node did not know the user.
   int unknownUserRetries;
 
-  /// Who was named as the only one that carries this operation out, of a partition that nobody
-  /// leads; null while nobody was.
+  /// In a leaderless partition, the node that a response has designated to execute this operation;
+  /// otherwise null.
   @Nullable RequestChannel leader;
 
   /// Whether a node has rejected an attempt for lack of a quorum.
@@ -138,16 +140,16 @@ public final class PendingOperation extends CatalogWaiter {
   /// Whether the retry budget paid for a retry while this write's outcome was uncertain.
   boolean isRefundable;
 
-  /// What went wrong last, for the message when time is up.
+  /// The most recent error, for the message after a timeout.
   String lastError = "";
 
   /// Whether a replica lacked the session's past. Later errors must not hide the remedy for that.
   boolean missedSessionPast;
 
-  /// Why a node refused it then; null when none did.
+  /// The reason for `lastError` if it was a rejection; otherwise null.
   Result.@Nullable Reason lastRefusal;
 
-  /// Whether no later attempt would fare better.
+  /// Whether a retry would fail with the same error.
   boolean isLasting;
 
   PendingOperation(OperationDispatcher dispatcher, Spec spec, Consumer<Reply> done) {
@@ -172,11 +174,11 @@ public final class PendingOperation extends CatalogWaiter {
 
   /// The properties of an operation that are fixed from the start.
   ///
-  /// @param name what the caller calls the write; null when this client is to name it
-  /// @param age what replicas are told of earlier attempts; null where they need not know it
-  /// @param replica the only one that may be asked; null for any
-  /// @param cancellation what gives it up before its time; null for nothing
-  /// @param stated the call as its caller stated it; null where the operation and terms show that
+  /// @param name the caller's operation ID; null if this client assigns one
+  /// @param age the age of the write to send to the replicas; null if they do not need it
+  /// @param replica the only replica that may receive the operation; null for any
+  /// @param cancellation cancels the operation before its deadline; null if it cannot be canceled
+  /// @param stated the call as its caller stated it; null if the operation and terms imply that
   public record Spec(
       Operation operation,
       ReadTerms terms,
@@ -212,10 +214,10 @@ public final class PendingOperation extends CatalogWaiter {
     }
   }
 
-  /// A place in a table. The id tells it from a later table of the same name.
+  /// An encoded key in a table. The ID distinguishes the table from a later one with its name.
   public record Where(String table, TableId id, PartitionBy order, Bytes encodedKey) {}
 
-  /// The same operation elsewhere.
+  /// Returns this operation's properties with another operation and location.
   Spec spec(Operation other, Where there) {
     return new Spec(other, terms, deadlineNanos, there, name, age, null, cancellation, shape);
   }
@@ -256,7 +258,7 @@ public final class PendingOperation extends CatalogWaiter {
     return latest != null && latest.route != null && latest.route.isLeaderless();
   }
 
-  /// It goes on with a write that may have taken effect, under the same name.
+  /// Continues a write that may have been applied, under the same operation ID.
   void takeOver(PendingOperation earlier) {
     scope = earlier.scope;
     client = earlier.client;
@@ -269,12 +271,12 @@ public final class PendingOperation extends CatalogWaiter {
     earlier.client = null;
   }
 
-  /// Whether one replica answers it from what it has.
+  /// Returns whether this is a read that does not need the leader.
   boolean isForNearest() {
     return !operation.changes() && !isForLeader();
   }
 
-  /// Whether only the leader of the partition carries it out.
+  /// Returns whether only the partition's leader, if it has one, can execute the operation.
   boolean isForLeader() {
     return operation.changes()
         || switch (terms.level().rungs().getFirst().kind()) {
@@ -283,7 +285,7 @@ public final class PendingOperation extends CatalogWaiter {
         };
   }
 
-  /// It is on its way to a node.
+  /// Records that an attempt was sent.
   void sent(long nowNanos) {
     if (outcome.isCertain()) {
       firstSentNanos = nowNanos;
@@ -297,8 +299,8 @@ public final class PendingOperation extends CatalogWaiter {
     return age == null || age.isFirst();
   }
 
-  /// How long ago the first attempt was sent that may have taken effect; 0 if none may have. One
-  /// that the caller names may have been sent by others too, since it was submitted here.
+  /// Returns the time since the first attempt that may have been applied, or 0 if there is none. A
+  /// write with the caller's ID may also have been sent by other clients since its submission.
   long ageNanos(long nowNanos) {
     if (isCallersFirst() && outcome.isCertain()) {
       return 0;
@@ -308,8 +310,8 @@ public final class PendingOperation extends CatalogWaiter {
         : Math.max(1, age.nanos() + nowNanos - begunNanos);
   }
 
-  /// For how long a first attempt has been on its way, since another caller may have sent the write
-  /// again; 0 where that does not matter.
+  /// Returns how long a first attempt has been in transit, during which another caller may have
+  /// retried the write; 0 if that is irrelevant.
   ///
   /// A node executes an attempt with a transit time without a lookup, however late it arrives. If
   /// lookups are blocked, the client requests that, and in return does not overtake the attempt.
@@ -323,7 +325,7 @@ public final class PendingOperation extends CatalogWaiter {
     return name == null ? 1 : Math.max(1, age.nanos() + nowNanos - begunNanos);
   }
 
-  /// The table whose shares it takes.
+  /// Returns the table whose share of the client's capacity this operation uses.
   TableId table() {
     return where == null ? TableId.CATALOG : where.id();
   }
@@ -337,7 +339,8 @@ public final class PendingOperation extends CatalogWaiter {
     return state == State.DONE;
   }
 
-  /// The name of this write now, the same for all its attempts; none for what is not a write.
+  /// Returns the operation ID for an attempt, or `OperationId.NONE` for a read. All attempts use
+  /// the same ID, unless `needsNewId` is set and none of them was applied.
   OperationId operationId(OperationAttempt attempt) {
     ClientId id = client;
     if (id == null) {
@@ -357,7 +360,7 @@ public final class PendingOperation extends CatalogWaiter {
     dispatcher.steps().run(this, () -> dispatcher.timeouts().timeHasCome(this, nowNanos));
   }
 
-  /// Ends it now, whatever time it has left.
+  /// Ends the operation as if its deadline had passed.
   void expire() {
     if (!isDone()) {
       dispatcher.steps().run(this, () -> dispatcher.timeouts().expire(this, dispatcher.now()));

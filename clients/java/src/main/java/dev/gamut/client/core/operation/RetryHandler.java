@@ -17,13 +17,13 @@ import dev.gamut.wire.Result;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what follows from the end of an attempt: a reply, another attempt here or elsewhere, a
-/// newer catalog first, or nothing because a later attempt is what counts.
+/// Decides what follows the end of an attempt: a reply, a retry on the same or another node, a
+/// catalog refresh, or nothing if a later attempt has superseded it.
 final class RetryHandler {
-  /// Leaders followed one after the other before an operation rests.
+  /// The number of consecutive leader hints that an operation follows before it backs off.
   private static final Limit HINTS_MAX = new Limit("client.leader-hints", 3, 1, 2);
 
-  /// A scout's pause doubles so often, and then no more.
+  /// The number of times that the backoff of a scout doubles; see [Route#isScout].
   private static final int SCOUT_BACKOFFS_MAX = 3;
 
   private static final Result EXPIRED =
@@ -94,7 +94,7 @@ final class RetryHandler {
         && refused.reason() == Result.Reason.OPERATION_ID_REUSED;
   }
 
-  /// A node that was away may not know a new user yet: others are asked before that is believed.
+  /// A node that was unreachable may not know a new user yet, so other nodes are tried first.
   private static boolean mayLackUser(PendingOperation pending, Result result) {
     return result instanceof Result.Refused refused
         && refused.reason() == Result.Reason.FORBIDDEN
@@ -136,7 +136,7 @@ final class RetryHandler {
     }
   }
 
-  /// An attempt was sent, and its answer can not come any more.
+  /// Handles an attempt that was sent and can no longer get a response.
   void lost(OperationAttempt attempt, String lastError) {
     PendingOperation pending = attempt.pending;
     if (pending.isDone()) {
@@ -150,8 +150,8 @@ final class RetryHandler {
     }
   }
 
-  /// Nothing is heard from the node of an attempt: another one is asked, which costs that one
-  /// nothing, nor any that works.
+  /// Handles an attempt whose node has stopped responding, by trying another node. This does not
+  /// use the retry budget, because no working node receives the operation twice.
   void unresponsive(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     boolean isAwaited = dispatcher.timeouts().awaitsRejection(attempt, dispatcher.now());
@@ -169,7 +169,7 @@ final class RetryHandler {
     dispatcher.route(pending, dispatcher.now());
   }
 
-  /// An attempt was certainly not delivered.
+  /// Handles an attempt that was certainly not delivered.
   void unsent(OperationAttempt attempt, String lastError) {
     if (!attempt.pending.isDone() && isCurrent(attempt)) {
       attempt.pending.lastError = lastError;
@@ -189,8 +189,8 @@ final class RetryHandler {
     }
   }
 
-  /// Whether what happens next to the operation hangs on this attempt: it is the latest one, or the
-  /// last to end of those that the operation was still waiting for.
+  /// Returns whether this attempt determines the operation's next step: it is the latest attempt,
+  /// or the last outstanding one to end.
   static boolean isCurrent(OperationAttempt attempt) {
     PendingOperation pending = attempt.pending;
     OperationAttempt latest = pending.latest;
@@ -286,8 +286,8 @@ final class RetryHandler {
     }
   }
 
-  /// Keeps what is worth telling when time is up. That another node leads is not: what that one
-  /// says is. Nor is that time was up: what kept the attempts before from being carried out is.
+  /// Records the error to report after a timeout. A leader hint or an expired deadline does not
+  /// replace an earlier error, which is more likely to show the cause.
   private static void note(OperationAttempt attempt, Result result) {
     PendingOperation pending = attempt.pending;
     Result.Refused refused = result instanceof Result.Refused it ? it : null;
@@ -316,7 +316,7 @@ final class RetryHandler {
       if (!attempt.passOn
           && !hinted.isInReach(nowNanos)
           && !HINTS_MAX.isReachedBy(pending.hintsFollowed)) {
-        // Who named it can pass the request on to it.
+        // The node that sent the hint can forward the request to the unreachable leader.
         pending.hintsFollowed++;
         route.served(attempt.peer);
         dispatcher.route(pending, nowNanos);
@@ -330,7 +330,7 @@ final class RetryHandler {
         dispatcher.route(pending, nowNanos);
         return;
       }
-      // Nodes that name each other have to find out themselves.
+      // Nodes whose hints point at each other need time to agree on a leader.
       route.addSearching(pending);
       dispatcher.rest(pending, nanos(refused.retryAfterMillis()), nowNanos);
       return;
@@ -341,9 +341,9 @@ final class RetryHandler {
     search(pending, nanos(refused.retryAfterMillis()), nowNanos);
   }
 
-  /// Rests, but not longer than until another operation has found the leader: whoever asked for a
-  /// pause asked for it because nobody led. A few go on asking often, so that an election's end is
-  /// soon noticed; were it all, thousands of calls would keep busy the nodes that hold it.
+  /// Backs off until the delay ends or another operation finds the leader, since a node requests
+  /// this delay only for lack of a leader. A few operations retry frequently, so that the end of an
+  /// election is noticed soon. If all did, they would overload the nodes that hold the election.
   private void search(PendingOperation pending, long atLeastNanos, long nowNanos) {
     CatalogView view = catalog.view();
     Route route = view == null ? null : view.locate(pending);
@@ -362,7 +362,7 @@ final class RetryHandler {
     return Math.clamp(millis, 0L, 3_600_000L) * 1_000_000L;
   }
 
-  /// Why a node gave its second choice, which the receipt itself does not say.
+  /// Adds to a receipt the reason why a node used a fallback level, which the node does not send.
   private static @Nullable Receipt explained(@Nullable Receipt receipt) {
     return receipt == null || receipt.rung() == 0
         ? receipt

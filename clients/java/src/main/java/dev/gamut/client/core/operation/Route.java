@@ -13,18 +13,18 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The way to one partition: its replicas, and which of them is thought to lead it. All operations
-/// for the partition share the guess, so that one answer corrects it for all.
+/// Selects the node for each operation on one partition. It tracks the partition's replicas and its
+/// presumed leader. All operations share this state, so one response corrects it for all.
 public final class Route {
   private static final Limit SEARCHING_MAX = new Limit("client.searching-operations", 1_024, 1, 4);
   private static final Limit SCOUTS = new Limit("client.scouts", 4, 1, 2);
 
-  /// So long after it was turned from, the first replica of a leaderless partition gets its work
-  /// back: otherwise a node that was away once would be idle for ever.
+  /// The time after a failure at which the first replica of a leaderless partition is preferred
+  /// again. Otherwise a node that was unreachable once would remain idle.
   private static final Limit RETURN_NANOS =
       new Limit("client.route-return-nanos", 10_000_000_000L, 2_000_000_000, 5_000_000_000L);
 
-  /// Replicas whose answers differ by less are equally near.
+  /// Replicas whose latencies differ by less than this count as equally near.
   private static final long EQUAL_NANOS = 500_000;
 
   private static final Limit ANY_ONE_IN = new Limit("client.any-replica-period", 101, 2, 7);
@@ -34,37 +34,36 @@ public final class Route {
   private final @Nullable PartitionDescriptor descriptor;
   private final List<RequestChannel> replicas;
 
-  /// Those that have all of the partition, and not only what others lack.
+  /// The replicas that store the whole partition, which excludes handoff nodes and rebuilds.
   private final List<RequestChannel> whole;
 
-  /// Those of the replicas that are in the client's site, and the others. All are in the first
-  /// where none of them is.
+  /// The replicas in the client's site, or all replicas if it has none. `far` has the others.
   private final List<RequestChannel> near;
 
   private final List<RequestChannel> far;
 
-  /// Those to which work goes in turn that any replica can do.
+  /// The replicas among which `preferred` rotates.
   private final List<RequestChannel> home;
 
   private final boolean isOfSites;
 
-  /// Those of the whole ones that are near.
+  /// The complete replicas that are also in `near`.
   private final List<RequestChannel> wholeNear;
 
-  /// Every node: any may pass on what is for a replica.
+  /// All members of the cluster. Any of them can forward a request to a replica.
   private final List<RequestChannel> members;
 
   private RequestChannel preferred;
 
-  /// Who was named last as the one that leads; null where nobody was.
+  /// The leader from the latest hint; null if there has been none.
   private @Nullable RequestChannel leader;
 
-  /// When it turned from the first replica, or last had reason to.
+  /// When a replica last failed an operation.
   private long turnedAtNanos;
 
   private final LatencyEstimate latency = new LatencyEstimate(0.98);
 
-  /// Of the members, the one that passes on while no replica can be reached.
+  /// The index of the member that forwards requests while no replica is reachable.
   private int relay;
 
   /// Counts the reads that any replica can answer. It overflows in a long-lived client.
@@ -73,14 +72,14 @@ public final class Route {
   private List<PendingOperation> searching = new ArrayList<>();
   private int searchingMax = SEARCHING_MAX.getInt();
 
-  /// The distance between the client's site and the replicas of a partition.
+  /// The client's site, as it affects routing.
   ///
-  /// @param nodes in that site
-  /// @param isOfSites whether its replicas answer for their own site only: another one is asked
-  ///   while none of them can be reached
+  /// @param nodes the nodes in the client's site
+  /// @param isOfSites whether replicas serve only their own site, so that another site is used only
+  ///   while no local replica is reachable
   record Nearness(Set<RequestChannel> nodes, boolean isOfSites) {}
 
-  /// @param descriptor null for the catalog's own group, which no descriptor describes
+  /// @param descriptor null for the catalog's Raft group, which has no descriptor
   Route(
       @Nullable PartitionDescriptor descriptor,
       List<RequestChannel> replicas,
@@ -156,7 +155,7 @@ public final class Route {
     return other != null && partition().equals(other.partition()) && epoch() == other.epoch();
   }
 
-  /// Keeps what an older description of the same partition had learned.
+  /// Adopts the preferred replica of the route from an older catalog.
   void learnFrom(Route older) {
     if (home.contains(older.preferred)) {
       preferred = older.preferred;
@@ -168,8 +167,8 @@ public final class Route {
     return preferred.address();
   }
 
-  /// A node names this one as the one that carries an operation out: all of them if it leads the
-  /// partition. Where nobody does, the others stay in their site.
+  /// Records a leader hint. In a leaderless partition it applies only to the given operation, so
+  /// that the others stay in their site.
   void leads(PendingOperation pending, RequestChannel peer) {
     if (isLeaderless()) {
       pending.leader = peer;
@@ -184,15 +183,15 @@ public final class Route {
     }
   }
 
-  /// A node has carried an operation out, or passed it on to one that did.
+  /// Records that a node has executed an operation, or forwarded it successfully.
   void served(RequestChannel peer) {
     if (!isLeaderless() && replicas.contains(peer)) {
       preferred = peer;
     }
   }
 
-  /// Whether this node has to pass on what it gets: it has no replica, or another one leads that
-  /// cannot be reached from here.
+  /// Returns whether a node must forward the operation, because it has no usable replica or the
+  /// client cannot reach the leader.
   boolean passesOn(PendingOperation pending, RequestChannel peer, long nowNanos) {
     RequestChannel leads = isLeaderless() ? pending.leader : leader;
     return !replicas.contains(peer)
@@ -210,7 +209,7 @@ public final class Route {
         && whole.stream().noneMatch(other -> other.isInReach(nowNanos));
   }
 
-  /// Whom this node passes on to, because they cannot be reached from here.
+  /// Returns the unreachable nodes on whose behalf the given node forwards requests.
   List<RequestChannel> missing(RequestChannel passingOn) {
     return replicas.contains(passingOn) && leader != null ? List.of(leader) : replicas;
   }
@@ -219,7 +218,7 @@ public final class Route {
     return replicas.stream().filter(peer -> !peer.isInReach(nowNanos)).toList();
   }
 
-  /// Turns to the next replica, unless another operation has already turned away from this one.
+  /// Prefers the next replica, unless another operation has already moved on from this one.
   void turnFrom(RequestChannel peer, long nowNanos) {
     turnedAtNanos = nowNanos;
     if (members.get(relay) == peer) {
@@ -231,17 +230,17 @@ public final class Route {
     }
   }
 
-  /// How long reads take that any replica can answer.
+  /// Returns the latency of reads that any replica can serve.
   LatencyEstimate latency() {
     return latency;
   }
 
-  /// Whether every replica can carry it out.
+  /// Returns whether every replica can execute the operation.
   boolean isForAnyReplica(PendingOperation pending) {
     return pending.replica == null && (isLeaderless() || !pending.isForLeader());
   }
 
-  /// Whom to send an operation to; null while there is nobody.
+  /// Returns the node for an operation's next attempt, or null if no node is usable.
   @Nullable RequestChannel choose(PendingOperation pending, long nowNanos) {
     RequestChannel only = pending.leader;
     if (only != null && only.isInReach(nowNanos) && only.isUsable(nowNanos)) {
@@ -282,14 +281,14 @@ public final class Route {
     return choose(nowNanos);
   }
 
-  /// One in the client's site, if one there is fit.
+  /// Returns a healthy replica with low latency, preferably in the client's site, or null.
   private @Nullable RequestChannel nearest(long nowNanos) {
     RequestChannel inSite = nearest(wholeNear, nowNanos);
     return inSite != null || staysInSite(nowNanos) ? inSite : nearest(whole, nowNanos);
   }
 
-  /// Of the replicas that are fit, one that answers about as soon as the soonest: they take turns.
-  /// Now and then any, which may have become faster.
+  /// Rotates among the healthy replicas whose latency is close to the lowest. Occasionally it
+  /// selects any healthy replica, in case that one has become faster.
   private @Nullable RequestChannel nearest(List<RequestChannel> among, long nowNanos) {
     turn++;
     long soonest = Long.MAX_VALUE;
@@ -309,25 +308,26 @@ public final class Route {
     return null;
   }
 
-  /// Whether a node is in the client's site, of a partition whose sites answer for themselves.
+  /// Returns whether a node is in the client's site, for a partition whose replicas serve only
+  /// their own site.
   boolean isInSite(RequestChannel peer) {
     return isOfSites && !far.isEmpty() && near.contains(peer);
   }
 
-  /// Whether other sites must not be asked instead.
+  /// Returns whether requests must not fail over to another site.
   private boolean staysInSite(long nowNanos) {
     return isOfSites
         && near.stream().anyMatch(peer -> peer.isInReach(nowNanos))
         && !Defect.LEAVE_REACHABLE_SITE.isPlanted();
   }
 
-  /// A replica that is fit, beside this one; null for none.
+  /// Returns a healthy replica other than `peer`, or null if there is none.
   @Nullable RequestChannel another(RequestChannel peer, long nowNanos) {
     return after(peer, nowNanos, next -> next.isFit(nowNanos));
   }
 
-  /// The first replica behind this one for which this holds, those in the client's site first; null
-  /// for none.
+  /// Returns the first replica after `peer` that satisfies the condition, or null. Replicas in the
+  /// client's site come first.
   private @Nullable RequestChannel after(
       RequestChannel peer, long nowNanos, Predicate<RequestChannel> condition) {
     RequestChannel found = after(peer, near, condition);
@@ -346,8 +346,8 @@ public final class Route {
     return null;
   }
 
-  /// The preferred replica, or the next one that can be reached; while none can, a node that passes
-  /// on; null when there is none either.
+  /// Returns the preferred replica or the next reachable one. If no replica is reachable, returns a
+  /// node that can forward the request, or a replica that can be dialed, or null.
   @Nullable RequestChannel choose(long nowNanos) {
     if (preferred.isInReach(nowNanos) && preferred.isUsable(nowNanos)) {
       return preferred;
@@ -364,7 +364,7 @@ public final class Route {
     return heard != null ? heard : next(nowNanos, peer -> peer.isUsable(nowNanos));
   }
 
-  /// The preferred replica, or the first after it, for which this holds.
+  /// Returns the first replica that satisfies the condition, starting at the preferred one.
   private @Nullable RequestChannel next(long nowNanos, Predicate<RequestChannel> condition) {
     if (condition.test(preferred)) {
       return preferred;
@@ -386,7 +386,7 @@ public final class Route {
     return null;
   }
 
-  /// Operations that rest because nobody could be found to lead the partition; the oldest first.
+  /// Appends an operation to those that are backing off because the leader is unknown.
   void addSearching(PendingOperation pending) {
     if (pending.searching == this) {
       return;
@@ -399,7 +399,8 @@ public final class Route {
     searching.add(pending);
   }
 
-  /// Whether it is among the few that ask often, for all that rest behind them.
+  /// Returns whether an operation is one of the oldest few that wait for a leader. These *scouts*
+  /// retry frequently on behalf of the others.
   boolean isScout(PendingOperation pending) {
     while (!searching.isEmpty() && searching.getFirst().isDone()) {
       searching.removeFirst();
@@ -407,7 +408,7 @@ public final class Route {
     return searching.subList(0, SCOUTS.cap(searching.size())).contains(pending);
   }
 
-  /// Who was searching, now that somebody has been found.
+  /// Removes and returns the operations that were waiting for a leader.
   List<PendingOperation> takeSearching() {
     if (searching.isEmpty()) {
       return List.of();
@@ -420,7 +421,7 @@ public final class Route {
     return found;
   }
 
-  /// When the first replica may be dialled again.
+  /// Returns the earliest time at which any replica may be dialed again.
   long usableAtNanos() {
     long earliest = Long.MAX_VALUE;
     for (RequestChannel peer : replicas) {

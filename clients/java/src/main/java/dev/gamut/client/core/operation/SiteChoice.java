@@ -13,21 +13,21 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The site of a client: the one that it names, or else the one whose nodes answer soonest. Which
-/// nodes it was told to begin with says nothing: their site may be far away, or cut off.
+/// Determines the client's site: the configured one, or else the one whose nodes respond fastest.
+/// The seed addresses are ignored, because their site may be distant or partitioned.
 ///
-/// It is found before anything is sent, because a read in another site than the write before it may
-/// not see that. Later it changes only when another site has answered in less than half the time
-/// again and again: a client that starts while its own site is down is not to stay elsewhere.
+/// The site is determined before any operation is sent, because a read may miss an earlier write
+/// that went to another site. It changes later only if another site repeatedly responds in less
+/// than half the time, so that a client that started while its own site was down returns to it.
 final class SiteChoice {
   private static final long PROBE_NANOS_MAX = 1_000_000_000L;
   private static final Limit PAUSE_NANOS =
       new Limit("client.site-probe-nanos", 30_000_000_000L, 2_000_000_000, 10_000_000_000L);
 
-  /// How often in a row another site must be found nearer.
+  /// The number of consecutive rounds in which another site must be nearer.
   private static final int ROUNDS = 3;
 
-  /// Sites whose answers differ by less are equally near.
+  /// Sites whose latencies differ by less than this count as equally near.
   private static final long EQUAL_NANOS = 1_000_000;
 
   private final OperationDispatcher dispatcher;
@@ -43,13 +43,14 @@ final class SiteChoice {
     this.named = dispatcher.config().site();
   }
 
-  /// Empty where there are no sites, and while it is not known.
+  /// Returns the client's site, or an empty string if it is unknown or the cluster has no sites.
   String site(Catalog catalog) {
     String wanted = named(catalog);
     return isIn(catalog, wanted) ? wanted : isIn(catalog, site) ? site : "";
   }
 
-  /// Where a node is named instead, its site as the catalog has it: its configuration may differ.
+  /// Returns the configured site. A node address is resolved through the catalog, because the
+  /// node's own configuration may differ.
   private String named(Catalog catalog) {
     return catalog.members().stream()
         .filter(member -> member.address().equals(named))
@@ -58,12 +59,12 @@ final class SiteChoice {
         .orElse(named);
   }
 
-  /// Whether there are several, of which this client's is not known.
+  /// Returns whether the cluster has several sites and the client's site is unknown.
   boolean isToBeFound(Catalog catalog) {
     return site(catalog).isEmpty() && sites(catalog).size() > 1;
   }
 
-  /// Whether it is time to look if another one is nearer by now.
+  /// Returns whether it is time to check for a nearer site.
   boolean isDue(long nowNanos) {
     return nowNanos >= againAtNanos && !isProbing;
   }
@@ -89,9 +90,9 @@ final class SiteChoice {
     return sites;
   }
 
-  /// Asks the nodes of each site, if it depends on them.
+  /// Probes each site. Does nothing if the site is configured or the cluster has fewer than two.
   ///
-  /// @param done called once the site is known, or none answers
+  /// @param done called when the probes have determined the site, or all have failed
   void find(Catalog catalog, Runnable done) {
     againAtNanos = dispatcher.now() + PAUSE_NANOS.get();
     SortedMap<String, List<RequestChannel>> sites = sites(catalog);
@@ -103,7 +104,8 @@ final class SiteChoice {
     sites.forEach((name, nodes) -> round.ask(name, nodes, 0, false));
   }
 
-  /// A round of questions, one to each site, first for a connection and then for its time.
+  /// One round of probes. Each site receives two: the first opens a connection, and the second
+  /// measures the latency.
   private final class Round {
     private final Map<String, Long> nanos = new TreeMap<>();
     private final long version;
@@ -146,7 +148,7 @@ final class SiteChoice {
         return;
       }
       if (isFirst && (!nanos.isEmpty() || open == 0)) {
-        // Whoever is first to answer twice is the nearest, and others may never answer.
+        // The first site to respond twice is the nearest, and the others may never respond.
         site = nanos.isEmpty() ? "" : name;
         end();
       } else if (!isFirst && open == 0) {

@@ -11,15 +11,16 @@ import dev.gamut.wire.Operation;
 import dev.gamut.wire.Request;
 import org.jspecify.annotations.Nullable;
 
-/// Ends attempts and operations whose time has passed: its deadline, the end of a rest, or an
-/// attempt without an answer. Such an attempt is looked at up to three times:
+/// Handles the timers of operations: the deadline, the end of a backoff, and attempts without a
+/// response. Such an attempt is checked at these points:
 ///
-/// 1. when nearly all reads would have been answered, for those that may be [Hedging] once;
-/// 2. when its node may be silent altogether: what others can do as well is sent to one of them,
-///    and soon after also what others may be about to take over;
-/// 3. when its time is up: it is sent elsewhere, whatever its node is about.
+/// 1. When nearly all reads would have completed, an eligible read is hedged once; see [Hedging].
+/// 2. When its node may be unresponsive, an operation that other replicas can serve goes to one of
+///    them. Soon afterward, so does one whose partition may be about to fail over.
+/// 3. When the attempt times out, the operation goes to another node, even if this one responds to
+///    other requests.
 final class TimeoutPolicy {
-  /// Attempts of one operation under way at once.
+  /// The maximum number of concurrent attempts of one operation.
   private static final int OUTSTANDING_MAX = 3;
 
   /// The number of attempt timeouts for which a retry that could do harm is postponed.
@@ -43,7 +44,7 @@ final class TimeoutPolicy {
     return dispatcher.channels().withRoundTrips(dispatcher.config().attemptTimeoutNanos(), 2);
   }
 
-  /// An attempt is sent: until when it is left alone.
+  /// Schedules the first check of an attempt that is being sent.
   void begin(PendingOperation pending, @Nullable Route route, long nowNanos) {
     pending.attemptAtNanos = nowNanos;
     boolean isFirst = pending.latest == null || pending.latest.earlier == null;
@@ -73,8 +74,8 @@ final class TimeoutPolicy {
     }
   }
 
-  /// Calls with little time never see an attempt time out, so that a silent node must be noticed
-  /// here too, for the sake of the calls that follow.
+  /// Ends an operation at its deadline. Calls with short deadlines never reach the attempt timeout,
+  /// so this also detects an unresponsive node for the benefit of later calls.
   void expire(PendingOperation pending, long nowNanos) {
     OperationAttempt attempt = pending.latest;
     boolean isSilent =
@@ -139,7 +140,7 @@ final class TimeoutPolicy {
     long waited = nowNanos - pending.attemptAtNanos;
     if (waited < PATIENT_TIMEOUTS * attemptNanos()
         && CoordinatorFailover.isHarmedByRetry(attempt)) {
-      // Only a node that ignores the probe too is left.
+      // Fail over only if the node also ignores the probe.
       dispatcher.waitUntil(pending, nowNanos + dispatcher.channels().silentNanos());
       if (attempt.peer.isUnresponsiveFor(attempt)) {
         dispatcher.probe(attempt.peer, nowNanos);
@@ -163,8 +164,8 @@ final class TimeoutPolicy {
     }
   }
 
-  /// Asks another replica as well, if one is fit and the budget has it. What was not even sent
-  /// costs nothing.
+  /// Sends an additional attempt to another healthy replica, if the budget permits. Replacing an
+  /// attempt that is still queued uses no budget.
   private void askAnother(
       PendingOperation pending, OperationAttempt attempt, RetryBudget spent, long nowNanos) {
     Route route = attempt.route;
@@ -229,13 +230,13 @@ final class TimeoutPolicy {
     }
   }
 
-  /// Sends a read that takes longer than nearly all others to a second replica as well, and takes
-  /// whichever answer comes first (Dean and Barroso 2013). Only where any replica can answer, and
-  /// for two reads in a hundred at most: when all are slow, more requests would make them slower.
+  /// Sends an unusually slow read to a second replica, and uses the first response (Dean and
+  /// Barroso 2013). This applies only to reads that any replica can serve, and to at most 2% of
+  /// them, because extra requests would make a generally slow cluster slower.
   static final class Hedging {
     private static final RetryBudget.Config BUDGET = new RetryBudget.Config(0.02, 0, 10);
 
-    /// Sooner than this a second request costs more than it saves.
+    /// An earlier second request would cost more than it saves.
     private static final long DELAY_NANOS_MIN = 1_000_000;
 
     private final RetryBudget budget;
@@ -244,7 +245,7 @@ final class TimeoutPolicy {
       budget = new RetryBudget(BUDGET, nowNanos);
     }
 
-    /// How long the first replica is waited for; 0 when there is to be no second request.
+    /// Returns how long to wait for the first replica, or 0 if the read is not hedged.
     long delayNanos(PendingOperation pending, Route route) {
       if (!isFor(pending, route)) {
         return 0;
@@ -268,7 +269,7 @@ final class TimeoutPolicy {
       return budget;
     }
 
-    /// Learns from a read how long they take.
+    /// Records the latency of a completed read.
     void settled(OperationAttempt attempt, long nowNanos) {
       Route route = attempt.route;
       if (route == null || !isFor(attempt.pending, route)) {
