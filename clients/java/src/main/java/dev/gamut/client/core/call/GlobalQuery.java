@@ -38,19 +38,20 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers one page of a query by a global index: reads which documents that names in the one
-/// partition that knows, and then the documents. One that has changed since is left out.
+/// Collects one page of a query on a global index. It reads the matching entries from the one index
+/// partition that stores them, and then their documents. A document that no longer matches is
+/// omitted.
 ///
-/// While the index is built the query waits, and in a session until the index has all that the
-/// session has written. At a stronger level, it waits for every acknowledged write. See
-/// [IndexBacklog] and [SmallTableScan].
+/// The query waits while the index is being built, and in a session until the index has all of the
+/// session's writes. At a stronger level, it waits for every acknowledged write. See [IndexBacklog]
+/// and [SmallTableScan].
 final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
   private static final long PAUSE_NANOS = 10_000_000;
 
   /// How long a query without a level waits for a leader, which covers a failover.
   private static final long LEADER_WAIT_NANOS = 3_000_000_000L;
 
-  /// Documents are read so many at once.
+  /// The maximum number of documents in one batch of reads.
   private static final Limit COUNT = new Limit("client.index-rows", 64, 2, 4);
 
   private static final Limit FIRST_COUNT = new Limit("client.index-first-documents", 16, 1, 2);
@@ -123,8 +124,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     this.sizeLeft = query.page().sizeMax();
   }
 
-  /// @param client takes the calls that a query consists of
-  /// @param beginAgain takes a query whose index is gone: another may have its name
+  /// @param client submits the calls of which a query consists
+  /// @param restart restarts a query whose index was dropped, because another may have its name
   record Calls(
       OperationDispatcher dispatcher,
       BiConsumer<Call, Consumer<Reply>> client,
@@ -158,7 +159,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     }
   }
 
-  /// Asks the table of the index, and no other that has its name by now.
+  /// Submits a call that is bound to the index's table, even if another table has taken its name.
   private void askRows(Call.OfTable call, Consumer<Reply> done) {
     client.accept(new TableBoundCall(rows.id(), call), done);
   }
@@ -243,7 +244,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     return new ReadTerms(level, false, Math.max(1, nanos));
   }
 
-  /// Of the index's own table.
+  /// Returns the terms for reading the index's own table.
   private ReadTerms ofRows() {
     return within(readsAnyReplica() ? Level.eventual() : Level.OF_TABLE);
   }
@@ -366,8 +367,8 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     take(page, 0, page.rows().stream().map(row -> requireNonNull(byRow.get(row.key()))).toList());
   }
 
-  /// Reads documents of a page of rows from one on: at first few, as nobody knows how large they
-  /// are.
+  /// Reads the documents for a page of index rows, starting at row `from`. The first batch is
+  /// small, because the size of the documents is unknown.
   private void read(Reply.Page page, int from) {
     int to = Math.min(page.rows().size(), from + documentCount());
     if (from == to) {
@@ -471,7 +472,7 @@ final class GlobalQuery extends TimedTask implements OverflowRows.Reads {
     }
   }
 
-  /// Where the next page begins when this one ends with a row.
+  /// Returns the token of the page that starts after a row.
   private Bytes behind(Key row) {
     return ScanPlan.tokenAt(rows.id(), range, rowsView.encodedKey(row).successor());
   }

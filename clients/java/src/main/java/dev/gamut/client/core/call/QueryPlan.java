@@ -15,10 +15,10 @@ import dev.gamut.model.Token;
 import dev.gamut.model.internal.TableState;
 import org.jspecify.annotations.Nullable;
 
-/// What a query comes to in a table: a stretch of an index, of which every partition has a part.
+/// The plan of a query on a local index: an index range, of which every partition stores a part.
 ///
 /// A resume token is `format u8 · index varint · XXH64 of the range i64 · position of the last
-/// item`, so that a token of another query, or of an index that was made anew, is refused.
+/// item`, so that a token from another query or a re-created index is rejected.
 ///
 /// A conversion keeps the index, but items with equal entries follow the table's key order, so a
 /// position must state its order; see [PageToken]. Format 2 means hash order, and format 3 range

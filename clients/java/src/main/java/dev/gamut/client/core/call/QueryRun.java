@@ -23,12 +23,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers one page of a query: any partition may have some of the items, so all are asked, some at
-/// once, and what they find is merged in the order of the index.
+/// Collects one page of a query on a local index. Any partition may have matches, so it queries all
+/// of them, several at a time, and merges their results in index order.
 final class QueryRun {
   private static final Limit WIDTH = new Limit("client.query-width", 16, 1, 3);
 
-  /// What a partition is asked for at least: most pages need a little of each.
+  /// The minimum size of a request to a partition. Most pages need a little from each.
   private static final int SIZE_MIN = 4 << 10;
 
   private static final Limit COUNT_MIN = new Limit("client.query-rows-min", 16, 1, 2);
@@ -51,7 +51,7 @@ final class QueryRun {
   /// See [PageToken].
   private Bytes other = Bytes.EMPTY;
 
-  /// What one partition has.
+  /// The buffered matches and progress of one partition.
   private static final class Part {
     final PartitionDescriptor partition;
     final ArrayDeque<Result.Match> found = new ArrayDeque<>();
@@ -86,7 +86,7 @@ final class QueryRun {
     this.sizeLeft = sizeMax;
   }
 
-  /// @param start where the page begins in every partition
+  /// @param start the start of the page in every partition
   void start(QueryPlan.Position start, List<PartitionId> without) {
     other = start.other();
     for (PartitionDescriptor partition : plan.table().table().partitions()) {
@@ -111,7 +111,7 @@ final class QueryRun {
     }
   }
 
-  /// Takes what is next in the index, once every partition has said what it has next.
+  /// Merges matches in index order, as long as the next match of every partition is known.
   private void proceed() {
     while (!isDone && !askWhoIsWanted()) {
       Part next = null;
@@ -137,7 +137,7 @@ final class QueryRun {
     return rows.size() >= countMax || sizeLeft <= 0;
   }
 
-  /// Returns whether somebody has not said what comes next.
+  /// Queries the partitions whose next match is unknown, and returns whether the merge must stop.
   private boolean askWhoIsWanted() {
     boolean isAnyWanted = false;
     for (Part part : parts) {

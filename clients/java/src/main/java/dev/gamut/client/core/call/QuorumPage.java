@@ -40,13 +40,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// One page of a leaderless partition as a quorum of its replicas has it.
+/// Reads one page of a leaderless partition from a quorum of its replicas.
 ///
-/// All that answer are asked for the same stretch. What they agree on is on the page as it is. Of a
-/// key that some lack, or hold otherwise, none of them can tell whether it is newer or deleted: it
-/// is read by itself, by a quorum, which repairs it too.
+/// Every replica is queried for the same key range. Items on which the responses agree go on the
+/// page directly. If a key is missing from some responses or differs between them, the pages do not
+/// show whether it is newer or deleted. It is then read separately from a quorum, which also
+/// repairs it.
 final class QuorumPage {
-  /// Keys read at a time on which the replicas do not agree.
+  /// The maximum number of concurrent reads of keys on which the replicas disagree.
   private static final Limit WIDTH = new Limit("client.scan-repair-width", 64, 1, 4);
 
   private static final RarePath DISAGREEMENT = new RarePath("client.scan-disagreement");
@@ -92,7 +93,7 @@ final class QuorumPage {
   /// Whether half of the time has passed without a quorum, as during a cutover.
   private boolean isLate;
 
-  /// What the page is asked with.
+  /// The parameters of the page's requests.
   record Asked(Operation.Scan scan, ReadTerms terms, long deadlineNanos, RequestShape stated) {}
 
   QuorumPage(OperationDispatcher dispatcher, ScanPlan plan, Asked asked, int readers) {
@@ -103,8 +104,9 @@ final class QuorumPage {
     this.epoch = new EpochCheck(dispatcher, plan.table().table().locate(asked.scan().from()));
   }
 
-  /// How many replicas have to answer a scan whose level says so; 0 where a replica by itself
-  /// answers it or refuses it. With one, too, it is the client that knows that one is enough.
+  /// Returns how many replicas the client must query for a scan at this level, or 0 if one replica
+  /// serves or rejects the scan on its own. A quorum of one is also handled here, because only the
+  /// client knows that one replica suffices.
   static int readers(Table table, ReadTerms terms) {
     Level.Kind level = terms.level().rungs().getFirst().kind();
     return RequestRules.scanReaders(table.spec(), level, terms.quorum());
@@ -139,7 +141,7 @@ final class QuorumPage {
           new ReadTerms(each.level(), false, 0, each.timeoutNanos(), marks)
               .withIntent(each.intent());
     }
-    // One that is silent must not use up the time that reading single keys takes.
+    // An unresponsive replica must not consume the time that is needed to read single keys.
     long now = dispatcher.now();
     long deadline = isLate ? asked.deadlineNanos() : now + (asked.deadlineNanos() - now) / 2;
     for (NodeId replica : complete) {
@@ -179,7 +181,7 @@ final class QuorumPage {
         && !plan.table().table().spec().quorums().sloppy();
   }
 
-  /// A defect ends this call and no other.
+  /// Runs a step so that an unexpected exception ends only this call.
   private void step(Runnable step) {
     dispatcher.steps().run(done, step);
   }
@@ -189,7 +191,7 @@ final class QuorumPage {
     return new ReadTerms(level, false, quorum, terms.timeoutNanos(), terms.session());
   }
 
-  /// The replicas of the client's site; those of another one while too few of them answer.
+  /// Returns the replicas of the client's site, or of another site if too few are reachable.
   private List<NodeId> nearest(List<List<NodeId>> sites) {
     CatalogView view = dispatcher.catalog().view();
     List<List<NodeId>> order = new ArrayList<>(sites);
@@ -298,7 +300,7 @@ final class QuorumPage {
             pages.size(), pages.size() == 1 ? "replica" : "replicas", readers, failed.message()));
   }
 
-  /// Up to where a replica has told what it has; null for the end of the table.
+  /// Returns the exclusive end of the range that a response covers; null for the end of the table.
   private @Nullable Bytes endOf(PendingOperation by, Result.Page page) {
     if (page.next() != null) {
       return page.next();
@@ -338,8 +340,8 @@ final class QuorumPage {
     readDoubtful();
   }
 
-  /// What two replicas have alike if they hold the same. Of a counter they show a sum, with the
-  /// dots of what it is made of.
+  /// Returns a value that is equal for two replicas if they store the same item. A counter is
+  /// returned as a sum, so the dots of its increments are compared.
   private Object versions(Item item) {
     if (plan.table().table().spec().quorums().conflict() == ConflictPolicy.COUNTER) {
       return item.context();
@@ -402,7 +404,7 @@ final class QuorumPage {
     done.accept(reply);
   }
 
-  /// Ends it without a reply.
+  /// Cancels the read without a reply.
   void cancel() {
     isDone = true;
     dispatcher.queue().remove(patience);

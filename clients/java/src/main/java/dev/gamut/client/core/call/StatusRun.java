@@ -11,7 +11,7 @@ import dev.gamut.wire.Operation;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Asks every node of the catalog how it is.
+/// Requests the status of every member of the cluster.
 final class StatusRun {
   private static final long PROBE_NANOS = 1_500_000_000;
 
